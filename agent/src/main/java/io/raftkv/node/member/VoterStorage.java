@@ -74,8 +74,7 @@ public final class VoterStorage {
         if (shortage != null && before == null) {
             log.warn("too few voters have room, writes are refused text=\"{}\"", shortage);
         }
-        // Without files it cannot follow another leader: its term has to be on disk. It leaves instead (DeletedFiles).
-        if (!mine.get().hasRoom() && !mine.get().filesDeleted()) {
+        if (!mine.get().hasRoom()) {
             handOver(voters);
         }
     }

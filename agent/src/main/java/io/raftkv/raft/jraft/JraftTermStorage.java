@@ -8,14 +8,23 @@ import io.raftkv.raft.EngineFiles.TermReading;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.TermAndVoteFile;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Stores term and vote in our own file. The engine continues even if it could not store a vote, so a failure here ends
  * the process: a node that loses its vote can elect two leaders in one term.
+ *
+ * <p>A directory that somebody has deleted is no such failure. The node's identity went with it, so no later process can
+ * vote as this one, and memory keeps the vote for as long as it matters. To end the process would lose the files that only
+ * it still has open.
  */
 final class JraftTermStorage implements RaftMetaStorage {
+    private static final Logger log = LoggerFactory.getLogger(JraftTermStorage.class);
+
     private final TermAndVoteFile file;
     private final Consumer<Throwable> fatal;
 
@@ -81,6 +90,8 @@ final class JraftTermStorage implements RaftMetaStorage {
         }
         try {
             file.write(next);
+        } catch (NoSuchFileException deleted) {
+            log.warn("term and vote are kept in memory only, their directory is gone term={}", next.term());
         } catch (IOException e) {
             fatal.accept(e);
             return false;

@@ -94,6 +94,29 @@ final class DeletedFilesIT {
         assertThat(node.get("/health").text()).contains("do not restart it");
     }
 
+    /** Their votes have no file to go to. */
+    @Test
+    void shouldSurviveAnElectionWhereTheOpenFilesAreTheLastCopies() throws IOException {
+        cluster.voters(3);
+        TestNode leader = cluster.awaitLeader();
+        assertThat(leader.put("kept", "1").status()).isEqualTo(201);
+        List<TestNode> others =
+                cluster.nodes().stream().filter(node -> node != leader).toList();
+        for (TestNode node : others) {
+            deleteFilesOf(node);
+        }
+        Await.that(
+                "both say so",
+                SOON,
+                () -> says(others.get(0), "FILES_MISSING") && says(others.get(1), "FILES_MISSING"));
+
+        leader.kill9();
+
+        Await.that("one of them leads", SOON, () -> others.stream().anyMatch(DeletedFilesIT::leads));
+        assertThat(others.get(0).getServed("/keys/kept").text()).isEqualTo("1");
+        assertThat(cluster.alive()).hasSize(2);
+    }
+
     /** Each of the two would count on the other. */
     @Test
     void shouldNotLeaveTogetherWhereOneHasToStay() throws IOException {

@@ -1,0 +1,65 @@
+package io.raftkv.it.faults;
+
+import io.raftkv.campaign.Campaign;
+import io.raftkv.disk.LocalDisk;
+import io.raftkv.it.cluster.Await;
+import io.raftkv.it.cluster.TestCluster;
+import io.raftkv.it.cluster.TestNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** As {@link LinearizabilityIT}, for the two cases in which a leader gives way by itself: no room, and no files. */
+class HandOversIT {
+    private static final Duration SOON = Duration.ofMinutes(2);
+    private static final String MORE_THAN_ANY_DISK = "1TiB";
+
+    @RegisterExtension
+    final TestCluster cluster = new TestCluster();
+
+    @Test
+    void shouldStayLinearizableWhileLeadersGiveWay() {
+        Campaign.of("hand-overs on three nodes", 1, 5)
+                .forEachSeed(seed -> JudgedCluster.run(cluster, 3, seed, Campaign.scaled(2_000, 6_000), network -> {
+                    Operator operator = new Operator(cluster, new Random(seed));
+                    TestNode full = cluster.awaitFollower();
+                    full.terminate();
+                    full.set("storage.reserve", MORE_THAN_ANY_DISK).start();
+                    leadWithoutRoom(full);
+                    full.set("storage.reserve", "0");
+                    operator.replace(full);
+                    operator.awaitAnswers(cluster.nodes(), Operator.STARTED_AND_ANSWERS_WITHIN);
+
+                    operator.replace(loseFiles(cluster.awaitLeader()));
+                    operator.awaitAnswers(cluster.nodes(), Operator.STARTED_AND_ANSWERS_WITHIN);
+                    return "one leader without room, one without files";
+                }));
+    }
+
+    private void leadWithoutRoom(TestNode full) {
+        Await.that(full.id() + " hands over", SOON, () -> {
+            full.post("/cluster/transfer", "{\"node_id\":\"" + full.id() + "\"}");
+            return full.logText().contains("leadership handed over, because");
+        });
+    }
+
+    /** It stands still meanwhile: it wakes up without files, and may have a successor that it knows nothing of. */
+    private static TestNode loseFiles(TestNode leader) throws IOException {
+        leader.pause();
+        try {
+            for (Path path : new LocalDisk().list(leader.data())) {
+                new LocalDisk().deleteTree(path);
+            }
+        } finally {
+            leader.resume();
+        }
+        Await.that(
+                leader.id() + " has left",
+                SOON,
+                () -> leader.get("/health").text().contains("FILES_DELETED"));
+        return leader;
+    }
+}
