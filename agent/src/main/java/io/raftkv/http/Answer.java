@@ -68,7 +68,12 @@ final class Answer {
         countedBytes = counted;
         takenUntilNanos =
                 System.nanoTime() + TAKING_TIME.toNanos() + TAKING_TIME_PER_KIBIBYTE.toNanos() * (content.length >> 10);
-        response.write(true, ByteBuffer.wrap(content), taken);
+        if (status == 304) {
+            // Jetty adds a length to an answer that it gets in one piece, and caches would take that 0 for the value's.
+            response.write(false, null, Callback.from(() -> response.write(true, null, taken), taken::failed));
+        } else {
+            response.write(true, ByteBuffer.wrap(content), taken);
+        }
     }
 
     /** Starts an answer that its sender writes and supervises itself, so it is never overdue here. */

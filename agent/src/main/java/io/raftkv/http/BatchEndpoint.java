@@ -189,10 +189,10 @@ final class BatchEndpoint {
          * @throws IllegalArgumentException for another encoding, or text that is not in it
          */
         static Bytes bytes(String text, String encoding) {
-            if (encoding == null || encoding.equals(UTF8)) {
+            if (encoding == null || encoding.replace("-", "").equalsIgnoreCase(UTF8)) {
                 return encoded(text);
             }
-            if (!encoding.equals(BASE64)) {
+            if (!encoding.equalsIgnoreCase(BASE64)) {
                 throw new IllegalArgumentException("must be utf8 or base64");
             }
             try {

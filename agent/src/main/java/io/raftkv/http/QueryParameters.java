@@ -6,6 +6,7 @@ import io.raftkv.command.Bytes;
 import io.raftkv.config.NearestName;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -58,7 +59,7 @@ final class QueryParameters {
 
     boolean flag(String name) {
         return text(name)
-                .map(text -> switch (text) {
+                .map(text -> switch (text.toLowerCase(Locale.ROOT)) {
                     case "true", "1" -> true;
                     case "false", "0" -> false;
                     default -> throw bad("query parameter " + quoted(name) + " must be true or false");

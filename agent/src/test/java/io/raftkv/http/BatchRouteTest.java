@@ -50,6 +50,14 @@ final class BatchRouteTest {
     }
 
     @Test
+    void shouldTakeEncodingsAsPeopleSpellThem() throws IOException {
+        batch("""
+                {"operations":[{"op":"put","key":"YQ==","key_encoding":"Base64","value":"b","encoding":"UTF-8"}]}""");
+
+        assertThat(server.kv.find(Bytes.utf8("a")).orElseThrow().value()).isEqualTo(Bytes.utf8("b"));
+    }
+
+    @Test
     void shouldChangeNothingAndNameTheConditionThatFailed() throws IOException {
         server.kv.set("held", "x");
         RawClient.Answer answer = batch("""

@@ -62,6 +62,9 @@ final class KeyRouteTest {
 
             assertThat(client.get("/keys/cached").header("Cache-Control")).isEqualTo("no-cache, no-store");
             assertThat(unchanged.status()).isEqualTo(304);
+            assertThat(unchanged.header("Content-Length")).isNull();
+            assertThat(unchanged.header("Transfer-Encoding")).isNull();
+            assertThat(client.get("/keys/cached").text()).as("the next answer").isEqualTo("x");
         }
     }
 

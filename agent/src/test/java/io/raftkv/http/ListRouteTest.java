@@ -87,6 +87,7 @@ final class ListRouteTest {
         assertThat(page.at("/keys/1/value").asText()).isEqualTo("/wA=");
         assertThat(page.at("/keys/1/encoding").asText()).isEqualTo("base64");
         assertThat(page.at("/keys/1/revision").asLong()).isEqualTo(99);
+        assertThat(list("?values=True&start=c")).as("as Python writes it").isEqualTo(page);
     }
 
     @Test
