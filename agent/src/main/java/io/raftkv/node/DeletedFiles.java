@@ -61,7 +61,7 @@ final class DeletedFiles {
                 leave.accept(problem(
                         Problem.FILES_DELETED,
                         "do not restart it: run raftkvctl replace " + nodeId
-                                + ", and it gets the data of the others (runbooks/replace.md)"));
+                                + ", and it gets the data of the others (raftkvctl runbook show replace)"));
             }
             return;
         }

@@ -155,7 +155,7 @@ public final class StateHashHistory {
                     new Problem(
                             Problem.REPLICAS_DIFFER,
                             text,
-                            "replace the member that differs (runbooks/replace.md)",
+                            "replace the member that differs (raftkvctl runbook show replace)",
                             details));
         }
     }

@@ -107,8 +107,8 @@ public final class ForcedRecovery {
                     "this node would not start, so the cluster cannot continue from it: "
                             + reading.refusal().get().reason(),
                     "recover another member. If there is none, restore a backup, or found a new epoch from what is intact"
-                            + " here: move raft/ away and start with raft.bootstrap: true (agent/docs/start-rules.md, rules 3"
-                            + " and 7)");
+                            + " here: move raft/ away and start with raft.bootstrap: true (rules 3 and 7 of"
+                            + " start-rules.md in the documentation of raftkv-agent)");
         }
         if (reading.identity().isEmpty()) {
             throw new StartRefusedException(

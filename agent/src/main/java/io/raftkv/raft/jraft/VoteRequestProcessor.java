@@ -80,7 +80,7 @@ final class VoteRequestProcessor extends RequestVoteRequestProcessor {
             LOG.error(
                     "vote refused: this node's log ends at {}, but the candidate's log says that it had reached {}. So this is"
                             + " an old copy of its data directory. Remedy: remove this node, and let it join again"
-                            + " (runbooks/join.md) candidate={}",
+                            + " (raftkvctl runbook show join) candidate={}",
                     end,
                     reached,
                     request.getServerId());
