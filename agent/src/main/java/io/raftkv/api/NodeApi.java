@@ -2,6 +2,7 @@ package io.raftkv.api;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** What one node answers about itself: its health, figures, version, configuration, snapshots and drains. */
 public final class NodeApi {
@@ -122,8 +123,21 @@ public final class NodeApi {
      * {@code GET /admin/config}: the settings that this node is using.
      *
      * @param file that the agent was started with, {@code null} for none
+     * @param doubts what is probably not meant as it is taken: a new node would not start with it
      */
-    public record ConfigResponse(String nodeId, String file, List<Setting> settings) {
+    public record ConfigResponse(String nodeId, String file, List<Setting> settings, List<String> doubts) {
+        /** Versions 1.0 and 1.1 have no doubts. */
+        public ConfigResponse {
+            doubts = doubts == null ? List.of() : List.copyOf(doubts);
+        }
+
+        /** The value of a key, if it has one. */
+        public Optional<String> value(String key) {
+            return settings.stream()
+                    .filter(setting -> setting.key().equals(key))
+                    .findFirst()
+                    .map(Setting::value);
+        }
 
         /**
          * @param value {@code null} for none; for a secret, a mark that only tells two secrets apart

@@ -1,57 +1,41 @@
 package io.raftkv.auth;
 
-import com.auth0.jwt.JWT;
-import com.auth0.jwt.JWTVerifier;
-import com.auth0.jwt.algorithms.Algorithm;
-import com.auth0.jwt.exceptions.IncorrectClaimException;
-import com.auth0.jwt.exceptions.JWTVerificationException;
-import com.auth0.jwt.exceptions.TokenExpiredException;
-import com.auth0.jwt.interfaces.DecodedJWT;
 import io.raftkv.auth.AuthException.AuthFailure;
 import io.raftkv.auth.Caller.Role;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.time.Clock;
-import java.util.Locale;
+import java.util.List;
 import java.util.Optional;
 
 /**
  * Turns the {@code Authorization} header of a request into a {@link Caller}: a JWT, an API key, or the token that the
- * members of a cluster share. Immutable, safe for any thread.
+ * members of a cluster share. Safe for any thread.
  */
 public final class Authenticator {
     private static final String SCHEME = "Bearer ";
 
     private final boolean enabled;
-    private final Optional<TokenVerifier> tokens;
-    private final Optional<byte[]> clusterToken;
+    private final Jwts jwts;
+    private final List<byte[]> clusterTokens;
     private final ApiKeys apiKeys;
 
-    private Authenticator(
-            boolean enabled, Optional<TokenVerifier> tokens, Optional<byte[]> clusterToken, ApiKeys apiKeys) {
+    private Authenticator(boolean enabled, Jwts jwts, List<String> clusterTokens, ApiKeys apiKeys) {
         this.enabled = enabled;
-        this.tokens = tokens;
-        this.clusterToken = clusterToken;
+        this.jwts = jwts;
+        this.clusterTokens = clusterTokens.stream()
+                .map(token -> token.getBytes(StandardCharsets.UTF_8))
+                .toList();
         this.apiKeys = apiKeys;
     }
 
     /** Access control is off: everybody may do everything. */
     public static Authenticator off() {
-        return new Authenticator(false, Optional.empty(), Optional.empty(), ApiKeys.NONE);
+        return new Authenticator(false, null, List.of(), ApiKeys.NONE);
     }
 
-    /**
-     * @param jwtSecret HS256 secret of at least 32 bytes; without one no JWT is accepted
-     * @param clusterToken shared by the members of a cluster
-     * @throws IllegalArgumentException if the secret is too short
-     */
-    public static Authenticator on(
-            Optional<String> jwtSecret, Optional<String> clusterToken, ApiKeys apiKeys, Clock clock) {
-        return new Authenticator(
-                true,
-                jwtSecret.map(secret -> new TokenVerifier(secret, clock)),
-                clusterToken.map(token -> token.getBytes(StandardCharsets.UTF_8)),
-                apiKeys);
+    /** @param clusterTokens shared by the members of a cluster: two while they change over to a new one */
+    public static Authenticator on(Jwts jwts, List<String> clusterTokens, ApiKeys apiKeys) {
+        return new Authenticator(true, jwts, clusterTokens, apiKeys);
     }
 
     public boolean enabled() {
@@ -82,8 +66,8 @@ public final class Authenticator {
         if (byKey.isPresent()) {
             return byKey.get();
         }
-        if (tokens.isPresent() && TokenVerifier.looksLikeToken(credential)) {
-            return tokens.get().verify(credential);
+        if (Jwts.looksLikeOne(credential)) {
+            return jwts.verify(credential);
         }
         throw new AuthException(AuthFailure.BAD_TOKEN, "these credentials are not valid here");
     }
@@ -112,8 +96,8 @@ public final class Authenticator {
 
     private boolean isClusterToken(String credential) {
         // MessageDigest.isEqual takes the same time wherever the two differ.
-        return clusterToken.isPresent()
-                && MessageDigest.isEqual(clusterToken.get(), credential.getBytes(StandardCharsets.UTF_8));
+        byte[] presented = credential.getBytes(StandardCharsets.UTF_8);
+        return clusterTokens.stream().anyMatch(token -> MessageDigest.isEqual(token, presented));
     }
 
     /** Looks up API keys. They are stored hashed, in a part of the state that no data request can name. */
@@ -129,86 +113,5 @@ public final class Authenticator {
          * @return empty when no key matches, or it has expired or was revoked
          */
         Optional<Caller> find(String presented);
-    }
-
-    /**
-     * Checks JSON Web Tokens (RFC 7519) signed with HS256. The algorithm is the one configured here, never the one that
-     * the token asks for (RFC 8725, section 3.1).
-     */
-    static final class TokenVerifier {
-        /** Shorter secrets could be guessed from one token (RFC 7518, section 3.2). */
-        static final int SECRET_BYTES_MIN = 32;
-
-        /** Longer tokens are not worth decoding; ours have some two hundred bytes. */
-        private static final int TOKEN_CHARS_MAX = 4096;
-
-        /**
-         * How far the clock of the token's issuer may be ahead of this node's (RFC 7519, section 4.1.5). It does not
-         * prolong a token: who renews it in time never meets its end.
-         */
-        private static final long CLOCKS_APART_SECONDS_MAX = 60;
-
-        private final JWTVerifier verifier;
-
-        TokenVerifier(String secret, Clock clock) {
-            byte[] bytes = secret.getBytes(StandardCharsets.UTF_8);
-            if (bytes.length < SECRET_BYTES_MIN) {
-                throw new IllegalArgumentException("auth.jwt_secret has " + bytes.length + " bytes, but needs at least "
-                        + SECRET_BYTES_MIN + "; make one with openssl rand -base64 48");
-            }
-            JWTVerifier.BaseVerification verification =
-                    (JWTVerifier.BaseVerification) JWT.require(Algorithm.HMAC256(bytes))
-                            .withClaimPresence("exp")
-                            .withClaimPresence("sub")
-                            .acceptIssuedAt(CLOCKS_APART_SECONDS_MAX)
-                            .acceptNotBefore(CLOCKS_APART_SECONDS_MAX);
-            this.verifier = verification.build(clock);
-        }
-
-        /** Whether {@code credential} has the shape of a token: three parts. */
-        static boolean looksLikeToken(String credential) {
-            int first = credential.indexOf('.');
-            return first > 0 && credential.indexOf('.', first + 1) > first;
-        }
-
-        Caller verify(String token) throws AuthException {
-            if (token.length() > TOKEN_CHARS_MAX) {
-                throw new AuthException(AuthFailure.BAD_TOKEN, "the token is too long to be one of this cluster's");
-            }
-            DecodedJWT decoded;
-            try {
-                decoded = verifier.verify(token);
-            } catch (TokenExpiredException e) {
-                throw new AuthException(AuthFailure.EXPIRED, "the token has expired");
-            } catch (IncorrectClaimException e) {
-                // Only these two are compared with anything but the end.
-                throw new AuthException(
-                        AuthFailure.BAD_TOKEN,
-                        "the token is not valid yet: its iat or nbf is more than " + CLOCKS_APART_SECONDS_MAX
-                                + " s ahead of this node's clock; check both clocks");
-            } catch (JWTVerificationException | IllegalArgumentException e) {
-                throw new AuthException(AuthFailure.BAD_TOKEN, "the token is not valid");
-            }
-            String subject = decoded.getSubject();
-            if (subject == null || subject.isBlank()) {
-                throw new AuthException(AuthFailure.BAD_TOKEN, "the token does not name its owner (claim sub)");
-            }
-            Role role = role(decoded.getClaim("role").asString())
-                    .orElseThrow(() -> new AuthException(
-                            AuthFailure.FORBIDDEN, "the token's claim role must be admin, write or read"));
-            return new Caller(subject, role);
-        }
-
-        private static Optional<Role> role(String claim) {
-            if (claim == null || !claim.equals(claim.toLowerCase(Locale.ROOT))) {
-                return Optional.empty();
-            }
-            return switch (claim) {
-                case "admin" -> Optional.of(Role.ADMIN);
-                case "write" -> Optional.of(Role.WRITE);
-                case "read" -> Optional.of(Role.READ);
-                default -> Optional.empty();
-            };
-        }
     }
 }

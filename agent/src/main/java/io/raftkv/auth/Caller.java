@@ -1,6 +1,8 @@
 package io.raftkv.auth;
 
 import io.raftkv.auth.Caller.Role;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Who sends a request, and what it may do.
@@ -36,6 +38,13 @@ public record Caller(String name, Role role, boolean clusterMember) {
         /** As it stands in tokens and documents. */
         public String label() {
             return label;
+        }
+
+        /** The role that a token can have under this label; empty for any other text, and for {@code null}. */
+        public static Optional<Role> ofToken(String label) {
+            return Stream.of(READ, WRITE, ADMIN)
+                    .filter(role -> role.label.equals(label))
+                    .findFirst();
         }
 
         /** Whether a caller with this role may use what needs {@code required}. */

@@ -90,8 +90,26 @@ public record AgentConfig(
         }
     }
 
+    /**
+     * @param jwtSecrets the one in use, and a second one that is accepted while they are changed
+     * @param clusterTokens in the same way
+     */
     public record Auth(
-            boolean enabled, Optional<Secret> jwtSecret, Optional<Secret> clusterToken, boolean publicStats) {}
+            boolean enabled,
+            List<Secret> jwtSecrets,
+            Optional<String> jwtAudience,
+            List<Secret> clusterTokens,
+            boolean publicStats) {
+        public Auth {
+            jwtSecrets = List.copyOf(jwtSecrets);
+            clusterTokens = List.copyOf(clusterTokens);
+        }
+
+        /** The one that this node shows to others. */
+        public Optional<Secret> clusterToken() {
+            return clusterTokens.stream().findFirst();
+        }
+    }
 
     /** @param clientAuth whether a client must present a certificate that the CA signed */
     public record Tls(

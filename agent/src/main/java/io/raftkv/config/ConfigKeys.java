@@ -152,11 +152,27 @@ final class ConfigKeys {
             "none",
             secret(JWT_SECRET_BYTES_MIN),
             "HS256 secret, at least 32 bytes; better set in `RAFTKV_JWT_SECRET` or `RAFTKV_JWT_SECRET_FILE`");
+    static final ConfigKey<Secret> JWT_SECRET_ALSO = derived(
+            "auth.jwt_secret_also",
+            "none",
+            secret(JWT_SECRET_BYTES_MIN),
+            "a second secret that is accepted but not used, while the secret is changed; better set in"
+                    + " `RAFTKV_JWT_SECRET_ALSO`");
+    static final ConfigKey<String> JWT_AUDIENCE = derived(
+            "auth.jwt_audience",
+            "none",
+            text -> text,
+            "a JWT is taken only if its claim `aud` names this; without it, the claim is ignored");
     static final ConfigKey<Secret> CLUSTER_TOKEN = derived(
             "auth.cluster_token",
             "from the JWT secret, if there is one",
             secret(CLUSTER_TOKEN_BYTES_MIN),
             "token that nodes use to join and to talk to each other; the same on all nodes, at least 16 bytes");
+    static final ConfigKey<Secret> CLUSTER_TOKEN_ALSO = derived(
+            "auth.cluster_token_also",
+            "from the second JWT secret, if there is one",
+            secret(CLUSTER_TOKEN_BYTES_MIN),
+            "a second token that is accepted but not used, while the token is changed");
     static final ConfigKey<Boolean> PUBLIC_STATS =
             key("auth.public_stats", "true", Values::bool, "`/stats` needs no token");
 
@@ -238,7 +254,8 @@ final class ConfigKeys {
             DATA_DIR, AUDIT_DIR, TLS_CERTIFICATE, TLS_KEY, TLS_CA, RAFT_TLS_CERTIFICATE, RAFT_TLS_KEY, RAFT_TLS_CA);
 
     /** Their bytes count, so nothing is taken off them. */
-    private static final Set<String> SECRETS = Set.of(JWT_SECRET.name(), CLUSTER_TOKEN.name());
+    private static final Set<String> SECRETS =
+            Set.of(JWT_SECRET.name(), JWT_SECRET_ALSO.name(), CLUSTER_TOKEN.name(), CLUSTER_TOKEN_ALSO.name());
 
     /** Keys that normally differ between the nodes of a cluster. */
     static final Set<ConfigKey<?>> PER_NODE = Set.of(

@@ -2,15 +2,13 @@ package io.raftkv.config;
 
 import static io.raftkv.config.ConfigKeys.*;
 
-import io.raftkv.check.Check.InvariantViolation;
+import io.raftkv.api.NodeApi.ConfigResponse;
 import io.raftkv.config.AgentConfig.Audit;
-import io.raftkv.config.AgentConfig.Auth;
 import io.raftkv.config.AgentConfig.Cache;
 import io.raftkv.config.AgentConfig.Limits;
 import io.raftkv.config.AgentConfig.ListenAddress;
 import io.raftkv.config.AgentConfig.Log;
 import io.raftkv.config.AgentConfig.Raft;
-import io.raftkv.config.AgentConfig.Secret;
 import io.raftkv.config.AgentConfig.Server;
 import io.raftkv.config.AgentConfig.Storage;
 import io.raftkv.config.AgentConfig.Tls;
@@ -21,25 +19,20 @@ import io.raftkv.config.EffectiveSettings.EffectiveSetting;
 import io.raftkv.config.InvalidConfigException.ConfigProblem;
 import io.raftkv.config.Settings.Setting;
 import io.raftkv.config.Settings.SettingSource;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /** Turns flags, environment, file and defaults into one checked configuration. Binds nothing, creates nothing. */
 public final class ConfigLoader {
     private static final String FLAGS = "command line";
     private static final String AUTO = "auto";
-    private static final String BYTE_ORDER_MARK = "\uFEFF";
     private static final long AUTO_MEMORY_BYTES_MAX = 2L << 30;
     private static final long MEMORY_BYTES_MIN = 128L << 20;
     private static final ValueParser<Long> MEMORY_SIZE = Values.size(MEMORY_BYTES_MIN, 1L << 40);
@@ -91,9 +84,8 @@ public final class ConfigLoader {
         AgentConfig config = config();
         if (strict || !host.hasServed(config.storage().dataDir())) {
             problems.addAll(doubts);
-        } else {
-            doubts.forEach(doubt -> warnings.add(doubt + ". Until then it is taken as by versions 1.0 and 1.1"));
         }
+        doubts.forEach(doubt -> warnings.add(doubt + ". Until then it is taken as by versions 1.0 and 1.1"));
         refuseProblems();
         if (config.limits().rateLimitPerSecond() > 0
                 && config.raft().enabled()
@@ -103,7 +95,11 @@ public final class ConfigLoader {
                             + "direct ones, and counts all clients of a follower as one client");
         }
         return new LoadedConfig(
-                config, warnings, sources.file(), EffectiveSettings.of(byKey, EffectiveSettings.derived(config)));
+                config,
+                warnings,
+                doubts.stream().map(ConfigProblem::toString).toList(),
+                sources.file(),
+                EffectiveSettings.of(byKey, EffectiveSettings.derived(config)));
     }
 
     private Map<String, Setting> read(ConfigSources sources) {
@@ -113,6 +109,7 @@ public final class ConfigLoader {
         byKey.putAll(flags(sources));
         settings = new Settings(byKey, problems);
         doubtTildes(byKey);
+        doubtSizes(byKey);
         return byKey;
     }
 
@@ -123,6 +120,17 @@ public final class ConfigLoader {
                         setting.values().stream().anyMatch(path -> path.equals("~") || path.startsWith("~/")))
                 .ifPresent(setting -> doubts.add(new ConfigProblem(
                         setting.origin(), key.name(), "~ is not the home directory here: write the full path"))));
+    }
+
+    private void doubtSizes(Map<String, Setting> byKey) {
+        for (ConfigKey<?> key : ConfigKeys.all()) {
+            Setting setting = byKey.get(key.name());
+            if (setting != null && (key.isSize() || key == MEMORY)) {
+                setting.values().stream()
+                        .flatMap(size -> Values.twoMeanings(size).stream())
+                        .forEach(words -> doubts.add(new ConfigProblem(setting.origin(), key.name(), words)));
+            }
+        }
     }
 
     private void refuseProblems() throws InvalidConfigException {
@@ -157,7 +165,7 @@ public final class ConfigLoader {
                 Wal.of(settings),
                 Cache.of(settings),
                 raft(addresses, httpAddr, advertiseHttp, scheme),
-                auth(),
+                new AuthSettings(settings, warnings).read(),
                 tls,
                 limits(),
                 Log.of(settings),
@@ -248,37 +256,6 @@ public final class ConfigLoader {
         }
     }
 
-    private Auth auth() {
-        Optional<Secret> jwtSecret = settings.optional(JWT_SECRET);
-        Auth auth = new Auth(
-                settings.value(AUTH_ENABLED),
-                jwtSecret,
-                settings.optional(CLUSTER_TOKEN).or(() -> jwtSecret.map(ClusterToken::derivedFrom)),
-                settings.value(PUBLIC_STATS));
-        warnOfMarksAround(JWT_SECRET);
-        warnOfMarksAround(CLUSTER_TOKEN);
-        if (auth.enabled() && !settings.isSet(JWT_SECRET)) {
-            settings.problem(
-                    AUTH_ENABLED,
-                    "is true, but there is no JWT secret: set " + EnvironmentSettings.JWT_SECRET + " or "
-                            + EnvironmentSettings.JWT_SECRET_FILE + ", at least 32 bytes");
-        }
-        if (!auth.enabled()) {
-            warnings.add(
-                    "auth.enabled is false: anyone who can reach the HTTP port can read, write and change the cluster");
-        }
-        return auth;
-    }
-
-    private void warnOfMarksAround(ConfigKey<Secret> key) {
-        String secret = settings.optional(key).map(Secret::value).orElse("");
-        if (!Values.bare(secret).equals(secret) || secret.startsWith(BYTE_ORDER_MARK)) {
-            warnings.add(key.name()
-                    + ": the quotes, blanks or byte order mark around it are part of the secret, as they were in"
-                    + " version 1.0.0. If you remove them, do so on all nodes, because members must agree on it");
-        }
-    }
-
     private Limits limits() {
         return new Limits(
                 settings.value(MAX_REQUEST_SIZE),
@@ -319,36 +296,37 @@ public final class ConfigLoader {
      * A configuration that can be used.
      *
      * @param warnings that do not keep an agent from starting
+     * @param doubts those of the warnings that would keep a new node from starting
      * @param file it was read from, if any
      * @param settings every key, with its value and where that comes from
      */
     public record LoadedConfig(
-            AgentConfig config, List<String> warnings, Optional<Path> file, List<EffectiveSetting> settings) {
+            AgentConfig config,
+            List<String> warnings,
+            List<String> doubts,
+            Optional<Path> file,
+            List<EffectiveSetting> settings) {
         public LoadedConfig {
             warnings = List.copyOf(warnings);
+            doubts = List.copyOf(doubts);
             settings = List.copyOf(settings);
         }
-    }
 
-    /**
-     * The token that agents show each other if none is configured. It is derived from the JWT secret, which all nodes
-     * share, so a cluster with {@code auth.enabled} needs no second secret. The JWT secret cannot be computed from it.
-     */
-    static final class ClusterToken {
-        private static final String ALGORITHM = "HmacSHA256";
-        private static final String PURPOSE = "raftkv cluster token, version 1";
-
-        private ClusterToken() {}
-
-        static Secret derivedFrom(Secret jwtSecret) {
-            try {
-                Mac mac = Mac.getInstance(ALGORITHM);
-                mac.init(new SecretKeySpec(jwtSecret.value().getBytes(StandardCharsets.UTF_8), ALGORITHM));
-                byte[] token = mac.doFinal(PURPOSE.getBytes(StandardCharsets.UTF_8));
-                return new Secret(HexFormat.of().formatHex(token));
-            } catch (GeneralSecurityException e) {
-                throw new InvariantViolation("every Java platform has " + ALGORITHM, e);
-            }
+        /** As others may see it: of a secret, only its mark. */
+        public ConfigResponse response() {
+            return new ConfigResponse(
+                    config.raft().nodeId(),
+                    file.map(path -> path.toAbsolutePath().normalize().toString())
+                            .orElse(null),
+                    settings.stream()
+                            .map(setting -> new ConfigResponse.Setting(
+                                    setting.key(),
+                                    setting.value().orElse(null),
+                                    setting.source().name().toLowerCase(Locale.ROOT),
+                                    setting.origin(),
+                                    setting.perNode()))
+                            .toList(),
+                    doubts);
         }
     }
 }

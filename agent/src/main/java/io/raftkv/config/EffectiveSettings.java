@@ -44,6 +44,9 @@ public final class EffectiveSettings {
                 ConfigKeys.ADVERTISE_ADDR, config.raft().advertiseAddr()));
         derived.put(ConfigKeys.AUDIT_DIR, config.audit().dir().toString());
         config.auth().clusterToken().ifPresent(token -> derived.put(ConfigKeys.CLUSTER_TOKEN, SettingText.mark(token)));
+        config.auth().clusterTokens().stream()
+                .skip(1)
+                .forEach(token -> derived.put(ConfigKeys.CLUSTER_TOKEN_ALSO, SettingText.mark(token)));
         return derived;
     }
 

@@ -23,9 +23,10 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Settings from {@code RAFTKV_<SECTION>__<KEY>}, and the secret in its own two variables. Empty means not set. */
+/** Settings from {@code RAFTKV_<SECTION>__<KEY>}, and the secrets in variables of their own. Empty means not set. */
 final class EnvironmentSettings {
     static final String JWT_SECRET = "RAFTKV_JWT_SECRET";
+    static final String JWT_SECRET_ALSO = "RAFTKV_JWT_SECRET_ALSO";
     static final String JWT_SECRET_FILE = "RAFTKV_JWT_SECRET_FILE";
 
     /** A line of a file of variables, such as the one that the package brings. */
@@ -65,6 +66,11 @@ final class EnvironmentSettings {
             settings.put(key.name(), new Setting(values, SettingSource.ENVIRONMENT, variable, written));
         });
         readSecret(environment, settings, problems, doubts);
+        String also = environment.getOrDefault(JWT_SECRET_ALSO, "");
+        if (!Values.bare(also).isEmpty()) {
+            settings.put(
+                    ConfigKeys.JWT_SECRET_ALSO.name(), Setting.of(also, SettingSource.ENVIRONMENT, JWT_SECRET_ALSO));
+        }
         return settings;
     }
 

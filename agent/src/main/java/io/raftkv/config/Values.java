@@ -26,6 +26,7 @@ import java.util.regex.Pattern;
  */
 public final class Values {
     private static final Pattern SIZE = Pattern.compile("(\\d{1,18}(?:\\.\\d{1,9})?)\\s*([A-Za-z]*)");
+    private static final Pattern GROUPED_SIZE = Pattern.compile("([1-9]\\d{0,2}\\.\\d{3})\\s*([A-Za-z]*)");
     private static final Pattern DURATION_PART = Pattern.compile("\\s*(\\d{1,12})\\s*([A-Za-z]+)");
     private static final Pattern NODE_ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
     private static final BigDecimal LONG_MAX = BigDecimal.valueOf(Long.MAX_VALUE);
@@ -122,6 +123,20 @@ public final class Values {
         } catch (ArithmeticException e) {
             throw new IllegalArgumentException("'" + text + "' is not a whole number of bytes", e);
         }
+    }
+
+    /** For a size such as {@code 1.000 MB}, whose dot separates thousands in much of the world: what to write instead. */
+    public static Optional<String> twoMeanings(String size) {
+        Matcher matcher = GROUPED_SIZE.matcher(size.strip());
+        if (!matcher.matches()) {
+            return Optional.empty();
+        }
+        String number = matcher.group(1);
+        String fraction = number.endsWith("0")
+                ? new BigDecimal(number).stripTrailingZeros().toPlainString()
+                : number + "0";
+        return Optional.of("'" + size + "' can mean two things: write " + number.replace(".", "") + matcher.group(2)
+                + " or " + fraction + matcher.group(2));
     }
 
     static String shownSize(long bytes) {

@@ -3,8 +3,11 @@ package io.raftkv.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.AuditResponse.AuditEntry;
 import io.raftkv.api.Json;
+import io.raftkv.api.Problem;
 import io.raftkv.audit.AuditFiles;
 import io.raftkv.auth.Caller.Role;
+import io.raftkv.check.ProblemWords;
+import io.raftkv.check.ServiceSandbox;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.http.ClusterEndpoints.LeaseEndpoints;
 import io.raftkv.http.LeaderClient.ForwardedBy;
@@ -51,6 +54,7 @@ final class AuditTrail {
     private final LongAdder written;
     private final LongAdder lost;
     private volatile String failure;
+    private volatile String remedy;
     private volatile boolean unforced;
 
     /** @param mark by which members prove who they are */
@@ -161,12 +165,13 @@ final class AuditTrail {
         if (failure == null) {
             LOG.error("{} dir={} error={}", what, files.directory(), e.toString());
         }
-        failure = what + ": " + e + "; lines that could not be written are in the agent's log";
+        failure = what + ": " + ProblemWords.of(e) + "; lines that could not be written are in the agent's log";
+        remedy = ServiceSandbox.remedy(files.directory(), e).orElse(null);
     }
 
     /** The problem that health reports, if there is one. */
-    Optional<String> problem() {
-        return Optional.ofNullable(failure);
+    Optional<Problem> problem() {
+        return Optional.ofNullable(failure).map(words -> new Problem(Problem.AUDIT, words, remedy));
     }
 
     /**

@@ -18,7 +18,6 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -277,20 +276,21 @@ final class LeaderClient implements AutoCloseable {
         private static final String ALGORITHM = "HmacSHA256";
         private static final String PURPOSE = "raftkv forwarded request, version 1";
 
-        private final Optional<String> proof;
+        private final List<String> proofs;
 
-        private ForwardingMark(Optional<String> proof) {
-            this.proof = proof;
+        private ForwardingMark(List<String> proofs) {
+            this.proofs = proofs;
         }
 
-        /** @param clusterToken shared by the members; without it, no mark proves anything */
-        static ForwardingMark of(Optional<Secret> clusterToken) {
-            return new ForwardingMark(clusterToken.map(ForwardingMark::proof));
+        /** @param clusterTokens shared by the members, the one in use first; without any, no mark proves anything */
+        static ForwardingMark of(List<Secret> clusterTokens) {
+            return new ForwardingMark(
+                    clusterTokens.stream().map(ForwardingMark::proof).toList());
         }
 
         /** What this node sends with a request that it forwards. */
         String value() {
-            return proof.orElse(UNPROVEN);
+            return canProve() ? proofs.get(0) : UNPROVEN;
         }
 
         /** Whether these headers claim to be from a forwarded request. */
@@ -300,7 +300,7 @@ final class LeaderClient implements AutoCloseable {
 
         /** Whether the members share a secret that outsiders do not have. */
         boolean canProve() {
-            return proof.isPresent();
+            return !proofs.isEmpty();
         }
 
         /** Whether a member of this cluster forwarded the request, and so has already admitted it. */
@@ -308,9 +308,9 @@ final class LeaderClient implements AutoCloseable {
             String sent = headers.get(HEADER);
             // MessageDigest.isEqual takes the same time wherever the two differ.
             return sent != null
-                    && proof.isPresent()
-                    && MessageDigest.isEqual(
-                            proof.get().getBytes(StandardCharsets.UTF_8), sent.getBytes(StandardCharsets.UTF_8));
+                    && proofs.stream()
+                            .anyMatch(proof -> MessageDigest.isEqual(
+                                    proof.getBytes(StandardCharsets.UTF_8), sent.getBytes(StandardCharsets.UTF_8)));
         }
 
         private static String proof(Secret clusterToken) {

@@ -9,7 +9,6 @@ import io.raftkv.api.NodeApi.HealthResponse;
 import io.raftkv.api.Problem;
 import io.raftkv.check.Daemon;
 import io.raftkv.config.ConfigLoader.LoadedConfig;
-import io.raftkv.config.EffectiveSettings.EffectiveSetting;
 import io.raftkv.metrics.SnapshotMetrics;
 import io.raftkv.metrics.SnapshotMetrics.Trigger;
 import io.raftkv.node.NodeService;
@@ -136,21 +135,7 @@ final class NodeEndpoints {
         private final ConfigResponse response;
 
         ConfigEndpoint(LoadedConfig loaded) {
-            response = new ConfigResponse(
-                    loaded.config().raft().nodeId(),
-                    loaded.file()
-                            .map(file -> file.toAbsolutePath().normalize().toString())
-                            .orElse(null),
-                    loaded.settings().stream().map(ConfigEndpoint::view).toList());
-        }
-
-        private static ConfigResponse.Setting view(EffectiveSetting setting) {
-            return new ConfigResponse.Setting(
-                    setting.key(),
-                    setting.value().orElse(null),
-                    setting.source().name().toLowerCase(Locale.ROOT),
-                    setting.origin(),
-                    setting.perNode());
+            response = loaded.response();
         }
 
         void get(Exchange exchange) {

@@ -85,7 +85,7 @@ final class ServerAssembly {
         this.inFlight = new InFlight(config.limits().requestTimeout());
         this.drain = new DrainEndpoints(node, cluster, inFlight, timer);
         this.slow = new SlowOperations(config.log().slowThreshold());
-        this.mark = ForwardingMark.of(config.auth().clusterToken());
+        this.mark = ForwardingMark.of(config.auth().clusterTokens());
         this.audit = config.audit().enabled()
                 ? new AuditTrail(config.audit(), node.nodeId(), mark, metrics, System::nanoTime)
                 : null;
@@ -170,12 +170,12 @@ final class ServerAssembly {
     /** The node's own, and what an operator should know though the node is well. */
     private HealthResponse health() {
         HealthResponse own = node.health();
-        Optional<String> problem = audit == null ? Optional.empty() : audit.problem();
+        Optional<Problem> problem = audit == null ? Optional.empty() : audit.problem();
         if (problem.isEmpty()) {
             return own;
         }
         List<Problem> problems = new ArrayList<>(own.problems());
-        problems.add(new Problem(Problem.AUDIT, problem.get()));
+        problems.add(problem.get());
         String status = own.status().equals("healthy") ? "degraded" : own.status();
         return HealthResponse.of(status, own.nodeId(), problems, own.votes());
     }

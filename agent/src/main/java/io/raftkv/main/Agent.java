@@ -3,6 +3,7 @@ package io.raftkv.main;
 import io.raftkv.api.NodeApi.VersionResponse;
 import io.raftkv.auth.Authenticator;
 import io.raftkv.auth.Authenticator.ApiKeys;
+import io.raftkv.auth.Jwts;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.AgentConfig.Secret;
 import io.raftkv.config.ConfigLoader.LoadedConfig;
@@ -39,6 +40,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -110,13 +112,7 @@ final class Agent {
         RunningNode node = RunningNode.start(
                 parts, JraftEngine::start, contacts, new MeteredNode(metrics), version(self, build), fatal);
         HttpServer http = HttpServer.start(
-                loaded,
-                node.keyValues(),
-                node.cluster(),
-                node.leases(),
-                node.status(),
-                authenticator(config, token),
-                metrics);
+                loaded, node.keyValues(), node.cluster(), node.leases(), node.status(), authenticator(config), metrics);
         log.info(
                 "agent started node_id={} http_port={} raft_address={} cluster={} epoch={} version={} engine={}",
                 self.nodeId(),
@@ -170,7 +166,7 @@ final class Agent {
     /**
      * The client for hellos and joins. Over TLS it uses the certificates of {@code tls.*}, like forwarded requests do.
      */
-    private static HttpClient startedClient(AgentConfig.Tls tls) throws IOException {
+    static HttpClient startedClient(AgentConfig.Tls tls) throws IOException {
         ClientConnector connector = new ClientConnector();
         connector.setSslContextFactory(tls.enabled() ? TlsSetup.load(tls).client() : new UnconfiguredTls());
         HttpClient client = new HttpClient(new HttpClientTransportOverHTTP(connector));
@@ -205,11 +201,18 @@ final class Agent {
         return prepared.state(disk, config.storage().dataDir().resolve("state"), options);
     }
 
-    private static Authenticator authenticator(AgentConfig config, Optional<String> clusterToken) {
+    private static Authenticator authenticator(AgentConfig config) {
         return config.auth().enabled()
-                ? Authenticator.on(
-                        config.auth().jwtSecret().map(Secret::value), clusterToken, ApiKeys.NONE, Clock.systemUTC())
+                ? Authenticator.on(jwts(config), texts(config.auth().clusterTokens()), ApiKeys.NONE)
                 : Authenticator.off();
+    }
+
+    static Jwts jwts(AgentConfig config) {
+        return new Jwts(texts(config.auth().jwtSecrets()), config.auth().jwtAudience(), Clock.systemUTC());
+    }
+
+    private static List<String> texts(List<Secret> secrets) {
+        return secrets.stream().map(Secret::value).toList();
     }
 
     private static VersionResponse version(NodeIdentity self, BuildInfo build) {

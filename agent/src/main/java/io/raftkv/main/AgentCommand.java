@@ -19,7 +19,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code raftkv-agent}: runs a node, or checks a configuration, or works on a stopped node ({@code offline}). */
+/** {@code raftkv-agent}: runs a node, or checks a configuration. Its subcommands are added in {@link Main}. */
 @Command(
         name = "raftkv-agent",
         description = "Runs one node of a RaftKV cluster.",
@@ -42,6 +42,11 @@ final class AgentCommand implements Callable<Integer> {
 
     @Option(names = "--validate", description = "Check the configuration, report every problem, and exit.")
     private boolean validate;
+
+    @Option(
+            names = "--settings",
+            description = "Print the settings that a start would use, as JSON and without secrets, and exit.")
+    private boolean printSettings;
 
     @Option(
             names = "--formats",
@@ -107,6 +112,10 @@ final class AgentCommand implements Callable<Integer> {
             spec.commandLine().getOut().println("configuration is valid");
             return AgentExitCode.OK.value();
         }
+        if (printSettings) {
+            spec.commandLine().getOut().println(Json.mapper().writeValueAsString(loaded.response()));
+            return AgentExitCode.OK.value();
+        }
         if (throwaway && loaded.config().raft().enabled()) {
             err.println(
                     "raftkv-agent: --throwaway needs raft.enabled: false, because members of a cluster contact each other");
@@ -117,9 +126,14 @@ final class AgentCommand implements Callable<Integer> {
 
     /** What the command line, the environment and the file say. */
     ConfigSources sources() {
-        Optional<Path> file = Optional.ofNullable(config);
-        return new ConfigSources(
-                flags(), validate ? EnvironmentFile.beside(file, System.getenv()) : System.getenv(), file);
+        return sources(
+                validate || printSettings
+                        ? EnvironmentFile.beside(Optional.ofNullable(config), System.getenv())
+                        : System.getenv());
+    }
+
+    ConfigSources sources(Map<String, String> environment) {
+        return new ConfigSources(flags(), environment, Optional.ofNullable(config));
     }
 
     private Map<String, String> flags() {

@@ -2,7 +2,9 @@ package io.raftkv.main;
 
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.check.UnreadableText;
+import io.raftkv.config.Values;
 import io.raftkv.offline.OfflineCommand;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine;
@@ -24,6 +26,14 @@ public final class Main {
         }
     }
 
+    private static Duration duration(String text) {
+        try {
+            return Values.duration(text);
+        } catch (IllegalArgumentException e) {
+            throw new CommandLine.TypeConversionException(e.getMessage());
+        }
+    }
+
     /** @param arguments only what they need is built */
     static CommandLine commandLine(List<String> arguments) {
         AgentCommand agent = new AgentCommand();
@@ -32,6 +42,9 @@ public final class Main {
                         arguments.contains(OfflineCommand.NAME)
                                 ? OfflineCommand.forArguments(arguments)
                                 : new OfflineCommand())
+                .addSubcommand(new TokenCommand())
+                .addSubcommand(new InTurnCommand())
+                .registerConverter(Duration.class, Main::duration)
                 .setExecutionStrategy(parsed -> {
                     if (agent.isThrowaway()) {
                         InputWatch.start(

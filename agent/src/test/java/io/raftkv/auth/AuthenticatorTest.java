@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.auth.AuthException.AuthFailure;
-import io.raftkv.auth.Authenticator.ApiKeys;
 import io.raftkv.auth.Caller.Role;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -20,10 +20,9 @@ final class AuthenticatorTest {
     private static final String CLUSTER_TOKEN = "the-token-of-the-cluster";
 
     private final Authenticator authenticator = Authenticator.on(
-            Optional.of(Tokens.SECRET),
-            Optional.of(CLUSTER_TOKEN),
-            key -> key.equals("key-1") ? Optional.of(new Caller("backup", Role.READ)) : Optional.empty(),
-            Tokens.CLOCK);
+            new Jwts(List.of(Tokens.SECRET), Optional.empty(), Tokens.CLOCK),
+            List.of(CLUSTER_TOKEN),
+            key -> key.equals("key-1") ? Optional.of(new Caller("backup", Role.READ)) : Optional.empty());
 
     static Stream<Arguments> bad() {
         String[] parts = GOOD.split("\\.");
@@ -65,6 +64,10 @@ final class AuthenticatorTest {
                         "no expiry",
                         AuthFailure.BAD_TOKEN,
                         token(HEADER, "{\"sub\":\"ann\",\"role\":\"admin\"}", Tokens.SECRET)),
+                bad(
+                        "expiry null",
+                        AuthFailure.BAD_TOKEN,
+                        token(HEADER, "{\"sub\":\"ann\",\"role\":\"admin\",\"exp\":null}", Tokens.SECRET)),
                 bad(
                         "expiry no number",
                         AuthFailure.BAD_TOKEN,
@@ -200,13 +203,5 @@ final class AuthenticatorTest {
         Authenticator off = Authenticator.off();
         off.authorize(off.authenticate(null), Role.ADMIN, false);
         off.authorize(off.authenticate("Bearer nonsense"), Role.ADMIN, false);
-    }
-
-    @Test
-    void shouldRefuseASecretThatCouldBeGuessed() {
-        assertThatThrownBy(() ->
-                        Authenticator.on(Optional.of("x".repeat(31)), Optional.empty(), ApiKeys.NONE, Tokens.CLOCK))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("32");
     }
 }

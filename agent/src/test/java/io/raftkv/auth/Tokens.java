@@ -6,6 +6,8 @@ import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -16,6 +18,12 @@ public final class Tokens {
     static final long FUTURE = 1_800_003_600L;
 
     private Tokens() {}
+
+    /** Takes the good tokens of this class, and these from members. */
+    public static Authenticator authenticator(String... clusterTokens) {
+        return Authenticator.on(
+                new Jwts(List.of(SECRET), Optional.empty(), CLOCK), List.of(clusterTokens), Authenticator.ApiKeys.NONE);
+    }
 
     /** A good token. */
     public static String of(String role) {

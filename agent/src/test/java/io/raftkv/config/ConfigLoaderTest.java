@@ -83,7 +83,8 @@ class ConfigLoaderTest {
                 accepted =
                         e.problems().stream().noneMatch(problem -> problem.key().equals(key.name()));
             }
-            boolean anyText = List.of("auth.cluster_token").contains(key.name());
+            boolean anyText = List.of("auth.cluster_token", "auth.cluster_token_also", "auth.jwt_audience")
+                    .contains(key.name());
             assertThat(accepted).as(key.name()).isEqualTo(anyText);
         }
     }
@@ -246,7 +247,7 @@ class ConfigLoaderTest {
     void shouldReadTheJwtSecretFromVariableOrFile() throws Exception {
         environment.put("RAFTKV_JWT_SECRET", SECRET);
         AgentConfig config = load("auth: {enabled: true}").config();
-        assertThat(config.auth().jwtSecret().orElseThrow().value()).isEqualTo(SECRET);
+        assertThat(config.auth().jwtSecrets().get(0).value()).isEqualTo(SECRET);
         assertThat(config.toString()).doesNotContain(SECRET);
         Path file = Files.writeString(directory.resolve("secret"), SECRET + "\n");
         environment.clear();
@@ -254,8 +255,8 @@ class ConfigLoaderTest {
         assertThat(load("auth: {enabled: true}")
                         .config()
                         .auth()
-                        .jwtSecret()
-                        .orElseThrow()
+                        .jwtSecrets()
+                        .get(0)
                         .value())
                 .isEqualTo(SECRET);
     }
@@ -333,6 +334,7 @@ class ConfigLoaderTest {
         "RAFTKV_AUTH_ENABLED, true, write RAFTKV_AUTH__ENABLED",
         "raftkv_auth__enabled, true, write RAFTKV_AUTH__ENABLED",
         "RAFTKV_STORAGE__DATA_DIR, ~/data, ~ is not the home directory here",
+        "RAFTKV_STORAGE__RESERVE, 1.000 MB, can mean two things: write 1000MB or 1MB",
         "RAFTKV_JWT_SECRET_FILE, packaged, has comments or variables"
     })
     void shouldRefuseWhatWasMisreadUnlessTheNodeHasServedWithIt(String variable, String value, String problem)
@@ -344,6 +346,7 @@ class ConfigLoaderTest {
         host.served = true;
 
         assertThat(load().warnings()).anySatisfy(warning -> assertThat(warning).contains(problem));
+        assertThat(load().response().doubts()).singleElement().asString().contains(problem);
         assertThatThrownBy(() -> ConfigLoader.check(new ConfigSources(flags, environment, Optional.empty())))
                 .hasMessageContaining(problem);
     }
@@ -360,8 +363,8 @@ class ConfigLoaderTest {
         assertThat(ConfigLoader.load(new ConfigSources(Map.of(), all, Optional.of(config)), host)
                         .config()
                         .auth()
-                        .jwtSecret())
-                .isPresent();
+                        .jwtSecrets())
+                .hasSize(1);
     }
 
     @Test

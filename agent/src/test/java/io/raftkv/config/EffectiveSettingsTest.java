@@ -87,7 +87,10 @@ final class EffectiveSettingsTest {
                         "raft.tls.key",
                         "raft.tls.ca",
                         "auth.jwt_secret",
+                        "auth.jwt_secret_also",
+                        "auth.jwt_audience",
                         "auth.cluster_token",
+                        "auth.cluster_token_also",
                         "tls.certificate",
                         "tls.key",
                         "tls.ca");

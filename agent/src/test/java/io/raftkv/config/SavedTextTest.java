@@ -81,7 +81,7 @@ class SavedTextTest {
     @ValueSource(strings = {"\"" + SECRET + "\"", SECRET + "\r", " " + SECRET})
     void shouldKeepEveryByteOfASecretAndWarn(String secret) throws Exception {
         LoadedConfig loaded = load(Map.of("RAFTKV_JWT_SECRET", secret, "RAFTKV_AUTH__CLUSTER_TOKEN", secret));
-        assertThat(loaded.config().auth().jwtSecret().orElseThrow().value()).isEqualTo(secret);
+        assertThat(loaded.config().auth().jwtSecrets().get(0).value()).isEqualTo(secret);
         assertThat(loaded.config().auth().clusterToken().orElseThrow().value()).isEqualTo(secret);
         assertThat(loaded.warnings())
                 .anyMatch(warning -> warning.startsWith("auth.jwt_secret: the quotes"))
@@ -94,11 +94,11 @@ class SavedTextTest {
         Path file = Files.write(
                 directory.resolve("secret"), ("\uFEFF\"" + SECRET + "\"\r\n").getBytes(StandardCharsets.UTF_16LE));
         LoadedConfig loaded = load(Map.of("RAFTKV_JWT_SECRET_FILE", file.toString()));
-        assertThat(loaded.config().auth().jwtSecret().orElseThrow().value()).isEqualTo(SECRET);
+        assertThat(loaded.config().auth().jwtSecrets().get(0).value()).isEqualTo(SECRET);
         assertThat(loaded.warnings()).noneMatch(warning -> warning.startsWith("auth.jwt_secret"));
         Files.writeString(file, "\uFEFF" + SECRET + "\r\n");
         loaded = load(Map.of("RAFTKV_JWT_SECRET_FILE", file.toString()));
-        assertThat(loaded.config().auth().jwtSecret().orElseThrow().value()).isEqualTo("\uFEFF" + SECRET);
+        assertThat(loaded.config().auth().jwtSecrets().get(0).value()).isEqualTo("\uFEFF" + SECRET);
         assertThat(loaded.warnings()).anyMatch(warning -> warning.startsWith("auth.jwt_secret"));
     }
 

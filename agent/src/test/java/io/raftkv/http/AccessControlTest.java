@@ -2,14 +2,11 @@ package io.raftkv.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.auth.Authenticator;
-import io.raftkv.auth.Authenticator.ApiKeys;
 import io.raftkv.auth.Caller.Role;
 import io.raftkv.auth.Tokens;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -51,8 +48,7 @@ final class AccessControlTest {
 
     @BeforeAll
     static void start() throws IOException {
-        SERVER.authenticator =
-                Authenticator.on(Optional.of(Tokens.SECRET), Optional.of(CLUSTER_TOKEN), ApiKeys.NONE, Tokens.CLOCK);
+        SERVER.authenticator = Tokens.authenticator(CLUSTER_TOKEN);
         SERVER.start();
     }
 
@@ -112,8 +108,7 @@ final class AccessControlTest {
     @Test
     void shouldCloseStatsWhenTheyAreNotPublic() throws IOException {
         try (TestServer closed = new TestServer()) {
-            closed.authenticator =
-                    Authenticator.on(Optional.of(Tokens.SECRET), Optional.empty(), ApiKeys.NONE, Tokens.CLOCK);
+            closed.authenticator = Tokens.authenticator();
             closed.publicStats = false;
             closed.start();
             try (RawClient client = closed.client()) {

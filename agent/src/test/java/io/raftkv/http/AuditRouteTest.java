@@ -7,8 +7,6 @@ import io.raftkv.api.AuditResponse.AuditEntry;
 import io.raftkv.api.ClusterApi.LeaderResponse;
 import io.raftkv.api.Json;
 import io.raftkv.audit.AuditFiles;
-import io.raftkv.auth.Authenticator;
-import io.raftkv.auth.Authenticator.ApiKeys;
 import io.raftkv.auth.Tokens;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.http.AuditTrail.AuditTarget;
@@ -93,8 +91,7 @@ final class AuditRouteTest {
     @Test
     void shouldSayWhoDidWhatForWhichOperationAndNoMore() throws IOException {
         TestServer server = new TestServer();
-        server.authenticator = Authenticator.on(
-                Optional.of(Tokens.SECRET), Optional.of("the-token-of-the-cluster"), ApiKeys.NONE, Tokens.CLOCK);
+        server.authenticator = Tokens.authenticator("the-token-of-the-cluster");
         start(server);
         String token = Tokens.of("admin");
 
@@ -135,8 +132,7 @@ final class AuditRouteTest {
     @Test
     void shouldWriteDownWhoWasTurnedAwayFromAnAdministratorsRoute() throws IOException {
         TestServer server = new TestServer();
-        server.authenticator = Authenticator.on(
-                Optional.of(Tokens.SECRET), Optional.of("the-token-of-the-cluster"), ApiKeys.NONE, Tokens.CLOCK);
+        server.authenticator = Tokens.authenticator("the-token-of-the-cluster");
         start(server);
 
         send(server, "POST", "/cluster/remove", REMOVE);
@@ -157,8 +153,7 @@ final class AuditRouteTest {
     @Test
     void shouldNotLetManyOfOneKindKeepAnythingElseOut() throws IOException {
         TestServer server = new TestServer();
-        server.authenticator = Authenticator.on(
-                Optional.of(Tokens.SECRET), Optional.of("the-token-of-the-cluster"), ApiKeys.NONE, Tokens.CLOCK);
+        server.authenticator = Tokens.authenticator("the-token-of-the-cluster");
         start(server);
         for (int i = 0; i < 200; i++) {
             send(server, "POST", "/cluster/remove", REMOVE);

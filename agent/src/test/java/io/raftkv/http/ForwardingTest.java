@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ClusterApi.LeaderResponse;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.auth.Authenticator;
-import io.raftkv.auth.Authenticator.ApiKeys;
 import io.raftkv.auth.Tokens;
 import io.raftkv.command.Bytes;
 import io.raftkv.config.AgentConfig;
@@ -213,7 +211,7 @@ final class ForwardingTest {
     @Test
     void shouldNotBelieveAClientThatItsRequestWasForwarded() throws IOException {
         limitTheLeader(Optional.of(MEMBERS_TOKEN), Optional.of(MEMBERS_TOKEN));
-        String ofOthers = ForwardingMark.of(Optional.of(new AgentConfig.Secret("the token of other members")))
+        String ofOthers = ForwardingMark.of(List.of(new AgentConfig.Secret("the token of other members")))
                 .value();
         for (String forged : List.of("1", "true", "", MEMBERS_TOKEN, ofOthers)) {
             try (RawClient client = leader.client()) {
@@ -263,8 +261,7 @@ final class ForwardingTest {
     void shouldPassCredentialsOn() throws IOException {
         leader.close();
         leader = new TestServer();
-        leader.authenticator =
-                Authenticator.on(Optional.of(Tokens.SECRET), Optional.empty(), ApiKeys.NONE, Tokens.CLOCK);
+        leader.authenticator = Tokens.authenticator();
         leader.start();
         pointTo(Optional.of(leader.url()));
         try (RawClient client = follower.client()) {

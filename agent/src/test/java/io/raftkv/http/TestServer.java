@@ -42,7 +42,8 @@ final class TestServer implements AutoCloseable {
     }
 
     LoadedConfig loaded() {
-        return new LoadedConfig(config(), List.of(), Optional.of(Path.of("/etc/raftkv/config.yaml")), settings);
+        return new LoadedConfig(
+                config(), List.of(), List.of(), Optional.of(Path.of("/etc/raftkv/config.yaml")), settings);
     }
 
     private AgentConfig config() {
@@ -56,8 +57,9 @@ final class TestServer implements AutoCloseable {
                         false, "node1", any, "127.0.0.1:7000", List.of(), false, 0, Duration.ofSeconds(1), tls),
                 new AgentConfig.Auth(
                         authenticator.enabled(),
+                        List.of(),
                         Optional.empty(),
-                        clusterToken.map(AgentConfig.Secret::new),
+                        clusterToken.map(AgentConfig.Secret::new).stream().toList(),
                         publicStats),
                 tls,
                 limits,

@@ -1,5 +1,6 @@
 package io.raftkv.node.start;
 
+import io.raftkv.check.ServiceSandbox;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -49,7 +50,7 @@ public final class DirectoryLock implements AutoCloseable {
         } catch (IOException e) {
             throw new StartRefusedException(
                     "cannot write to the data directory " + dataDirectory + ": " + e.getMessage(),
-                    "check the disk that holds it (dmesg, df, mount)");
+                    ServiceSandbox.remedy(dataDirectory, e).orElse("check the disk that holds it (dmesg, df, mount)"));
         }
     }
 

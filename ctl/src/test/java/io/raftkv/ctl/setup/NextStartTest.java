@@ -17,7 +17,7 @@ final class NextStartTest {
 
     private static Optional<ConfigResponse> running(String value, String source) {
         Setting setting = new Setting(KEY, value, source, "somewhere", false);
-        return Optional.of(new ConfigResponse("node1", "/etc/raftkv/config.yaml", List.of(setting)));
+        return Optional.of(new ConfigResponse("node1", "/etc/raftkv/config.yaml", List.of(setting), List.of()));
     }
 
     private static Optional<ConfigFile> written(String text) {

@@ -289,7 +289,7 @@ public final class FakeAgent {
     }
 
     private ConfigResponse configuration() {
-        return new ConfigResponse(id, configFile, List.copyOf(settings.values()));
+        return new ConfigResponse(id, configFile, List.copyOf(settings.values()), List.of());
     }
 
     private String state() {

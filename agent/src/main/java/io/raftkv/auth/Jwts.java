@@ -1,0 +1,157 @@
+package io.raftkv.auth;
+
+import com.auth0.jwt.JWT;
+import com.auth0.jwt.JWTCreator;
+import com.auth0.jwt.JWTVerifier;
+import com.auth0.jwt.RegisteredClaims;
+import com.auth0.jwt.algorithms.Algorithm;
+import com.auth0.jwt.exceptions.IncorrectClaimException;
+import com.auth0.jwt.exceptions.JWTVerificationException;
+import com.auth0.jwt.exceptions.SignatureVerificationException;
+import com.auth0.jwt.exceptions.TokenExpiredException;
+import com.auth0.jwt.interfaces.DecodedJWT;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.raftkv.auth.AuthException.AuthFailure;
+import io.raftkv.auth.Caller.Role;
+import io.raftkv.check.Sha256;
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Signs and checks JSON Web Tokens (RFC 7519) with HS256. The algorithm is the one configured here, never the one that the
+ * token asks for (RFC 8725, section 3.1). Safe for any thread.
+ */
+public final class Jwts {
+    /** Shorter secrets could be guessed from one token (RFC 7518, section 3.2). */
+    private static final int SECRET_BYTES_MIN = 32;
+
+    /** Longer tokens are not worth decoding; ours have some two hundred bytes. */
+    private static final int TOKEN_CHARS_MAX = 4096;
+
+    /**
+     * How far the clock of the token's issuer may be ahead of this node's (RFC 7519, section 4.1.5). It does not prolong a
+     * token: who renews it in time never meets its end.
+     */
+    private static final long CLOCKS_APART_SECONDS_MAX = 60;
+
+    private static final int REMEMBERED_MAX = 10_000;
+    private static final String ROLE = "role";
+
+    private final List<Algorithm> algorithms;
+    private final List<JWTVerifier> verifiers;
+    private final Optional<String> audience;
+    private final Clock clock;
+    /** By the hash of the token. To verify one takes longer than to serve a read, and clients send the same for months. */
+    private final Cache<String, Verified> verified = Caffeine.newBuilder()
+            .maximumSize(REMEMBERED_MAX)
+            .executor(Runnable::run)
+            .build();
+
+    private record Verified(Caller caller, long expiresSeconds) {}
+
+    /**
+     * @param secrets of at least 32 bytes: the first one signs, and all are accepted
+     * @param audience what the claim {@code aud} has to name; without one, the claim is ignored
+     * @throws IllegalArgumentException if a secret is too short
+     */
+    public Jwts(List<String> secrets, Optional<String> audience, Clock clock) {
+        this.audience = audience;
+        this.clock = clock;
+        this.algorithms = secrets.stream().map(Jwts::algorithm).toList();
+        this.verifiers = algorithms.stream().map(this::verifier).toList();
+    }
+
+    private static Algorithm algorithm(String secret) {
+        byte[] bytes = secret.getBytes(StandardCharsets.UTF_8);
+        if (bytes.length < SECRET_BYTES_MIN) {
+            throw new IllegalArgumentException("auth.jwt_secret has " + bytes.length + " bytes, but needs at least "
+                    + SECRET_BYTES_MIN + "; make one with openssl rand -base64 48");
+        }
+        return Algorithm.HMAC256(bytes);
+    }
+
+    private JWTVerifier verifier(Algorithm algorithm) {
+        JWTVerifier.BaseVerification verification = (JWTVerifier.BaseVerification) JWT.require(algorithm)
+                .withClaimPresence(RegisteredClaims.EXPIRES_AT)
+                .withClaimPresence(RegisteredClaims.SUBJECT)
+                .acceptIssuedAt(CLOCKS_APART_SECONDS_MAX)
+                .acceptNotBefore(CLOCKS_APART_SECONDS_MAX);
+        return verification.build(clock);
+    }
+
+    /** A token that every node with the first secret takes, from now on for this long. */
+    public String sign(Caller owner, Duration life) {
+        JWTCreator.Builder token = JWT.create()
+                .withSubject(owner.name())
+                .withClaim(ROLE, owner.role().label())
+                .withIssuedAt(clock.instant())
+                .withExpiresAt(clock.instant().plus(life));
+        audience.ifPresent(token::withAudience);
+        return token.sign(algorithms.get(0));
+    }
+
+    /** Whether {@code credential} has the shape of a token: three parts. */
+    static boolean looksLikeOne(String credential) {
+        int first = credential.indexOf('.');
+        return first > 0 && credential.indexOf('.', first + 1) > first;
+    }
+
+    Caller verify(String token) throws AuthException {
+        if (token.length() > TOKEN_CHARS_MAX) {
+            throw new AuthException(AuthFailure.BAD_TOKEN, "the token is too long to be one of this cluster's");
+        }
+        String hash = Sha256.of(token.getBytes(StandardCharsets.UTF_8));
+        Verified known = verified.getIfPresent(hash);
+        if (known == null || clock.millis() / 1000 >= known.expiresSeconds()) {
+            DecodedJWT decoded = decoded(token);
+            known = new Verified(owner(decoded), decoded.getExpiresAtAsInstant().getEpochSecond());
+            verified.put(hash, known);
+        }
+        return known.caller();
+    }
+
+    private DecodedJWT decoded(String token) throws AuthException {
+        for (JWTVerifier verifier : verifiers) {
+            try {
+                DecodedJWT decoded = verifier.verify(token);
+                if (decoded.getExpiresAtAsInstant() != null) {
+                    return decoded;
+                }
+            } catch (SignatureVerificationException ofAnotherSecret) {
+                continue;
+            } catch (TokenExpiredException e) {
+                throw new AuthException(AuthFailure.EXPIRED, "the token has expired");
+            } catch (IncorrectClaimException e) {
+                // Only these two are compared with anything but the end.
+                throw new AuthException(
+                        AuthFailure.BAD_TOKEN,
+                        "the token is not valid yet: its iat or nbf is more than " + CLOCKS_APART_SECONDS_MAX
+                                + " s ahead of this node's clock; check both clocks");
+            } catch (JWTVerificationException | IllegalArgumentException malformed) {
+                break;
+            }
+        }
+        throw new AuthException(AuthFailure.BAD_TOKEN, "the token is not valid");
+    }
+
+    private Caller owner(DecodedJWT decoded) throws AuthException {
+        List<String> meantFor = Optional.ofNullable(decoded.getAudience()).orElse(List.of());
+        if (audience.isPresent() && !meantFor.contains(audience.get())) {
+            throw new AuthException(
+                    AuthFailure.BAD_TOKEN,
+                    "the token is not for this cluster: its claim aud must be " + audience.get());
+        }
+        String subject = decoded.getSubject();
+        if (subject == null || subject.isBlank()) {
+            throw new AuthException(AuthFailure.BAD_TOKEN, "the token does not name its owner (claim sub)");
+        }
+        Role role = Role.ofToken(decoded.getClaim(ROLE).asString())
+                .orElseThrow(() -> new AuthException(
+                        AuthFailure.FORBIDDEN, "the token's claim role must be admin, write or read"));
+        return new Caller(subject, role);
+    }
+}

@@ -1,0 +1,89 @@
+package io.raftkv.config;
+
+import static io.raftkv.config.ConfigKeys.AUTH_ENABLED;
+import static io.raftkv.config.ConfigKeys.CLUSTER_TOKEN;
+import static io.raftkv.config.ConfigKeys.CLUSTER_TOKEN_ALSO;
+import static io.raftkv.config.ConfigKeys.JWT_AUDIENCE;
+import static io.raftkv.config.ConfigKeys.JWT_SECRET;
+import static io.raftkv.config.ConfigKeys.JWT_SECRET_ALSO;
+import static io.raftkv.config.ConfigKeys.PUBLIC_STATS;
+
+import io.raftkv.check.Check.InvariantViolation;
+import io.raftkv.config.AgentConfig.Auth;
+import io.raftkv.config.AgentConfig.Secret;
+import io.raftkv.config.ConfigKeys.ConfigKey;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/** The section {@code auth}: its secrets, and what follows from them. */
+record AuthSettings(Settings settings, List<String> warnings) {
+    private static final String BYTE_ORDER_MARK = "\uFEFF";
+    private static final String ALGORITHM = "HmacSHA256";
+    private static final String PURPOSE = "raftkv cluster token, version 1";
+
+    Auth read() {
+        Optional<Secret> jwtSecret = secret(JWT_SECRET);
+        Optional<Secret> jwtSecretAlso = secret(JWT_SECRET_ALSO);
+        Optional<Secret> token = secret(CLUSTER_TOKEN);
+        Optional<Secret> tokenAlso = secret(CLUSTER_TOKEN_ALSO);
+        if (token.isEmpty()) {
+            token = jwtSecret.map(AuthSettings::clusterTokenOf);
+            tokenAlso = tokenAlso.or(() -> jwtSecretAlso.map(AuthSettings::clusterTokenOf));
+        }
+        Auth auth = new Auth(
+                settings.value(AUTH_ENABLED),
+                both(jwtSecret, jwtSecretAlso),
+                settings.optional(JWT_AUDIENCE).filter(audience -> !audience.isBlank()),
+                both(token, tokenAlso),
+                settings.value(PUBLIC_STATS));
+        if (auth.enabled() && !settings.isSet(JWT_SECRET)) {
+            settings.problem(
+                    AUTH_ENABLED,
+                    "is true, but there is no JWT secret: set " + EnvironmentSettings.JWT_SECRET + " or "
+                            + EnvironmentSettings.JWT_SECRET_FILE + ", at least 32 bytes");
+        }
+        if (!auth.enabled()) {
+            warnings.add(
+                    "auth.enabled is false: anyone who can reach the HTTP port can read, write and change the cluster");
+        }
+        return auth;
+    }
+
+    /** A second one without a first would be used, and is only to be accepted. */
+    private static List<Secret> both(Optional<Secret> used, Optional<Secret> also) {
+        return used.isEmpty()
+                ? List.of()
+                : Stream.concat(used.stream(), also.stream()).toList();
+    }
+
+    private Optional<Secret> secret(ConfigKey<Secret> key) {
+        Optional<Secret> secret = settings.optional(key);
+        String text = secret.map(Secret::value).orElse("");
+        if (!Values.bare(text).equals(text) || text.startsWith(BYTE_ORDER_MARK)) {
+            warnings.add(key.name()
+                    + ": the quotes, blanks or byte order mark around it are part of the secret, as they were in"
+                    + " version 1.0.0. If you remove them, do so on all nodes, because members must agree on it");
+        }
+        return secret;
+    }
+
+    /**
+     * The token that agents show each other if none is configured. It is derived from the JWT secret, which all nodes
+     * share, so a cluster with {@code auth.enabled} needs no second secret. The JWT secret cannot be computed from it.
+     */
+    private static Secret clusterTokenOf(Secret jwtSecret) {
+        try {
+            Mac mac = Mac.getInstance(ALGORITHM);
+            mac.init(new SecretKeySpec(jwtSecret.value().getBytes(StandardCharsets.UTF_8), ALGORITHM));
+            return new Secret(HexFormat.of().formatHex(mac.doFinal(PURPOSE.getBytes(StandardCharsets.UTF_8))));
+        } catch (GeneralSecurityException e) {
+            throw new InvariantViolation("every Java platform has " + ALGORITHM, e);
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package io.raftkv.main;
+
+import io.raftkv.api.AgentExitCode;
+import io.raftkv.auth.Caller;
+import io.raftkv.auth.Caller.Role;
+import io.raftkv.auth.Jwts;
+import io.raftkv.config.AgentConfig;
+import io.raftkv.config.ConfigLoader;
+import io.raftkv.config.ConfigLoader.ConfigSources;
+import io.raftkv.config.InvalidConfigException;
+import io.raftkv.turn.Agents;
+import io.raftkv.turn.RestartInTurn;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code raftkv-agent in-turn}. */
+@Command(
+        name = "in-turn",
+        description = {
+            "Run a command that restarts this machine's agent, as soon as the other nodes can do without it.",
+            "Exit 6 if that moment does not come: then the command was not run."
+        },
+        footer = {"", "  raftkv-agent in-turn --pid \"$(systemctl show -P MainPID raftkv)\" -- systemctl restart raftkv"
+        })
+final class InTurnCommand implements Callable<Integer> {
+    /** Signed anew for each request; long enough for clocks that differ. */
+    private static final Duration TOKEN_LIFE = Duration.ofMinutes(10);
+
+    @Spec
+    private CommandSpec spec;
+
+    @Option(names = "--pid", required = true, paramLabel = "PID", description = "The process of the running agent.")
+    private long pid;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "TIME",
+            defaultValue = "5m",
+            description = "How long to wait for the turn (default: ${DEFAULT-VALUE}).")
+    private Duration wait;
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help message and exit.")
+    private boolean help;
+
+    @Parameters(arity = "1..*", paramLabel = "COMMAND", description = "What restarts it.")
+    private List<String> command;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        try {
+            return restart(new ProcessBuilder(command).inheritIO()).value();
+        } catch (InvalidConfigException e) {
+            e.problems().forEach(problem -> say(problem.toString()));
+            say("the agent was not restarted, because it would not start with this configuration");
+            return AgentExitCode.REFUSED.value();
+        } catch (AccessDeniedException e) {
+            say("cannot read " + e.getFile() + ": run this as root");
+        } catch (IOException e) {
+            say(e.getMessage());
+        }
+        return AgentExitCode.FAILURE.value();
+    }
+
+    private AgentExitCode restart(ProcessBuilder restart)
+            throws IOException, InterruptedException, InvalidConfigException {
+        Optional<ConfigSources> sources = sourcesOfRunningAgent();
+        if (sources.isEmpty()) {
+            return RestartInTurn.atOnce(restart);
+        }
+        AgentConfig config = ConfigLoader.load(sources.get()).config();
+        String node = config.raft().nodeId();
+        Optional<Jwts> jwts = config.auth().enabled() ? Optional.of(Agent.jwts(config)) : Optional.empty();
+        Agents agents = new Agents(
+                Agent.startedClient(config.tls()),
+                () -> jwts.map(signer -> signer.sign(new Caller(node, Role.ADMIN), TOKEN_LIFE)));
+        return new RestartInTurn(node, config.server().advertiseHttp(), agents, wait, this::say).run(restart);
+    }
+
+    /**
+     * Its own arguments and variables: they have what any drop-in of its unit adds, and the secret that is in force.
+     *
+     * @return empty if no agent runs as that process, or only its launcher so far
+     */
+    private Optional<ConfigSources> sourcesOfRunningAgent() throws IOException {
+        List<String> words = ofProcess("cmdline");
+        int main = words.indexOf(Main.class.getName());
+        if (main < 0) {
+            return Optional.empty();
+        }
+        Map<String, String> environment = new HashMap<>();
+        for (String variable : ofProcess("environ")) {
+            int equals = variable.indexOf('=');
+            if (equals > 0) {
+                environment.put(variable.substring(0, equals), variable.substring(equals + 1));
+            }
+        }
+        String[] arguments = words.subList(main + 1, words.size()).toArray(String[]::new);
+        return Optional.of(
+                CommandLine.populateCommand(new AgentCommand(), arguments).sources(environment));
+    }
+
+    private List<String> ofProcess(String file) throws IOException {
+        try {
+            byte[] bytes = Files.readAllBytes(Path.of("/proc", Long.toString(pid), file));
+            return List.of(new String(bytes, StandardCharsets.UTF_8).split("\0"));
+        } catch (NoSuchFileException ended) {
+            return List.of();
+        }
+    }
+
+    private void say(String line) {
+        spec.commandLine().getErr().println("raftkv-agent: " + line);
+    }
+}

@@ -1,0 +1,92 @@
+package io.raftkv.main;
+
+import io.raftkv.api.AgentExitCode;
+import io.raftkv.auth.Caller;
+import io.raftkv.auth.Caller.Role;
+import io.raftkv.config.AgentConfig;
+import io.raftkv.config.ConfigLoader;
+import io.raftkv.config.ConfigLoader.ConfigSources;
+import io.raftkv.config.EnvironmentFile;
+import io.raftkv.config.InvalidConfigException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code raftkv-agent token}. */
+@Command(
+        name = "token",
+        description = {
+            "Print a token, signed with the secret of this machine's agent. No agent has to run.",
+            "It is valid on all nodes until it expires or the secret is changed."
+        })
+final class TokenCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Parameters(paramLabel = "NAME", description = "Whose it is; the audit trail shows this name.")
+    private String name;
+
+    @Option(names = "--role", required = true, paramLabel = "ROLE", description = "read, write or admin.")
+    private String role;
+
+    @Option(
+            names = "--expires",
+            paramLabel = "TIME",
+            defaultValue = "90d",
+            description = "For how long it is valid (default: ${DEFAULT-VALUE}).")
+    private Duration expires;
+
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            defaultValue = "/etc/raftkv/config.yaml",
+            description = "The secret is read from here, or from raftkv.env beside it (default: ${DEFAULT-VALUE}).")
+    private Path config;
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help message and exit.")
+    private boolean help;
+
+    @Override
+    public Integer call() {
+        Role granted = Role.ofToken(role).orElseThrow(() -> wrong("--role must be read, write or admin"));
+        if (name.isBlank()) {
+            throw wrong("NAME is empty");
+        }
+        if (expires.toSeconds() < 1) {
+            throw wrong("--expires must be a second or more");
+        }
+        PrintWriter err = spec.commandLine().getErr();
+        Optional<Path> file = Optional.of(config);
+        AgentConfig loaded;
+        try {
+            loaded = ConfigLoader.load(new ConfigSources(Map.of(), EnvironmentFile.beside(file, System.getenv()), file))
+                    .config();
+        } catch (InvalidConfigException e) {
+            e.problems().forEach(problem -> err.println("raftkv-agent: " + problem));
+            return AgentExitCode.FAILURE.value();
+        }
+        if (loaded.auth().jwtSecrets().isEmpty()) {
+            err.println("raftkv-agent: there is no secret to sign with: set RAFTKV_JWT_SECRET in "
+                    + config.resolveSibling("raftkv.env") + ", and run this as a user who may read that file");
+            return AgentExitCode.FAILURE.value();
+        }
+        spec.commandLine().getOut().println(Agent.jwts(loaded).sign(new Caller(name, granted), expires));
+        return AgentExitCode.OK.value();
+    }
+
+    private ParameterException wrong(String message) {
+        return new ParameterException(spec.commandLine(), message);
+    }
+}
