@@ -496,4 +496,40 @@ restore, join, remove, restart, health and recovery.</ctl.description>
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Signs all packages with an OpenPGP key that the environment names: README.md in this directory. -->
+    <profile>
+      <id>sign</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.vafer</groupId>
+            <artifactId>jdeb</artifactId>
+            <configuration>
+              <signPackage>true</signPackage>
+              <signMethod>debsig-verify</signMethod>
+              <signRole>origin</signRole>
+              <keyring>${env.SIGN_KEY_FILE}</keyring>
+              <key>${env.SIGN_KEY_ID}</key>
+              <passphrase>${env.SIGN_PASSPHRASE}</passphrase>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>de.dentrassi.maven</groupId>
+            <artifactId>rpm</artifactId>
+            <configuration>
+              <skipSigning>false</skipSigning>
+              <signature>
+                <keyringFile>${env.SIGN_KEY_FILE}</keyringFile>
+                <keyId>${env.SIGN_KEY_ID}</keyId>
+                <passphrase>${env.SIGN_PASSPHRASE}</passphrase>
+                <hashAlgorithm>SHA512</hashAlgorithm>
+              </signature>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -2,6 +2,7 @@ package io.raftkv.ctl.lab;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -69,6 +70,19 @@ final class Lab implements AutoCloseable {
         Lab lab = new Lab(settings);
         lab.run("down");
         return lab;
+    }
+
+    /** A package of this build. */
+    static Path built(String pattern) throws IOException {
+        Path packages = PROJECT.resolve("packaging/target");
+        if (Files.isDirectory(packages)) {
+            try (DirectoryStream<Path> found = Files.newDirectoryStream(packages, pattern)) {
+                for (Path file : found) {
+                    return file;
+                }
+            }
+        }
+        throw new AssertionError("there is no " + packages.resolve(pattern) + ": mvn -DskipTests package");
     }
 
     /** A command of the lab that must succeed. */

@@ -3,10 +3,24 @@ package io.raftkv.ctl.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.ctl.testing.Await;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The packages on machines of their own: a cluster that was installed from the .deb, and what an administrator does to
@@ -19,6 +33,27 @@ final class LabPackagesIT {
     private static final String BOOT = "curl -sf http://localhost:8080/stats | jq --exit-status .node.boot_id";
 
     private static final String VERSION = "dpkg-query --show --showformat='${Version}' raftkv-agent";
+
+    private static final String EARLIER = "0.9.9";
+    /** Makes the package of this build once more, with its own scripts, but with the earlier jar and version. */
+    private static final String EARLIER_RPM = """
+            set -e
+            mkdir tree && rpm2archive -n - <%1$s | tar -x -C tree
+            rm tree/usr/lib/raftkv-agent/lib/raftkv-agent*.jar
+            cp raftkv-agent-%2$s.jar tree/usr/lib/raftkv-agent/lib/
+            {
+                printf 'Name: raftkv-agent\\nVersion: %2$s\\nRelease: 1\\nSummary: s\\nLicense: l\\nAutoReqProv: no\\n'
+                echo %%description
+                for script in pre:PREIN post:POSTIN posttrans:POSTTRANS preun:PREUN postun:POSTUN; do
+                    echo "%%${script%%:*}"
+                    rpm -qp --qf "%%{${script#*:}}\\n" %1$s
+                done
+                echo %%files
+                cd tree && find . ! -type d | cut -c2- && find usr/lib/raftkv-agent -type d -printf '%%%%dir /%%p\\n'
+            } >earlier.spec
+            cd ~ && rpmbuild --quiet -bb --buildroot ~/tree --define "_rpmdir $HOME/earlier" \\
+                --define '_binary_payload w0.ufdio' --define '_build_id_links none' earlier.spec
+            """;
 
     private static Lab lab;
 
@@ -96,6 +131,77 @@ final class LabPackagesIT {
         assertThat(on("node3", "sudo tail -n 1 /etc/raftkv/config.yaml")).isEqualTo("# mine\n");
         on("node3", "sudo systemctl start raftkv");
         awaitWord("node3");
+    }
+
+    /** As Ansible does it, or apt at night. */
+    @Test
+    void shouldRestartOneAfterAnotherWhenAllAreUpdatedInTheSameMinute() throws Exception {
+        List<String> boots = new ArrayList<>();
+        List<Callable<String>> updates = new ArrayList<>();
+        for (String node : Operator.NODES) {
+            awaitWord(node);
+            boots.add(on(node, BOOT));
+            updates.add(() -> on(node, INSTALL + agentPackage + " --reinstall"));
+        }
+        String since = "@" + (Instant.now().getEpochSecond() + 1);
+
+        ExecutorService atOnce = Executors.newCachedThreadPool();
+        try {
+            for (Future<String> update : atOnce.invokeAll(updates)) {
+                assertThat(update.get()).doesNotContain("not restarted");
+            }
+        } finally {
+            atOnce.shutdownNow();
+        }
+
+        List<String> events = new ArrayList<>();
+        for (String node : Operator.NODES) {
+            assertThat(on(node, BOOT)).as("%s was restarted", node).isNotIn(boots);
+            on(
+                            node,
+                            "sudo journalctl --unit raftkv --output cat --since " + since
+                                    + " --grep 'agent (stopping|started)'")
+                    .lines()
+                    .forEach(events::add);
+        }
+        assertThat(events.stream().sorted().map(line -> line.contains("stopping") ? "down" : "up"))
+                .as("by the one clock of all hosts: %s", events)
+                .containsExactly("down", "up", "down", "up", "down", "up");
+    }
+
+    /** rpm deletes the old files last, and the old jar sorts before the new one. */
+    @Test
+    void shouldRunTheNewVersionAfterAnUpdateWithRpm(@TempDir Path directory) throws Exception {
+        Path rpm = Lab.built("raftkv-agent-*.x86_64.rpm");
+        lab.require("push", "node3", rpm.toString(), earlierJar(directory).toString(), "/home/deploy");
+        String version = on("node3", "curl -sf http://localhost:8080/version | jq -j .version");
+        on("node3", EARLIER_RPM.formatted(rpm.getFileName(), EARLIER));
+        on("node3", "sudo apt-get remove --yes raftkv-agent && sudo rpm --install --nodeps earlier/x86_64/*.rpm");
+        on("node3", "sudo systemctl unmask raftkv && sudo systemctl start raftkv");
+        awaitWord("node3");
+        assertThat(on("node3", "curl -sf http://localhost:8080/version")).contains(EARLIER);
+
+        on("node3", "sudo rpm --upgrade --nodeps " + rpm.getFileName());
+
+        assertThat(on("node3", "raftkv-agent --version")).startsWith("raftkv-agent " + version + " ");
+        assertThat(on("node3", "curl -sf http://localhost:8080/version | jq -j .version"))
+                .isEqualTo(version);
+        on("node3", "sudo rpm --erase raftkv-agent && " + INSTALL + agentPackage);
+        on("node3", "sudo systemctl enable --now raftkv");
+        awaitWord("node3");
+    }
+
+    /** The agent's own jar, saying that it is of an earlier version. */
+    private static Path earlierJar(Path directory) throws IOException {
+        Path jar = directory.resolve("raftkv-agent-" + EARLIER + ".jar");
+        try (DirectoryStream<Path> own =
+                Files.newDirectoryStream(Lab.PROJECT.resolve("agent/target/dist/lib"), "raftkv-agent*.jar")) {
+            Files.copy(own.iterator().next(), jar);
+        }
+        try (FileSystem inside = FileSystems.newFileSystem(jar)) {
+            Files.writeString(inside.getPath("io/raftkv/main/build.properties"), "version=" + EARLIER + "\n");
+        }
+        return jar;
     }
 
     @Test

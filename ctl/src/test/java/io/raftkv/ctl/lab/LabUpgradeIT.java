@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -16,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes get another package or another setting, as the user {@code deploy} with sudo, and go back. */
 final class LabUpgradeIT {
-    private static final Path PACKAGES = Lab.PROJECT.resolve("packaging/target");
     private static final String VERSION = "dpkg-query -W -f '${Version}' raftkv-agent";
 
     private static Lab lab;
@@ -47,19 +45,28 @@ final class LabUpgradeIT {
         String before = onEach(VERSION);
         lab.require("exec", "node2", "apt-mark hold raftkv-agent"); // against updates that nobody asked for
 
-        operator.succeed("upgrade", "run", "--package", next().toString(), "--no-backup", "--yes");
+        lab.require("exec", "node3", "rm -r /usr/share/doc/raftkv-agent"); // as on minimal images
+        String next = next().toString();
+        assertThat(operator.succeed("upgrade", "plan", "--package", next))
+                .contains("node2: the hold on raftkv-agent is set aside");
+
+        operator.succeed("upgrade", "run", "--package", next, "--no-backup", "--yes");
+        assertThat(onEach("systemctl show --property=LimitNPROC --value raftkv"))
+                .isEqualTo("4000 4000 4000");
         assertThat(onEach(VERSION))
                 .isEqualTo((before + " ").replace(" ", "+next ").strip());
         assertThat(operator.succeed("kv", "get", "kept")).startsWith("1");
 
         operator.succeed("upgrade", "rollback", "--yes");
         assertThat(onEach(VERSION)).isEqualTo(before);
+        assertThat(onEach("systemctl show --property=LimitNPROC --value raftkv"))
+                .doesNotContain("4000");
         assertThat(lab.require("exec", "node2", "apt-mark showhold")).isEqualTo("raftkv-agent\n");
         assertThat(operator.succeed("kv", "get", "kept")).startsWith("1");
         operator.awaitHealthy();
     }
 
-    /** The package of this build as a later one would be: with another version, and another program. */
+    /** The package of this build as a later one would be: with another version and another unit, but the same code. */
     private Path next() throws Exception {
         Path next = directory.resolve("next.deb");
         Process build = new ProcessBuilder(
@@ -67,7 +74,7 @@ final class LabUpgradeIT {
                         set -e
                         dpkg-deb --raw-extract "$1" next
                         sed -i 's/^Version: .*/&+next/' next/DEBIAN/control
-                        { printf 'PK\\005\\006'; head -c 18 /dev/zero; } >next/usr/lib/raftkv-agent/lib/zz-next.jar
+                        sed -i 's/^LimitNPROC=.*/LimitNPROC=4000/' next/usr/lib/systemd/system/raftkv.service
                         dpkg-deb --root-owner-group -Znone --build next "$2"
                         """, "build", built("raftkv-agent_*_amd64.deb"), next.toString())
                 .directory(directory.toFile())
@@ -112,6 +119,20 @@ final class LabUpgradeIT {
     }
 
     @Test
+    void shouldChangeTheFileThatALinkLeadsTo() throws Exception {
+        lab.require(
+                "exec",
+                "node1",
+                "mv /etc/raftkv/config.yaml /etc/managed.yaml && ln -s ../managed.yaml /etc/raftkv/config.yaml");
+
+        operator.succeed("config", "apply", "--set", "cache.max_size=7000", "--node", "node1", "--yes");
+
+        assertThat(lab.require("exec", "node1", "readlink /etc/raftkv/config.yaml"))
+                .isEqualTo("../managed.yaml\n");
+        assertThat(lab.require("exec", "node1", "cat /etc/managed.yaml")).contains("max_size: 7000");
+    }
+
+    @Test
     void shouldKnowTheVariablesThatOnlyTheServiceHas() throws Exception {
         lab.require("exec", "node3", """
                 mkdir -p /etc/systemd/system/raftkv.service.d
@@ -134,13 +155,6 @@ final class LabUpgradeIT {
     }
 
     private static String built(String pattern) throws IOException {
-        if (Files.isDirectory(PACKAGES)) {
-            try (DirectoryStream<Path> found = Files.newDirectoryStream(PACKAGES, pattern)) {
-                for (Path file : found) {
-                    return file.toString();
-                }
-            }
-        }
-        throw new AssertionError("there is no " + PACKAGES.resolve(pattern) + ": mvn -DskipTests package");
+        return Lab.built(pattern).toString();
     }
 }
