@@ -1,5 +1,6 @@
 package io.raftkv.ctl.doctor;
 
+import io.raftkv.api.NodeApi.ConfigResponse;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.MetricsSample;
 import io.raftkv.ctl.cluster.ClusterStatus.Finding.Severity;
@@ -9,7 +10,10 @@ import io.raftkv.ctl.output.HumanSize;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** What one agent's own figures say about it. The thresholds are those of the alerts. */
 final class AgentChecks {
@@ -23,6 +27,8 @@ final class AgentChecks {
     private static final Duration HANG_TOLD = Duration.ofDays(1);
     private static final int FORCES_MIN = 5;
     private static final double SLOW_FORCE_SECONDS = 0.1;
+    private static final int HEARTBEATS_MIN = 3;
+    private static final double SLOW_ROUND_TRIP_SECONDS = 0.15;
     private static final Duration CERTIFICATE_MIN = Duration.ofDays(14);
     private static final Duration CERTIFICATE_URGENT = Duration.ofDays(2);
 
@@ -40,6 +46,8 @@ final class AgentChecks {
     static List<Complaint> of(Invocation invocation, NodeFacts node) {
         AgentChecks checks = new AgentChecks(invocation, node);
         node.recent().ifPresent(checks::pace);
+        node.recent().ifPresent(checks::network);
+        node.config().ifPresent(checks::doubts);
         node.figures().ifPresent(checks::disk);
         node.figures().ifPresent(checks::log);
         node.figures().ifPresent(checks::faults);
@@ -110,6 +118,52 @@ final class AgentChecks {
                                         + "   # shows who else uses the disk; package sysstat")
                                 .orElse("see who else uses the disk of " + id),
                 "WalFsyncSlow"));
+    }
+
+    /** Only a leader sends heartbeats. If all of them come back late, its own network is the likely reason. */
+    private void network(MetricsSample recent) {
+        Map<String, Double> seconds = recent.ofEach("raftkv_raft_peer_heartbeat_seconds_total", "peer");
+        Map<String, Double> roundTrips = new TreeMap<>();
+        recent.ofEach("raftkv_raft_peer_heartbeats_total", "peer").forEach((peer, count) -> {
+            if (count >= HEARTBEATS_MIN) {
+                roundTrips.put(peer, seconds.getOrDefault(peer, 0.0) / count);
+            }
+        });
+        int answering = roundTrips.size();
+        roundTrips.values().removeIf(mean -> mean < SLOW_ROUND_TRIP_SECONDS);
+        if (roundTrips.isEmpty()
+                || node.host().flatMap(host -> host.overload("load")).isPresent()) {
+            return;
+        }
+        if (answering > 1 && roundTrips.size() == answering) {
+            complaints.add(Complaint.warning(
+                    "SLOW_NETWORK",
+                    id,
+                    "a message to any other node and back takes " + words(Collections.min(roundTrips.values()))
+                            + " or more",
+                    "every write waits for that, because it leads",
+                    "raftkvctl leader transfer",
+                    "HighWriteLatency"));
+            return;
+        }
+        roundTrips.forEach((peer, mean) -> complaints.add(Complaint.warning(
+                "SLOW_NETWORK",
+                peer,
+                "a message from the leader and back takes " + words(mean),
+                "writes wait for that whenever a majority needs this node",
+                "look at the network between " + id + " and " + peer + ": ping, or mtr",
+                "HighWriteLatency")));
+    }
+
+    private void doubts(ConfigResponse config) {
+        config.doubts()
+                .forEach(doubt -> complaints.add(Complaint.warning(
+                        "DOUBTFUL_SETTING",
+                        id,
+                        doubt,
+                        "it runs as it did with version 1.1, but an upgrade or a new node will refuse this",
+                        "correct it on its host, then: raftkvctl node restart " + id,
+                        "configuration")));
     }
 
     private static String words(double seconds) {

@@ -51,6 +51,7 @@ public final class DoctorCommand extends CtlCommand {
             "NODE_DEGRADED",
             "LAG",
             "SLOW_DISK",
+            "SLOW_NETWORK",
             "WRITE_LATENCY",
             "WRITES_FAIL",
             "CACHE_HIT_RATE");

@@ -122,6 +122,28 @@ final class ChecksTest {
     }
 
     @Test
+    void shouldTellTheSlowNetworkOfALeaderFromThatOfAFollower() {
+        assertThat(roundTrips(0.002, 0.1)).isEmpty();
+        assertThat(roundTrips(0.002, 0.4)).singleElement().satisfies(slow -> {
+            assertThat(slow.code()).isEqualTo("SLOW_NETWORK");
+            assertThat(slow.node()).isEqualTo("node3");
+        });
+        assertThat(roundTrips(0.4, 0.4))
+                .singleElement()
+                .satisfies(slow -> assertThat(slow.remedy()).isEqualTo("raftkvctl leader transfer"));
+    }
+
+    private static List<Complaint> roundTrips(double node2, double node3) {
+        String heartbeats = """
+                raftkv_raft_peer_heartbeats_total{peer="node2"} 10.0
+                raftkv_raft_peer_heartbeats_total{peer="node3"} 10.0
+                raftkv_raft_peer_heartbeat_seconds_total{peer="node2"} %s
+                raftkv_raft_peer_heartbeat_seconds_total{peer="node3"} %s
+                """.formatted(10 * node2, 10 * node3);
+        return AgentChecks.of(null, node(true, HEALTHY + heartbeats, Map.of(), ServiceStatus.State.RUNNING));
+    }
+
+    @Test
     void shouldSeeEachFaultInTheFiguresOfAnAgent() {
         assertThat(agent("segments_total 3.0", "segments_total 101.0")).containsExactly("LOG_SEGMENTS");
         assertThat(agent("fsync_duration_seconds_sum 4.0", "fsync_duration_seconds_sum 300.0"))
