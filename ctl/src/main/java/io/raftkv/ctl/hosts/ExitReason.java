@@ -20,7 +20,13 @@ public record ExitReason(String cause, Optional<String> remedy) {
             Pattern.compile("(?:^|\\]: )raftkv-agent: (?<start>.+?)(?:\\. Remedy: (?<startRemedy>.+))?$"
                     + "|fatal error, the agent stops now error=\"(?<fault>.+?)\" remedy=\"(?<faultRemedy>.+?)\" at="
                     + "|agent stopped reason=\"(?<stop>.+)\""
-                    + "|(?<memory>Terminating due to java\\.lang\\.OutOfMemoryError.*|killed by the OOM killer)");
+                    + "|(?<memory>Terminating due to java\\.lang\\.OutOfMemoryError.*|killed by the OOM killer)"
+                    + "|(?<link>Failed at step STATE_DIRECTORY )");
+
+    private static final ExitReason LINK = new ExitReason(
+            "systemd cannot set up /var/lib/raftkv, most likely because it is a link",
+            Optional.of("on its host, run systemctl edit raftkv, and add two lines under [Service]: StateDirectory= and"
+                    + " ReadWritePaths=/var/lib/raftkv"));
 
     private static final String STARTED = " agent started ";
 
@@ -42,6 +48,9 @@ public record ExitReason(String cause, Optional<String> remedy) {
     }
 
     private static ExitReason in(Matcher reason) {
+        if (reason.group("link") != null) {
+            return LINK;
+        }
         String cause = reason.group("stop") != null
                 ? "stopped by " + reason.group("stop")
                 : group(reason, "start", "fault").orElseGet(() -> reason.group("memory"));

@@ -1,5 +1,8 @@
 package io.raftkv.ctl.hosts;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.raftkv.api.Json;
+import io.raftkv.api.NodeApi.ConfigResponse;
 import io.raftkv.ctl.hosts.CommandRunner.CommandOutcome;
 import io.raftkv.ctl.hosts.FileCopy.HostFile;
 import io.raftkv.ctl.hosts.HostException.CommandFailure;
@@ -78,6 +81,21 @@ final class HostSoftware implements Software {
     @Override
     public List<String> validate(String configuration) {
         return run("validate", List.of(configuration), TIMEOUT).lines();
+    }
+
+    @Override
+    public List<String> exceptions(String mark) {
+        return run("exceptions", List.of(mark), TIMEOUT).lines();
+    }
+
+    @Override
+    public Optional<ConfigResponse> settings(String configuration) {
+        try {
+            String json = run("settings", List.of(configuration), TIMEOUT).text();
+            return json.isBlank() ? Optional.empty() : Optional.of(Json.mapper().readValue(json, ConfigResponse.class));
+        } catch (JsonProcessingException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override
@@ -183,20 +201,40 @@ final class HostSoftware implements Software {
                 esac; }
             is_rpm() { command -v rpm >/dev/null && rpm -q raftkv-agent >/dev/null 2>&1; }
 
-            # A hash over all of its code: two builds of one version are two programs.
-            mark_of() { # mark_of DIRECTORY: of an installation below it
-                if [ -d "$1$agent/lib" ]; then cat "$1$agent"/lib/*.jar; else cat "$1$single"; fi |
-                    sha256sum | cut -c1-16
+            # A hash over all of its code: two builds of one version are two programs. Behind it, a hash of the rest of
+            # its package, which can change alone.
+            mark_of() { # mark_of DIRECTORY KIND [PACKAGE]: of an installation below the directory
+                if [ -d "$1$agent/lib" ]; then code=$(cat "$1$agent"/lib/*.jar | digest); else code=$(digest <"$1$single"); fi
+                case $2 in
+                    deb | rpm) echo "$code-$("rest_of_$2" "$1" "${3:-}" | digest)" ;;
+                    *) echo "$code" ;;
+                esac
+            }
+            digest() { sha256sum | cut -c1-16; }
+            rest_of_deb() {
+                if [ -n "$2" ]; then dpkg-deb -f "$2" Version; else dpkg-query -W -f '${Version}\\n' raftkv-agent; fi
+                cat "$1$agent"/bin/* "$1$agent"/etc/* "$1$agent/setup" "$1"/usr/lib/systemd/system/raftkv.service \\
+                    "$1"/usr/lib/tmpfiles.d/raftkv.conf 2>/dev/null || :
+            }
+            rest_of_rpm() {
+                if [ -n "$2" ]; then rpm -qp --nosignature --qf '%{SHA1HEADER}' "$2"
+                else rpm -q --qf '%{SHA1HEADER}' raftkv-agent
+                fi
             }
             installed() {
-                if is_single; then sha256sum <"$single" | cut -c1-16
-                elif is_half_a_deb; then :
-                elif [ -x "$agent/bin/raftkv-agent" ]; then mark_of ""
+                if is_single; then digest <"$single"
+                elif is_half_a_deb || [ ! -x "$agent/bin/raftkv-agent" ]; then :
+                elif is_deb; then mark_of "" deb
+                elif is_rpm; then mark_of "" rpm
+                else mark_of "" tree
                 fi
+            }
+            is_installed() { # is_installed MARK, as Software.has
+                case $(installed) in "$1" | "$1"-*) ;; *) false ;; esac
             }
             previous() {
                 before=$(cat "$home/previous" 2>/dev/null) || return 0
-                [ "$before" = "$(installed)" ] || [ ! -d "$home/$before" ] || echo "$before"
+                is_installed "$before" || [ ! -d "$home/$before" ] || echo "$before"
             }
             """;
 
@@ -227,7 +265,7 @@ final class HostSoftware implements Software {
                 require_space "$home/part/tree"
                 echo "$1" >"$home/part/kind"
                 mv "$home/incoming" "$home/part/package"
-                settle "$(mark_of "$home/part/tree")"
+                settle "$(mark_of "$home/part/tree" "$1" "$home/part/package")"
             }
             require_fitting() { # require_fitting KIND NAME: whether the service would start what is installed like that
                 now=$(starts)
@@ -281,9 +319,10 @@ final class HostSoftware implements Software {
             make_deb() {
                 tree=$1/deb
                 mkdir -p -m 755 "$tree/DEBIAN"
+                # Not all that dpkg lists is there: small systems leave the documentation out.
                 dpkg-query -L raftkv-agent | while read -r path; do
                     if [ -L "$path" ] || [ -f "$path" ]; then cp -a --parents "$path" "$tree"
-                    elif [ "$path" != /. ]; then install -d -m "$(stat -c %a "$path")" "$tree$path"
+                    elif [ "$path" != /. ] && [ -d "$path" ]; then install -d -m "$(stat -c %a "$path")" "$tree$path"
                     fi
                 done
                 for script in /var/lib/dpkg/info/raftkv-agent.*; do
@@ -326,22 +365,25 @@ final class HostSoftware implements Software {
                     sed -n 's/ (ignore_errors=[a-z]*)$//; s/^\\//--property=EnvironmentFile=-&/p'
                 systemctl show --property=Environment --value "$unit" | sed -n 's/^./--property=Environment=&/p'
             }
-            complaints() { # complaints PROGRAM FILE [USER]: about that configuration
-                problems=$(
-                    IFS='
+            as_service() ( # as_service USER COMMAND...
+                user=$1
+                shift
+                IFS='
             '
-                    set -f
-                    systemd-run --quiet --pipe --wait --collect $(environment) --setenv=JAVA_OPTS=-Xmx64m \\
-                        --property=User="${3:-}" "$1" --config "$2" --validate </dev/null 2>&1 >/dev/null
-                ) ||
+                set -f
+                systemd-run --quiet --pipe --wait --collect $(environment) --setenv=JAVA_OPTS=-Xmx64m \\
+                    --property=User="$user" "$@" </dev/null
+            )
+            complaints() { # complaints PROGRAM FILE [USER]: about that configuration
+                problems=$(as_service "${3:-}" "$1" --config "$2" --validate 2>&1 >/dev/null) ||
                     echo "${problems:-it does not say why}" | sed 's/^raftkv-agent: //'
             }
+            program() { if is_single; then echo "$single"; else echo "$agent/bin/raftkv-agent"; fi; }
             validate() { # validate FILE
-                program=$agent/bin/raftkv-agent
-                ! is_single || program=$single
                 # Its user may not be able to read a key that root can read.
-                complaints "$program" "$1" "$(systemctl show --property=User --value "$unit")"
+                complaints "$(program)" "$1" "$(systemctl show --property=User --value "$unit")"
             }
+            settings() { as_service "" "$(program)" --config "$1" --settings 2>/dev/null || :; }
             examine() { # examine MARK
                 [ -d "$home/$1" ] || fail "nothing with the mark $1 was brought here"
                 tree=$home/$1/tree
@@ -373,9 +415,16 @@ final class HostSoftware implements Software {
                     sleep 1
                 done
             }
+            exceptions() { # exceptions MARK: to the rules of this host, which installing it would make
+                case $(cat "$home/$1/kind") in
+                    deb) [ -z "$(apt-mark showhold raftkv-agent 2>/dev/null)" ] ||
+                        echo "the hold on raftkv-agent is set aside for this change, and set again" ;;
+                    rpm) echo "rpm is told not to check the package's signature; its SHA-256 was checked after the copy" ;;
+                esac
+            }
             install_agent() { # install_agent MARK
                 now=$(installed)
-                if [ "$now" != "$1" ]; then
+                if ! is_installed "$1"; then
                     [ -d "$home/$1" ] || fail "nothing with the mark $1 was brought here"
                     # Back to the one before leaves nothing to go back to.
                     [ -z "$now" ] || [ "$(cat "$home/previous" 2>/dev/null)" = "$1" ] || echo "$now" >"$home/previous"
@@ -440,7 +489,7 @@ final class HostSoftware implements Software {
                 before=$(previous)
                 for kept in "$home"/*/; do
                     case ${kept%/} in
-                        "$home/$now" | "$home/$before") ;;
+                        "$home/$now" | "$home/${now%-*}" | "$home/$before") ;;
                         *) rm -rf "$kept" ;;
                     esac
                 done

@@ -73,6 +73,14 @@ public record RemoteFile(Host host, String path) {
         return new Rights(found[0], found[1]);
     }
 
+    /** The file that this one leads to, if it is a link: to write there leaves the link as it is. */
+    public RemoteFile followed() {
+        String target = host.require(
+                        HostCommand.of("readlink", "-e", "--", path).asRoot(host.usesSudo()))
+                .text();
+        return new RemoteFile(host, target.lines().findFirst().orElse(path));
+    }
+
     public RemoteFile beside(String suffix) {
         return new RemoteFile(host, path + suffix);
     }

@@ -2,6 +2,7 @@ package io.raftkv.ctl.hosts;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkv.api.Json;
+import io.raftkv.api.NodeApi.ConfigResponse;
 import io.raftkv.api.NodeApi.ProgramFormats;
 import io.raftkv.ctl.hosts.HostException.HostProblem;
 import java.nio.file.Path;
@@ -19,6 +20,13 @@ import java.util.regex.Pattern;
 public interface Software {
     /** The mark of the program that the service starts; empty where there is none. */
     Optional<String> installed();
+
+    /** Marks in the journals of version 1.1 are shorter: they tell the code, and not the rest of its package. */
+    default boolean has(String mark) {
+        return installed()
+                .filter(now -> now.equals(mark) || now.startsWith(mark + "-"))
+                .isPresent();
+    }
 
     /** The mark of the one that it replaced, if that is still there. */
     Optional<String> previous();
@@ -38,6 +46,20 @@ public interface Software {
 
     /** Why the installed program would not start with this configuration file, in its own words; empty if it would. */
     List<String> validate(String configuration);
+
+    /**
+     * What the installed program would start with, given this configuration file and the variables of its service.
+     *
+     * @return empty where it cannot tell: it would not start, or is of version 1.0 or 1.1
+     */
+    default Optional<ConfigResponse> settings(String configuration) {
+        return Optional.empty();
+    }
+
+    /** The rules of the host that are set aside to install this program, in words for a plan. */
+    default List<String> exceptions(String mark) {
+        return List.of();
+    }
 
     /**
      * Waits while the host could not install this program, because its package manager works for somebody else.

@@ -70,6 +70,7 @@ public record RollingChange(
         }
         Cluster cluster = invocation.cluster();
         ids.forEach(id -> cluster.node(id).service()); // all are in the inventory, before any is touched
+        RestartGate.require(invocation, status, ids);
         List<ChangedNode> nodes = order(status, ids).stream()
                 .map(node -> RestartProgress.asItsServiceSays(cluster, node))
                 .toList();

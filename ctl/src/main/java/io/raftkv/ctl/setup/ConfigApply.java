@@ -182,7 +182,7 @@ public final class ConfigApply implements OperationKind {
             if (isOfBefore(node, now)) {
                 file.beside(BEFORE).write(now, file.rights());
             }
-            file.write(changed(node, file.decoded(now)), file.rights());
+            file.followed().write(changed(node, file.decoded(now)), file.rights());
         }
 
         @Override
@@ -201,7 +201,7 @@ public final class ConfigApply implements OperationKind {
                                 + ", which held the configuration of before",
                         "put the configuration right by hand, then: raftkvctl node restart " + node);
             }
-            file.write(before, file.rights());
+            file.followed().write(before, file.rights());
         }
     }
 }

@@ -138,7 +138,7 @@ final class ConfigApplyCommand extends CtlCommand {
             throw new CtlException(
                     ExitCode.USAGE,
                     edit.key() + " is a secret, which must not stand on a command line",
-                    "set it in /etc/raftkv/raftkv.env on each host, then: raftkvctl node restart --all");
+                    "it is set in /etc/raftkv/raftkv.env on each host: raftkvctl runbook show secret");
         }
         boolean perNode = ConfigFile.read("", new byte[0]).settings().stream()
                 .anyMatch(setting -> setting.key().equals(edit.key()) && setting.perNode());

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 
@@ -51,9 +52,11 @@ final class ProgramSurvey {
     /**
      * @param oneWay in words, what the programs that are there now could not read any more; empty when the way back is
      *     open
+     * @param exceptions to the rules of the hosts, each with the nodes that it concerns
      */
-    record Findings(List<Exchange> exchanges, Optional<String> oneWay) {
+    record Findings(List<Exchange> exchanges, Optional<String> oneWay, List<String> exceptions) {
         Findings {
+            exceptions = List.copyOf(exceptions);
             exchanges = List.copyOf(exchanges);
         }
     }
@@ -88,12 +91,30 @@ final class ProgramSurvey {
                 : Optional.of(
                         "NO WAY BACK: once a node has written with the new program, the one of before cannot read its "
                                 + String.join(", ", unreadable.values()));
-        return new Findings(exchanges, oneWay);
+        return new Findings(exchanges, oneWay, exceptions(exchanges));
+    }
+
+    private List<String> exceptions(List<Exchange> exchanges) {
+        Map<String, String> nodesByWords = new TreeMap<>();
+        for (Exchange exchange : exchanges) {
+            if (exchange.isNeeded()) {
+                software(exchange.node())
+                        .exceptions(exchange.to())
+                        .forEach(words ->
+                                nodesByWords.merge(words, exchange.node(), (some, more) -> some + ", " + more));
+            }
+        }
+        return nodesByWords.entrySet().stream()
+                .map(each -> each.getValue() + ": " + each.getKey())
+                .toList();
+    }
+
+    private Software software(String node) {
+        return invocation.hosts().service(UpgradeKind.entry(invocation, node)).software();
     }
 
     private Exchange look(String node, Function<Software, String> target, Map<String, String> unreadable) {
-        Software software =
-                invocation.hosts().service(UpgradeKind.entry(invocation, node)).software();
+        Software software = software(node);
         String from = software.installed()
                 .orElseThrow(() -> new CtlException(
                         ExitCode.REFUSED,

@@ -70,13 +70,15 @@ public final class UpgradeKind implements OperationKind {
     Procedure procedure(RollingChange rolling, Findings findings) {
         Parameters parameters = new Parameters(
                 rolling.toJson(), findings.exchanges(), findings.oneWay().orElse(null));
-        return procedure(parameters);
+        return procedure(parameters, findings.exceptions());
     }
 
-    private Procedure procedure(Parameters parameters) {
+    /** @param exceptions for whoever is asked to confirm it */
+    private Procedure procedure(Parameters parameters, List<String> exceptions) {
         RollingChange rolling = parameters.rolling();
         NodeEdit edit = new Programs(parameters);
         List<String> consequences = new ArrayList<>(rolling.consequences(edit));
+        consequences.addAll(exceptions);
         if (parameters.oneWay() == null) {
             consequences.add("the configuration stays; the way back: raftkvctl upgrade rollback");
         } else {
@@ -99,7 +101,7 @@ public final class UpgradeKind implements OperationKind {
 
     @Override
     public Procedure rebuild(Operation operation) {
-        return procedure(Parameters.of(operation.begun().parameters()));
+        return procedure(Parameters.of(operation.begun().parameters()), List.of());
     }
 
     @Override
@@ -155,7 +157,7 @@ public final class UpgradeKind implements OperationKind {
 
         @Override
         public boolean isMade(String node) {
-            return has(node, parameters.of(node).to());
+            return software(node).has(parameters.of(node).to());
         }
 
         @Override
@@ -170,16 +172,12 @@ public final class UpgradeKind implements OperationKind {
 
         @Override
         public boolean isTakenBack(String node) {
-            return has(node, parameters.of(node).from());
+            return software(node).has(parameters.of(node).from());
         }
 
         @Override
         public void takeBack(String node) {
             software(node).install(parameters.of(node).from(), INSTALL_MAX);
-        }
-
-        private boolean has(String node, String mark) {
-            return software(node).installed().equals(Optional.of(mark));
         }
 
         /** The service may start another program than the one that was installed: its unit says which. */

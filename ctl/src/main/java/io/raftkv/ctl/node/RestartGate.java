@@ -1,0 +1,74 @@
+package io.raftkv.ctl.node;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.NodeApi.ConfigResponse;
+import io.raftkv.api.Problem;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cluster.AtOnce;
+import io.raftkv.ctl.cluster.ClusterStatus;
+import io.raftkv.ctl.cluster.NodeStatus;
+import io.raftkv.ctl.output.CtlException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** What a node would lose with its process, or would find changed by somebody else when it starts again. */
+final class RestartGate {
+    private static final Set<String> FILES_GONE = Set.of(Problem.FILES_MISSING, Problem.FILES_DELETED);
+    private static final List<String> SECRETS = List.of("auth.jwt_secret", "auth.cluster_token");
+    private static final String SECOND = "_also";
+
+    private RestartGate() {}
+
+    /** @throws CtlException when one of these nodes must not be restarted */
+    static void require(Invocation invocation, ClusterStatus status, List<String> ids) {
+        List<NodeStatus> up = status.nodes().stream().filter(NodeStatus::isUp).toList();
+        List<NodeStatus> chosen =
+                up.stream().filter(node -> ids.contains(node.id())).toList();
+        chosen.forEach(RestartGate::requireFiles);
+        if (!invocation.hasToken()) {
+            return;
+        }
+        List<ConfigResponse> running =
+                AtOnce.each(up, node -> invocation.client().at(node.http()).config());
+        List<ConfigResponse> closed = running.stream()
+                .filter(now -> ids.contains(now.nodeId()) && now.file() != null)
+                .filter(now -> now.value("auth.enabled").equals(Optional.of("true")))
+                .toList();
+        AtOnce.each(
+                        closed,
+                        now -> invocation
+                                .cluster()
+                                .node(now.nodeId())
+                                .software()
+                                .settings(now.file()))
+                .forEach(next -> next.ifPresent(settings -> requireSecrets(settings, running)));
+    }
+
+    private static void requireFiles(NodeStatus node) {
+        for (Problem problem : node.problems()) {
+            if (FILES_GONE.contains(problem.code())) {
+                throw new CtlException(ExitCode.REFUSED, problem.message(), problem.remedy());
+            }
+        }
+    }
+
+    /** A node whose secret was wrong, and is put right, fits the others: that restart is let through. */
+    static void requireSecrets(ConfigResponse next, List<ConfigResponse> running) {
+        for (String key : SECRETS) {
+            boolean fits = running.stream()
+                    .anyMatch(node -> takes(next, key, node.value(key)) && takes(node, key, next.value(key)));
+            if (!fits) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        next.nodeId() + " would start with another " + key
+                                + " than the cluster has: nodes and clients would refuse each other",
+                        "change it in three rounds, with both valid in between: raftkvctl runbook show secret");
+            }
+        }
+    }
+
+    private static boolean takes(ConfigResponse node, String key, Optional<String> secret) {
+        return secret.equals(node.value(key)) || secret.isPresent() && secret.equals(node.value(key + SECOND));
+    }
+}
