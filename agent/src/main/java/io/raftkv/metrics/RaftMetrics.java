@@ -4,6 +4,9 @@ import io.raftkv.metrics.HistogramFamily.AdderHistogram;
 import io.raftkv.metrics.HistogramFamily.Buckets;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -20,10 +23,7 @@ public final class RaftMetrics {
     private final LongAdder pending = new LongAdder();
     private final LongAdder committed;
     private final LongAdder failed;
-    private final LongAdder notLeader;
-    private final LongAdder timedOut;
-    private final LongAdder queueFull;
-    private final LongAdder otherFailure;
+    private final Map<Failure, LongAdder> failedBy = new EnumMap<>(Failure.class);
     private final AdderHistogram commit;
     private final AdderHistogram apply;
     private final AdderHistogram readIndex;
@@ -35,10 +35,10 @@ public final class RaftMetrics {
         electionsWon = metrics.counter(MetricsCatalogue.RAFT_ELECTIONS, "won");
         committed = metrics.counter(MetricsCatalogue.RAFT_PROPOSALS, "committed");
         failed = metrics.counter(MetricsCatalogue.RAFT_PROPOSALS, "failed");
-        notLeader = metrics.counter(MetricsCatalogue.RAFT_PROPOSALS_FAILED, "not_leader");
-        timedOut = metrics.counter(MetricsCatalogue.RAFT_PROPOSALS_FAILED, "timeout");
-        queueFull = metrics.counter(MetricsCatalogue.RAFT_PROPOSALS_FAILED, "queue_full");
-        otherFailure = metrics.counter(MetricsCatalogue.RAFT_PROPOSALS_FAILED, "other");
+        for (Failure failure : Failure.values()) {
+            String label = failure.name().toLowerCase(Locale.ROOT);
+            failedBy.put(failure, metrics.counter(MetricsCatalogue.RAFT_PROPOSALS_FAILED, label));
+        }
         commit = metrics.histogram(MetricsCatalogue.RAFT_COMMIT_DURATION, Buckets.LATENCY);
         apply = metrics.histogram(MetricsCatalogue.RAFT_APPLY_DURATION, Buckets.LATENCY);
         readIndex = metrics.histogram(MetricsCatalogue.RAFT_READ_INDEX_DURATION, Buckets.LATENCY);
@@ -96,12 +96,7 @@ public final class RaftMetrics {
     public void failed(Failure failure) {
         pending.decrement();
         failed.increment();
-        switch (failure) {
-            case NOT_LEADER -> notLeader.increment();
-            case TIMEOUT -> timedOut.increment();
-            case QUEUE_FULL -> queueFull.increment();
-            case OTHER -> otherFailure.increment();
-        }
+        failedBy.get(failure).increment();
     }
 
     public void commitTook(long nanos) {

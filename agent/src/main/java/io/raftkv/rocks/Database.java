@@ -58,17 +58,7 @@ final class Database implements AutoCloseable {
         }
     }
 
-    /** @throws KeySpaceFailure if the files are missing, damaged or in use */
-    static Database open(Path directory, RocksOptions options) {
-        return open(directory, options, false);
-    }
-
-    /** @throws KeySpaceFailure if the files are missing or damaged */
-    static Database openReadOnly(Path directory, RocksOptions options) {
-        return open(directory, options, true);
-    }
-
-    private static Database open(Path directory, RocksOptions options, boolean readOnly) {
+    static Database open(Path directory, RocksOptions options, boolean readOnly) {
         try {
             return new Database(directory, options, readOnly);
         } catch (RocksDBException e) {

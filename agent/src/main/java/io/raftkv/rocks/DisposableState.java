@@ -11,6 +11,7 @@ import io.raftkv.store.StateHeader;
 import io.raftkv.store.StoredValue;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,9 +49,7 @@ public final class DisposableState implements StoredKeySpace {
      * @throws KeySpaceFailure if RocksDB cannot open it
      */
     public static DisposableState empty(Disk disk, Path directory, RocksOptions options) throws IOException {
-        DisposableState state = wiped(disk, directory, options);
-        state.current = state.generation(target -> {});
-        return state;
+        return of(disk, directory, options, new StateSource(directory, List.of()));
     }
 
     /**
@@ -60,14 +59,16 @@ public final class DisposableState implements StoredKeySpace {
      */
     public static DisposableState of(Disk disk, Path directory, RocksOptions options, StateSource snapshot)
             throws IOException {
-        DisposableState state = wiped(disk, directory, options);
-        state.current = state.generation(target -> snapshot.transfer(disk, target));
+        disk.deleteTree(directory);
+        disk.createDirectories(directory);
+        DisposableState state = new DisposableState(disk, directory, options);
+        state.current = state.generation(snapshot);
         return state;
     }
 
     @Override
     public void replace(StateSource snapshot) throws IOException {
-        Generation next = generation(target -> snapshot.transfer(disk, target));
+        Generation next = generation(snapshot);
         Generation previous = current;
         current = next;
         previous.release();
@@ -178,17 +179,11 @@ public final class DisposableState implements StoredKeySpace {
         return seen;
     }
 
-    private static DisposableState wiped(Disk disk, Path directory, RocksOptions options) throws IOException {
-        disk.deleteTree(directory);
-        disk.createDirectories(directory);
-        return new DisposableState(disk, directory, options);
-    }
-
-    private Generation generation(Filling filling) throws IOException {
+    private Generation generation(StateSource snapshot) throws IOException {
         generations++;
         Path target = directory.resolve("generation-" + generations);
         disk.createDirectories(target);
-        filling.fill(target);
+        snapshot.transfer(disk, target);
         return new Generation(RocksKeySpace.open(target, options), () -> discard(target));
     }
 
@@ -202,10 +197,5 @@ public final class DisposableState implements StoredKeySpace {
             // This only costs disk space until the next start.
             log.warn("cannot delete old state path={} reason={}", generation, e.toString());
         }
-    }
-
-    @FunctionalInterface
-    private interface Filling {
-        void fill(Path target) throws IOException;
     }
 }

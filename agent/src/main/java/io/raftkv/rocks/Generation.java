@@ -20,14 +20,7 @@ final class Generation {
 
     /** Whether this generation is now in use by the caller, who must {@link #release} it; false when it is closed. */
     boolean retain() {
-        int seen = references.get();
-        while (seen > 0) {
-            if (references.compareAndSet(seen, seen + 1)) {
-                return true;
-            }
-            seen = references.get();
-        }
-        return false;
+        return references.getAndUpdate(count -> count > 0 ? count + 1 : count) > 0;
     }
 
     void release() {

@@ -42,7 +42,7 @@ public final class RocksKeySpace implements KeySpace {
      * @throws KeySpaceFailure if the files are damaged or another process uses them
      */
     public static RocksKeySpace open(Path directory, RocksOptions options) {
-        return new RocksKeySpace(Database.open(directory, options));
+        return new RocksKeySpace(Database.open(directory, options, false));
     }
 
     /**
@@ -51,7 +51,7 @@ public final class RocksKeySpace implements KeySpace {
      * @throws KeySpaceFailure if there is no whole key space in it
      */
     public static View openReadOnly(Path directory) {
-        Database database = Database.openReadOnly(directory, FOR_LOOKING);
+        Database database = Database.open(directory, FOR_LOOKING, true);
         try {
             return new Reads(database, null, database::close);
         } catch (KeySpaceFailure e) {
