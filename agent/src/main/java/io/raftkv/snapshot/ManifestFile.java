@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
 import io.raftkv.api.Json;
 import io.raftkv.check.Check.InvariantViolation;
+import io.raftkv.check.Checksum;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.Disk.DiskFile;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 
 /** Reads and writes manifests. A manifest may come from an archive made by anybody, so its content is not trusted. */
 public final class ManifestFile {
@@ -44,7 +44,7 @@ public final class ManifestFile {
             String json = WRITER.writeValueAsString(manifest);
             // Without the line and the brace that end it.
             String body = json.substring(0, json.length() - 2);
-            return (body + ",\n  " + CHECKSUM_FIELD + " : \"" + checksum(body) + "\"\n}\n")
+            return (body + ",\n  " + CHECKSUM_FIELD + " : \"" + Checksum.of(body) + "\"\n}\n")
                     .getBytes(StandardCharsets.UTF_8);
         } catch (JsonProcessingException e) {
             throw new InvariantViolation("a manifest is plain data", e);
@@ -89,19 +89,13 @@ public final class ManifestFile {
             }
             return;
         }
-        String computed = checksum(text.substring(0, end.start()));
+        String computed = Checksum.of(text.substring(0, end.start()));
         if (!computed.equals(end.group(1))) {
             throw new SnapshotInvalidException(
                     origin,
                     "the manifest is damaged or was edited: its checksum is " + end.group(1) + ", computed "
                             + computed);
         }
-    }
-
-    private static String checksum(String text) {
-        CRC32C crc = new CRC32C();
-        crc.update(text.getBytes(StandardCharsets.UTF_8));
-        return String.format("%08x", crc.getValue());
     }
 
     /** @throws SnapshotInvalidException if {@code snapshot} holds no manifest that this program reads */
@@ -129,7 +123,7 @@ public final class ManifestFile {
     }
 
     /** Writes and forces the manifest; the directory is the caller's to force. */
-    static void write(Disk disk, Path snapshot, byte[] encoded) throws IOException {
+    public static void write(Disk disk, Path snapshot, byte[] encoded) throws IOException {
         try (DiskFile file = disk.create(snapshot.resolve(SnapshotManifest.FILE_NAME))) {
             file.write(ByteBuffer.wrap(encoded), 0);
             file.force();

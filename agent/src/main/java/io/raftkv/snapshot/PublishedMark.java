@@ -1,5 +1,6 @@
 package io.raftkv.snapshot;
 
+import io.raftkv.check.Checksum;
 import io.raftkv.disk.AtomicFile;
 import io.raftkv.disk.Disk;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.zip.CRC32C;
 
 /**
  * The file {@code published} in the data directory: which {@code snapshots/} this node knew when it last published one.
@@ -41,7 +41,7 @@ final class PublishedMark {
     /** Lists {@code known} and sets the time of the mark to now. */
     void write(Collection<PublishedSnapshot> known) throws IOException {
         String lines = known.stream().map(PublishedMark::line).sorted().collect(Collectors.joining());
-        file.write((lines + "crc32c " + checksum(lines) + "\n").getBytes(StandardCharsets.UTF_8));
+        file.write((lines + "crc32c " + Checksum.of(lines) + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     /** The file as it is now; a node that never published knows no snapshots. */
@@ -52,16 +52,10 @@ final class PublishedMark {
         }
         FileTime time = disk.lastModified(file.path());
         Matcher matcher = CONTENT.matcher(new String(content.get(), StandardCharsets.UTF_8));
-        return matcher.matches() && checksum(matcher.group(1)).equals(matcher.group(2))
+        return matcher.matches() && Checksum.of(matcher.group(1)).equals(matcher.group(2))
                 ? new Reading(disk, time, Set.of(matcher.group(1).split("\n")), Optional.empty())
                 : new Reading(
                         disk, time, Set.of(), Optional.of(file.path() + " is damaged: its checksum does not match"));
-    }
-
-    private static String checksum(String lines) {
-        CRC32C crc = new CRC32C();
-        crc.update(lines.getBytes(StandardCharsets.UTF_8));
-        return String.format("%08x", crc.getValue());
     }
 
     /**
@@ -69,7 +63,6 @@ final class PublishedMark {
      * @param damage why the file cannot be trusted; then no snapshot counts as known
      */
     record Reading(Disk disk, FileTime time, Set<String> lines, Optional<String> damage) {
-
         boolean isBroughtIn(PublishedSnapshot snapshot) throws IOException {
             return !lines.contains(line(snapshot).strip()) || isYounger(snapshot.directory());
         }

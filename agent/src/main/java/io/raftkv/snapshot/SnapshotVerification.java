@@ -48,6 +48,16 @@ public enum SnapshotVerification {
         return manifest;
     }
 
+    /** The same as a question. */
+    public boolean isPassedBy(Disk disk, Path snapshot) throws IOException {
+        try {
+            verify(disk, snapshot);
+            return true;
+        } catch (SnapshotInvalidException e) {
+            return false;
+        }
+    }
+
     /**
      * Everything that is wrong with a snapshot, where {@link #verify} stops at the first.
      *

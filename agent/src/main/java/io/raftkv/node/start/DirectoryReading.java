@@ -3,7 +3,6 @@ package io.raftkv.node.start;
 import io.raftkv.disk.Disk;
 import io.raftkv.node.start.FoundingProbe.PeerAnswers;
 import io.raftkv.node.start.LogFacts.Fit;
-import io.raftkv.node.start.MembersOnDisk.LoneVoter;
 import io.raftkv.node.start.MembersOnDisk.MembersInForce;
 import io.raftkv.node.start.StartRules.StartSettings;
 import io.raftkv.raft.EngineFiles.TermAndVote;
@@ -49,7 +48,6 @@ public record DirectoryReading(
         Optional<GroupConfiguration> members,
         boolean isLoneVoter,
         Optional<StartRefusedException> refusal) {
-
     /** @throws IOException if a file cannot be read; what is damaged is reported, not thrown */
     public static DirectoryReading of(Disk disk, Path dataDirectory) throws IOException {
         return of(disk, dataDirectory, new SnapshotStore(disk, dataDirectory));
@@ -81,7 +79,7 @@ public record DirectoryReading(
                 found.log().map(LogFacts::termFrom).orElseGet(TreeMap::new),
                 found.identity().map(identity -> MembersInForce.of(identity, found.log(), manifest)),
                 found.identity()
-                        .map(identity -> LoneVoter.is(identity, found.log(), manifest))
+                        .map(identity -> MembersInForce.isLoneVoter(identity, found.log(), manifest))
                         .orElse(false),
                 refusal(found));
     }
@@ -92,6 +90,12 @@ public record DirectoryReading(
                 .or(() -> chosen.map(snapshot -> snapshot.manifest().clusterId()))
                 .or(() -> log.flatMap(
                         report -> report.segments().stream().findFirst().map(segment -> segment.clusterId())));
+    }
+
+    /** Whether the next start would use it. */
+    public boolean isChosen(FoundSnapshot found) {
+        return chosen.filter(snapshot -> snapshot.directory().equals(found.directory()))
+                .isPresent();
     }
 
     private static List<PublishedSnapshot> usable(List<FoundSnapshot> snapshots, Inspection found) {

@@ -3,7 +3,7 @@ package io.raftkv.node.start;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkv.api.Json;
-import io.raftkv.check.Check.InvariantViolation;
+import io.raftkv.check.Checksum;
 import io.raftkv.disk.AtomicFile;
 import io.raftkv.disk.Disk;
 import io.raftkv.node.start.Identity.Ahead;
@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import java.util.zip.CRC32C;
 
 /**
  * {@code raft/identity}: JSON with a checksum, so that a file that is half written, edited or mixed from two copies is
@@ -107,14 +106,8 @@ public final class IdentityFile implements FenceMemory {
         }
     }
 
-    private static String checksum(Identity identity) {
-        try {
-            CRC32C crc = new CRC32C();
-            crc.update(MAPPER.writeValueAsBytes(identity));
-            return String.format("%08x", crc.getValue());
-        } catch (JsonProcessingException e) {
-            throw new InvariantViolation("an identity is plain data", e);
-        }
+    private static String checksum(Identity identity) throws JsonProcessingException {
+        return Checksum.of(MAPPER.writeValueAsBytes(identity));
     }
 
     private record Stored(int formatVersion, String crc32c, Identity identity) {}

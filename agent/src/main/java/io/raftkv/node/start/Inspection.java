@@ -7,7 +7,7 @@ import io.raftkv.node.start.FilesFound.Situation;
 import io.raftkv.node.start.FilesFound.WalFound;
 import io.raftkv.node.start.IdentityFile.DamagedIdentityException;
 import io.raftkv.node.start.LogFacts.Fit;
-import io.raftkv.node.start.MembersOnDisk.LoneVoter;
+import io.raftkv.node.start.MembersOnDisk.MembersInForce;
 import io.raftkv.raft.EngineFiles.TermAndVote;
 import io.raftkv.raft.EngineFiles.TermReading;
 import io.raftkv.raft.jraft.JraftFiles;
@@ -37,7 +37,6 @@ record Inspection(
         Optional<PublishedSnapshot> snapshot,
         List<FoundSnapshot> otherSnapshots,
         Optional<LogFacts> log) {
-
     Inspection with(Identity raised) {
         return new Inspection(files, Optional.of(raised), termAndVote, snapshot, otherSnapshots, log);
     }
@@ -76,11 +75,6 @@ record Inspection(
         long ofSnapshot = snapshot.map(published -> published.manifest().term()).orElse(0L);
         return Math.max(
                 Math.max(written, ofSnapshot), log.map(LogFacts::lastTerm).orElse(0L));
-    }
-
-    static Inspection of(Disk disk, DataDirectory directory, SnapshotStore store, AgentConfig.Raft now)
-            throws IOException {
-        return of(disk, directory, store, Optional.of(now));
     }
 
     /** @param now what this node is configured to be; empty for the same as at its last start */
@@ -164,7 +158,9 @@ record Inspection(
         if (same || was.fence() != null) {
             return Situation.UNCHANGED;
         }
-        return LoneVoter.is(was, log, manifest) ? Situation.CHANGED_ALONE : Situation.CHANGED_AMONG_OTHERS;
+        return MembersInForce.isLoneVoter(was, log, manifest)
+                ? Situation.CHANGED_ALONE
+                : Situation.CHANGED_AMONG_OTHERS;
     }
 
     private static WalFound wal(

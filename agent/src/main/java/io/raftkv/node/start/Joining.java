@@ -4,8 +4,8 @@ import io.raftkv.api.ClusterApi.JoinRequest;
 import io.raftkv.api.ClusterApi.JoinResponse;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.disk.AtomicFile;
-import io.raftkv.disk.Disk;
 import io.raftkv.node.start.ClusterContacts.JoinAnswer;
+import io.raftkv.node.start.NodeStart.Circumstances;
 import io.raftkv.node.start.StartEnvironment.Waiting;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,12 +29,8 @@ final class Joining {
 
     private static final Duration ANSWER_WAIT_MAX = Duration.ofSeconds(20);
 
-    private final AgentConfig config;
-    private final StartEnvironment environment;
-    private final ClusterContacts contacts;
-    private final String version;
+    private final Circumstances given;
     private final Optional<UUID> formerCluster;
-    private final Waiting waiting;
     private final AtomicFile memory;
     private String lastObstacle = "no member has answered yet";
 
@@ -42,22 +38,10 @@ final class Joining {
      * @param formerCluster the cluster whose data is in the directory; another cluster must not accept this node as a
      * member
      */
-    Joining(
-            AgentConfig config,
-            StartEnvironment environment,
-            Disk disk,
-            DataDirectory directory,
-            ClusterContacts contacts,
-            String version,
-            Optional<UUID> formerCluster,
-            Waiting waiting) {
-        this.config = config;
-        this.environment = environment;
-        this.contacts = contacts;
-        this.version = version;
+    Joining(Circumstances given, Optional<UUID> formerCluster) {
+        this.given = given;
         this.formerCluster = formerCluster;
-        this.waiting = waiting;
-        this.memory = new AtomicFile(disk, directory.joining());
+        this.memory = new AtomicFile(given.disk(), given.directory().joining());
     }
 
     /** The answer of the cluster, and the instance id under which this node asked. */
@@ -65,6 +49,7 @@ final class Joining {
 
     Admission ask(Collection<String> urls) throws StartRefusedException, IOException, InterruptedException {
         String instanceId = instanceId();
+        AgentConfig config = given.config();
         JoinRequest request = new JoinRequest(
                 config.raft().nodeId(),
                 config.raft().advertiseAddr(),
@@ -72,14 +57,16 @@ final class Joining {
                 true,
                 instanceId,
                 null,
-                version,
+                given.version(),
                 null,
                 formerCluster.map(UUID::toString).orElse(null),
                 OwnFormats.READ);
         Duration pause = PAUSE;
         while (true) {
-            waiting.on(
-                    Waiting.State.JOINING, "asking " + urls + " to let this node join; last problem: " + lastObstacle);
+            given.waiting()
+                    .on(
+                            Waiting.State.JOINING,
+                            "asking " + urls + " to let this node join; last problem: " + lastObstacle);
             for (String url : List.copyOf(urls)) {
                 JoinAnswer answer = answer(url, request);
                 if (answer instanceof JoinAnswer.Accepted accepted) {
@@ -118,7 +105,7 @@ final class Joining {
                 log.warn("cannot read the instance id of an earlier attempt to join path={}", memory.path());
             }
         }
-        String instanceId = environment.newId().toString();
+        String instanceId = given.environment().newId().toString();
         memory.write((instanceId + "\n").getBytes(StandardCharsets.US_ASCII));
         return instanceId;
     }
@@ -126,7 +113,7 @@ final class Joining {
     /** @return {@code null} for no answer that counts */
     private JoinAnswer answer(String url, JoinRequest request) throws InterruptedException {
         try {
-            return contacts.join(url, request).get(ANSWER_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS);
+            return given.contacts().join(url, request).get(ANSWER_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             obstacle(url, e.getCause().getMessage());
         } catch (TimeoutException e) {

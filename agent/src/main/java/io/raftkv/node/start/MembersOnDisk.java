@@ -82,6 +82,14 @@ final class MembersOnDisk {
             return GroupConfiguration.stable(new Membership(voters, List.of()));
         }
 
+        /** Whether a member is the only voter of its group, as far as its own disk knows. */
+        static boolean isLoneVoter(Identity identity, Optional<LogFacts> log, Optional<SnapshotManifest> snapshot) {
+            GroupConfiguration members = of(identity, log, snapshot);
+            List<PeerAddress> self = List.of(PeerAddress.parse(identity.address()));
+            return members.voters().equals(self)
+                    && (members.oldVoters().isEmpty() || members.oldVoters().equals(self));
+        }
+
         private static Membership membership(SnapshotManifest snapshot) {
             return new Membership(addresses(snapshot, true), addresses(snapshot, false));
         }
@@ -91,18 +99,6 @@ final class MembersOnDisk {
                     .filter(member -> member.suffrage().equals(VOTER) == voters)
                     .map(member -> PeerAddress.parse(member.address()))
                     .toList();
-        }
-    }
-
-    /** Whether a member is the only voter of its group, as far as its own disk knows. */
-    static final class LoneVoter {
-        private LoneVoter() {}
-
-        static boolean is(Identity identity, Optional<LogFacts> log, Optional<SnapshotManifest> snapshot) {
-            GroupConfiguration members = MembersInForce.of(identity, log, snapshot);
-            List<PeerAddress> self = List.of(PeerAddress.parse(identity.address()));
-            return members.voters().equals(self)
-                    && (members.oldVoters().isEmpty() || members.oldVoters().equals(self));
         }
     }
 }

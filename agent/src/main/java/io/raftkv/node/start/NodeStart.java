@@ -10,6 +10,7 @@ import io.raftkv.snapshot.SnapshotStore;
 import io.raftkv.wal.Wal.WalListener;
 import io.raftkv.wal.WalVerdict.WalCorruptException;
 import java.io.IOException;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +19,20 @@ public final class NodeStart {
     private static final Logger log = LoggerFactory.getLogger(NodeStart.class);
 
     private NodeStart() {}
+
+    /** What a start is given, from its first look at the files to the open log. */
+    record Circumstances(
+            AgentConfig config,
+            StartEnvironment environment,
+            Disk disk,
+            ClusterContacts contacts,
+            String version,
+            WalListener walListener,
+            Waiting waiting) {
+        DataDirectory directory() {
+            return new DataDirectory(config.storage().dataDir());
+        }
+    }
 
     /**
      * Returns when an engine can be started. A joining node asks until it is accepted; a founder may wait for three
@@ -37,28 +52,20 @@ public final class NodeStart {
             WalListener walListener,
             Waiting waiting)
             throws StartRefusedException, IOException, InterruptedException {
-        return prepare(config, StartEnvironment.MACHINE, disk, contacts, version, walListener, waiting);
+        return prepare(
+                new Circumstances(config, StartEnvironment.MACHINE, disk, contacts, version, walListener, waiting));
     }
 
     /** As above, in a world that the caller makes. */
-    static PreparedNode prepare(
-            AgentConfig config,
-            StartEnvironment environment,
-            Disk disk,
-            ClusterContacts contacts,
-            String version,
-            WalListener walListener,
-            Waiting waiting)
-            throws StartRefusedException, IOException, InterruptedException {
-        DataDirectory directory = new DataDirectory(config.storage().dataDir());
-        DirectoryLock lock = environment.lock(directory.path());
+    static PreparedNode prepare(Circumstances given) throws StartRefusedException, IOException, InterruptedException {
+        DirectoryLock lock = given.environment().lock(given.directory().path());
         try {
-            return prepare(config, environment, disk, directory, lock, contacts, version, walListener, waiting);
+            return prepare(given, lock);
         } catch (WalCorruptException e) {
             lock.close();
             throw new StartRefusedException(
                     "the log cannot be opened: " + e.getMessage(),
-                    "in a cluster, " + Replacement.of(config.raft().nodeId())
+                    "in a cluster, " + Replacement.of(given.config().raft().nodeId())
                             + ". If the node runs alone, restore a backup");
         } catch (StartRefusedException | IOException | InterruptedException | RuntimeException e) {
             lock.close();
@@ -66,26 +73,20 @@ public final class NodeStart {
         }
     }
 
-    private static PreparedNode prepare(
-            AgentConfig config,
-            StartEnvironment environment,
-            Disk disk,
-            DataDirectory directory,
-            DirectoryLock lock,
-            ClusterContacts contacts,
-            String version,
-            WalListener walListener,
-            Waiting waiting)
+    private static PreparedNode prepare(Circumstances given, DirectoryLock lock)
             throws StartRefusedException, IOException, InterruptedException {
+        Disk disk = given.disk();
+        DataDirectory directory = given.directory();
         SnapshotStore snapshots = new SnapshotStore(disk, directory.path());
         snapshots.removeLeftovers();
         disk.deleteTree(directory.raftInPreparation());
-        Inspection found = Inspection.of(disk, directory, snapshots, config.raft());
+        Inspection found = Inspection.of(
+                disk, directory, snapshots, Optional.of(given.config().raft()));
         if (found.identity().isPresent()) {
             found = found.with(
                     raisedBootCounter(disk, directory, found.identity().get()));
         }
-        StartDecision decision = decide(config, environment, contacts, version, found, waiting);
+        StartDecision decision = decide(given, found);
         log.info(
                 "start decision={} snapshot={} text=\"{}\"",
                 decision.getClass().getSimpleName(),
@@ -93,21 +94,12 @@ public final class NodeStart {
                         .map(chosen -> chosen.directory().getFileName().toString())
                         .orElse("none"),
                 decision.text());
-        Joining joining =
-                new Joining(config, environment, disk, directory, contacts, version, found.formerCluster(), waiting);
-        return decision.accept(
-                new Preparation(config, environment, disk, directory, lock, snapshots, found, joining, walListener));
+        return decision.accept(new Preparation(given, lock, snapshots, found));
     }
 
-    private static StartDecision decide(
-            AgentConfig config,
-            StartEnvironment environment,
-            ClusterContacts contacts,
-            String version,
-            Inspection found,
-            Waiting waiting)
+    private static StartDecision decide(Circumstances given, Inspection found)
             throws IOException, InterruptedException {
-        AgentConfig.Raft raft = config.raft();
+        AgentConfig.Raft raft = given.config().raft();
         StartSettings settings = new StartSettings(
                 raft.enabled(), raft.bootstrap(), !raft.joinAddr().isEmpty());
         StartDecision alone = StartRules.decide(found.files(), settings, PeerAnswers.nothing(), raft.nodeId());
@@ -118,8 +110,9 @@ public final class NodeStart {
         if (!(alone instanceof StartDecision.Found) && !(wantsToFound && mayJoin)) {
             return alone;
         }
-        waiting.on(Waiting.State.FOUNDING, "checking that no other cluster still counts this node as a member");
-        PeerAnswers answers = environment.askBeforeFounding(config, contacts, version, found);
+        given.waiting().on(Waiting.State.FOUNDING, "checking that no other cluster still counts this node as a member");
+        PeerAnswers answers =
+                given.environment().askBeforeFounding(given.config(), given.contacts(), given.version(), found);
         return StartRules.decide(found.files(), settings, answers, raft.nodeId());
     }
 

@@ -6,6 +6,7 @@ import io.raftkv.disk.Disk.DiskFile;
 import io.raftkv.node.start.ForcedRecovery.Epochs;
 import io.raftkv.node.start.ForcedRecovery.Refounding;
 import io.raftkv.node.start.Identity.Founding;
+import io.raftkv.node.start.NodeStart.Circumstances;
 import io.raftkv.node.start.StartDecision.Found;
 import io.raftkv.node.start.StartDecision.Join;
 import io.raftkv.node.start.StartDecision.Refound;
@@ -51,25 +52,16 @@ final class Preparation implements StartDecision.Cases<PreparedNode> {
     private final SetAside setAside;
     private final Instant now;
 
-    Preparation(
-            AgentConfig config,
-            StartEnvironment environment,
-            Disk disk,
-            DataDirectory directory,
-            DirectoryLock lock,
-            SnapshotStore snapshots,
-            Inspection found,
-            Joining joining,
-            WalListener walListener) {
-        this.config = config;
-        this.environment = environment;
-        this.disk = disk;
-        this.directory = directory;
+    Preparation(Circumstances given, DirectoryLock lock, SnapshotStore snapshots, Inspection found) {
+        this.config = given.config();
+        this.environment = given.environment();
+        this.disk = given.disk();
+        this.directory = given.directory();
         this.lock = lock;
         this.snapshots = snapshots;
         this.found = found;
-        this.joining = joining;
-        this.walListener = walListener;
+        this.joining = new Joining(given, found.formerCluster());
+        this.walListener = given.walListener();
         this.now = environment.now();
         this.setAside = new SetAside(disk, directory, now);
     }

@@ -78,8 +78,8 @@ public final class SteppedStart {
     /** As {@link NodeStart#prepare}. */
     public static PreparedNode prepare(AgentConfig config, Disk disk, ClusterContacts contacts, World world)
             throws StartRefusedException, IOException, InterruptedException {
-        return NodeStart.prepare(
-                config, new Environment(world), disk, contacts, "simulated", WalListener.NONE, Waiting.UNHEARD);
+        return NodeStart.prepare(new NodeStart.Circumstances(
+                config, new Environment(world), disk, contacts, "simulated", WalListener.NONE, Waiting.UNHEARD));
     }
 
     private record Environment(World world) implements StartEnvironment {

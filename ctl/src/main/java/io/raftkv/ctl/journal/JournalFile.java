@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.check.Check;
+import io.raftkv.check.Checksum;
 import io.raftkv.check.ProblemWords;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.disk.Disk;
@@ -18,9 +19,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /** The file of one operation, open for appending. What {@link #append} returned from is on the disk. */
 final class JournalFile implements Closeable {
@@ -159,7 +158,7 @@ final class JournalFile implements Closeable {
 
         static byte[] encode(JournalRecord record) {
             byte[] json = Json.bytes(record);
-            String line = checksum(json) + " " + new String(json, StandardCharsets.UTF_8) + "\n";
+            String line = Checksum.of(json) + " " + new String(json, StandardCharsets.UTF_8) + "\n";
             return line.getBytes(StandardCharsets.UTF_8);
         }
 
@@ -198,7 +197,7 @@ final class JournalFile implements Closeable {
                 return Optional.of("it does not start with a checksum");
             }
             String written = new String(bytes, start, CHECKSUM_DIGITS, StandardCharsets.US_ASCII);
-            String computed = checksum(Arrays.copyOfRange(bytes, json, end));
+            String computed = Checksum.of(Arrays.copyOfRange(bytes, json, end));
             return written.equals(computed)
                     ? Optional.empty()
                     : Optional.of("its checksum is " + computed + ", but the file says " + written);
@@ -223,12 +222,6 @@ final class JournalFile implements Closeable {
             } catch (IOException e) {
                 throw new JournalDamagedException(file, line, start, "this is not a journal record");
             }
-        }
-
-        private static String checksum(byte[] json) {
-            CRC32C crc = new CRC32C();
-            crc.update(json);
-            return String.format(Locale.ROOT, "%08x", crc.getValue());
         }
     }
 
