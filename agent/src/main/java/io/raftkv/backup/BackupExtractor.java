@@ -19,8 +19,6 @@ import java.util.function.Function;
 
 /** Creates a data directory from archives, and only from verified data. */
 public final class BackupExtractor {
-    private static final long OVERHEAD_BYTES = 1L << 20;
-
     private final Disk disk;
     private final Optional<BackupKey> key;
     private final boolean toStartOn;
@@ -96,12 +94,7 @@ public final class BackupExtractor {
 
     private VerifiedBackup unpackWhole(Path archive, long contentBytes, Path target, BackupProgress progress)
             throws IOException {
-        return fill(target, contentBytes, () -> new VerifyingUnpacking(disk, key, archive, target).run(progress));
-    }
-
-    /** Writes all that one archive holds, see {@link #extract(RestorePoint, Path, Optional, BackupProgress)}. */
-    public void extract(VerifiedBackup backup, Path target, BackupProgress progress) throws IOException {
-        extract(RestorePoint.endOf(backup), target, Optional.empty(), progress);
+        return fill(target, contentBytes, () -> new VerifyingUnpacking(archive, target).run(progress));
     }
 
     /**
@@ -121,7 +114,8 @@ public final class BackupExtractor {
                 new JoinedExtraction(disk, key, point, target, newClusterId.orElse(point.clusterId()));
         fill(target, asItIs ? point.sizeBytes() : joined.neededBytes(), () -> {
             if (asItIs) {
-                new ArchiveUnpacking(disk, key, point.archives().get(0), file -> Optional.of(place(target, file)))
+                new ArchiveUnpacking(
+                                disk, key, point.archives().get(0), file -> Optional.of(target.resolve(file.path())))
                         .run(progress);
                 disk.syncDirectory(target);
             } else {
@@ -140,7 +134,7 @@ public final class BackupExtractor {
             throw new DirectoryNotEmptyException(target.toString());
         }
         disk.createDirectories(target);
-        requireSpace(target, contentBytes);
+        InsufficientSpaceException.requireRoom(disk, target, contentBytes);
         try {
             T filled = filling.run();
             if (toStartOn) {
@@ -150,19 +144,6 @@ public final class BackupExtractor {
         } catch (IOException | RuntimeException e) {
             clear(target);
             throw e;
-        }
-    }
-
-    /** The path matched one of the two patterns of an entry, so it cannot lead out of the target. */
-    static Path place(Path target, BackupManifest.FileEntry file) {
-        return target.resolve(file.path());
-    }
-
-    private void requireSpace(Path target, long contentBytes) throws IOException {
-        long needed = contentBytes + OVERHEAD_BYTES;
-        long usable = disk.usableBytes(target);
-        if (usable < needed) {
-            throw new InsufficientSpaceException(target, needed, usable);
         }
     }
 
@@ -239,17 +220,13 @@ public final class BackupExtractor {
     }
 
     /** Verifies one of our own archives while unpacking it, so that its bytes are read only once. */
-    static final class VerifyingUnpacking {
-        private final Disk disk;
-        private final Optional<BackupKey> key;
+    private final class VerifyingUnpacking {
         private final Path archive;
         private final Path target;
         private final NewFiles files;
         private OwnArchive own;
 
-        VerifyingUnpacking(Disk disk, Optional<BackupKey> key, Path archive, Path target) {
-            this.disk = disk;
-            this.key = key;
+        VerifyingUnpacking(Path archive, Path target) {
             this.archive = archive;
             this.target = target;
             this.files = new NewFiles(disk);

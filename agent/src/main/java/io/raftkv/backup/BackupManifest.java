@@ -176,15 +176,13 @@ public record BackupManifest(
         static BackupManifest decode(Path archive, byte[] json) throws BackupInvalidException {
             try {
                 BackupManifest manifest = READER.readValue(json);
-                if (manifest == null) {
-                    throw new BackupInvalidException(archive, "its manifest is empty");
+                if (manifest != null) {
+                    return manifest;
                 }
-                return manifest;
-            } catch (BackupInvalidException e) {
-                throw e;
             } catch (IOException e) {
                 throw new BackupInvalidException(archive, "its " + FILE_NAME + " " + ManifestFile.fault(e));
             }
+            throw new BackupInvalidException(archive, "its manifest is empty");
         }
     }
 

@@ -26,9 +26,6 @@ import java.util.Set;
 
 /** Makes archives, whole and forced to the disk. */
 public final class BackupWriter {
-    /** Space for headers, padding, gzip and manifests, in addition to the content. */
-    private static final long OVERHEAD_BYTES = 1L << 20;
-
     private static final DateTimeFormatter TOP_NAME =
             DateTimeFormatter.ofPattern("'raftkv-'yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
@@ -84,7 +81,7 @@ public final class BackupWriter {
      * @throws InsufficientSpaceException before anything was written
      */
     public WrittenArchive writeFile(BackupContent content, Path file, BackupProgress progress) throws IOException {
-        requireSpace(content.sizeBytes(), file.toAbsolutePath().getParent());
+        InsufficientSpaceException.requireRoom(disk, file.toAbsolutePath().getParent(), content.sizeBytes());
         try (ArchiveFile archive = ArchiveFile.create(file, key)) {
             content.writeTo(archive.content(), progress);
             ArchiveFile.Written written = archive.finish();
@@ -106,14 +103,6 @@ public final class BackupWriter {
 
     static boolean isTable(String name) {
         return name.endsWith(".sst");
-    }
-
-    private void requireSpace(long contentBytes, Path directory) throws IOException {
-        long needed = contentBytes + OVERHEAD_BYTES;
-        long usable = disk.usableBytes(directory);
-        if (usable < needed) {
-            throw new InsufficientSpaceException(directory, needed, usable);
-        }
     }
 
     /** The file of an archive being written. Only its owner may read it: it holds every value of the store. */

@@ -5,14 +5,12 @@ import io.raftkv.backup.BackupManifest.FileEntry;
 import io.raftkv.backup.BackupVerifier.VerifiedBackup;
 import io.raftkv.command.LogPosition;
 import io.raftkv.disk.Disk;
-import io.raftkv.disk.Disk.DiskFile;
 import io.raftkv.snapshot.ManifestFile;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.wal.WalExport.ExportedLog;
 import io.raftkv.wal.WalExport.SegmentFiles;
 import io.raftkv.wal.WalJoin;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -89,7 +87,7 @@ final class JoinedExtraction {
             return Optional.of(parts.resolve(file.path())).filter(path -> wanted);
         }
         boolean writtenAnew = isRenamed() && file.path().endsWith("/" + SnapshotManifest.FILE_NAME);
-        return Optional.of(BackupExtractor.place(target, file)).filter(path -> !writtenAnew);
+        return Optional.of(target.resolve(file.path())).filter(path -> !writtenAnew);
     }
 
     private void requireEnd(ExportedLog log) throws BackupInvalidException {
@@ -106,10 +104,7 @@ final class JoinedExtraction {
      */
     private void writeManifest(SnapshotManifest manifest) throws IOException {
         Path directory = target.resolve("snapshots/snapshot-" + manifest.index());
-        try (DiskFile file = disk.create(directory.resolve(SnapshotManifest.FILE_NAME))) {
-            file.write(ByteBuffer.wrap(ManifestFile.encode(manifest)), 0);
-            file.force();
-        }
+        ManifestFile.write(disk, directory, ManifestFile.encode(manifest));
         disk.syncDirectory(directory);
     }
 }

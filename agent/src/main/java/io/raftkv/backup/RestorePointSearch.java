@@ -2,7 +2,6 @@ package io.raftkv.backup;
 
 import io.raftkv.backup.BackupVerifier.VerifiedBackup;
 import io.raftkv.backup.RestoreTarget.PointOutOfReachException;
-import io.raftkv.backup.RestoreTarget.PointOutOfReachException.Reachable;
 import io.raftkv.command.LogPosition;
 import io.raftkv.disk.Disk;
 import io.raftkv.snapshot.SnapshotManifest;
@@ -64,8 +63,7 @@ public final class RestorePointSearch {
         }
         RestorePoint end = RestorePoint.endOf(verified);
         if (!target.isReachedBy(end.last().index(), end.stampMillis())) {
-            throw PointOutOfReachException.after(
-                    target, new Reachable(end.last().index(), end.stampMillis()));
+            throw new PointOutOfReachException(target, "end", end.last().index(), end.stampMillis());
         }
         return end;
     }
@@ -74,7 +72,7 @@ public final class RestorePointSearch {
         long index = first.follows().index();
         long stampMillis = first.snapshot().orElseThrow().stampMillis();
         if (target.isPassedBy(index, stampMillis)) {
-            throw PointOutOfReachException.before(target, new Reachable(index, stampMillis));
+            throw new PointOutOfReachException(target, "start", index, stampMillis);
         }
     }
 

@@ -2,9 +2,7 @@ package io.raftkv.backup;
 
 import io.raftkv.check.Check;
 import java.io.IOException;
-import java.io.Serializable;
 import java.time.Instant;
-import java.util.Optional;
 
 /** The moment in a history to which a restore goes back. */
 public sealed interface RestoreTarget {
@@ -81,42 +79,17 @@ public sealed interface RestoreTarget {
     public final class PointOutOfReachException extends IOException {
         private static final long serialVersionUID = 1L;
 
-        private final Reachable before;
-        private final Reachable after;
+        private final long nearestIndex;
 
-        /** @param stampMillis leader's time at the entry, milliseconds since 1970 */
-        public record Reachable(long index, long stampMillis) implements Serializable {
-            @Override
-            public String toString() {
-                return "index " + index + " (" + Instant.ofEpochMilli(stampMillis) + ")";
-            }
+        /** @param side {@code start} or {@code end}: where the archives have the entry that is nearest to the target */
+        PointOutOfReachException(RestoreTarget target, String side, long index, long stampMillis) {
+            super("the archives do not contain " + target + ": they " + side + " with index " + index + " ("
+                    + Instant.ofEpochMilli(stampMillis) + ")");
+            this.nearestIndex = index;
         }
 
-        private PointOutOfReachException(RestoreTarget target, Reachable before, Reachable after) {
-            super("the archives do not contain " + target + ": "
-                    + (before != null ? "they end with " + before : "they start with " + after));
-            this.before = before;
-            this.after = after;
-        }
-
-        /** @param last the last instant that can be restored */
-        static PointOutOfReachException after(RestoreTarget target, Reachable last) {
-            return new PointOutOfReachException(target, last, null);
-        }
-
-        /** @param first the first instant that can be restored */
-        static PointOutOfReachException before(RestoreTarget target, Reachable first) {
-            return new PointOutOfReachException(target, null, first);
-        }
-
-        /** The latest instant before the one asked for. */
-        public Optional<Reachable> nearestBefore() {
-            return Optional.ofNullable(before);
-        }
-
-        /** The earliest instant after the one asked for. */
-        public Optional<Reachable> nearestAfter() {
-            return Optional.ofNullable(after);
+        public long nearestIndex() {
+            return nearestIndex;
         }
     }
 }

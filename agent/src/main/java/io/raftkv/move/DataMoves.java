@@ -1,6 +1,7 @@
 package io.raftkv.move;
 
 import io.raftkv.api.AgentExitCode;
+import io.raftkv.api.OfflineException;
 import io.raftkv.check.ProblemWords;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.move.MovedData.Move;
@@ -86,7 +87,7 @@ public final class DataMoves {
     private void discard() throws IOException {
         files.deleteTree(place.partial());
         if (now.wasOpened(place.unpacked())) {
-            throw new MoveException(
+            throw new OfflineException(
                     AgentExitCode.REFUSED,
                     "an agent has used " + place.unpacked() + ", so it is not deleted",
                     "check what is in it");
@@ -114,7 +115,7 @@ public final class DataMoves {
             moveBack();
         } catch (IOException e) {
             because.addSuppressed(e);
-            throw new MoveException(
+            throw new OfflineException(
                     AgentExitCode.FAILURE,
                     "the restore failed (" + ProblemWords.of(because) + ") and the old data could not be put back",
                     place.aside()
@@ -123,7 +124,7 @@ public final class DataMoves {
                             .orElse(null),
                     because);
         }
-        throw new MoveException(
+        throw new OfflineException(
                 AgentExitCode.ROLLED_BACK,
                 "the restored data could not be put in place: " + ProblemWords.of(because) + "; " + place.data()
                         + " is as it was before",
@@ -157,7 +158,7 @@ public final class DataMoves {
         boolean unopened = now.isInPlace() && !now.wasOpened(place.data());
         if (now.isTaken() && !unopened) {
             if (files.exists(place.aborted())) {
-                throw new MoveException(
+                throw new OfflineException(
                         AgentExitCode.REFUSED,
                         place.data() + " was used again after the abort started, and " + place.aborted()
                                 + " already exists",
@@ -177,7 +178,7 @@ public final class DataMoves {
     private void moveAside() throws IOException {
         if (now.isSetAside()) {
             if (now.isTaken()) {
-                throw new MoveException(
+                throw new OfflineException(
                         AgentExitCode.REFUSED,
                         place.data() + " was created after this operation started; it is left alone",
                         "if an agent created it, stop that agent and move the directory away, then try again");
@@ -191,7 +192,7 @@ public final class DataMoves {
             slot.moveOut(place.aside().orElseThrow());
         } catch (IOException e) {
             settleAfter(e);
-            throw new MoveException(
+            throw new OfflineException(
                     AgentExitCode.REFUSED,
                     place.data() + " cannot be set aside: " + ProblemWords.of(e) + "; nothing was changed",
                     "check its owner, and what is mounted there, then try again",
@@ -204,7 +205,7 @@ public final class DataMoves {
             slot.settle();
         } catch (IOException e) {
             because.addSuppressed(e);
-            throw new MoveException(
+            throw new OfflineException(
                     AgentExitCode.FAILURE,
                     "only part of the old data was set aside: " + ProblemWords.of(because) + "; nothing is lost",
                     "fix that, then resume or roll back the operation: raftkvctl op list --unfinished",
@@ -217,7 +218,7 @@ public final class DataMoves {
             return;
         }
         if (now.isTaken()) {
-            throw new MoveException(
+            throw new OfflineException(
                     AgentExitCode.REFUSED,
                     place.data() + " is in the way of the old data, which is in "
                             + place.aside().get(),

@@ -1,6 +1,7 @@
 package io.raftkv.move;
 
 import io.raftkv.api.AgentExitCode;
+import io.raftkv.api.OfflineException;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
@@ -92,7 +93,7 @@ interface DataSlot {
         /** After a reboot it may not be: what is asked and done here would be asked and done on another disk. */
         private void requireMounted() throws IOException {
             if (!files.isMountPoint(data())) {
-                throw new MoveException(
+                throw new OfflineException(
                         AgentExitCode.REFUSED,
                         data() + " was a separate file system when this operation started, but it is not mounted now",
                         "mount it, then try again");

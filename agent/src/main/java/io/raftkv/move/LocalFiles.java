@@ -1,12 +1,12 @@
 package io.raftkv.move;
 
 import io.raftkv.api.AgentExitCode;
+import io.raftkv.api.OfflineException;
 import io.raftkv.check.Check;
 import io.raftkv.disk.Disk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -169,54 +169,29 @@ public class LocalFiles implements FileView {
     /**
      * Keeps every agent off a data directory until that is closed. Nothing is created in it, and it need not exist.
      *
-     * @throws MoveException if an agent is using it
+     * @throws OfflineException if an agent is using it
      */
     Closeable claim(Path dataDirectory) throws IOException {
-        return DataDirectoryUse.claim(dataDirectory);
+        Path file = dataDirectory.resolve(LOCK_FILE);
+        if (!Files.exists(file)) {
+            return () -> {};
+        }
+        FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
+        if (!isFree(channel)) {
+            channel.close();
+            throw new OfflineException(
+                    AgentExitCode.IN_USE,
+                    "an agent is using " + dataDirectory,
+                    "stop it first, e.g. systemctl stop raftkv");
+        }
+        return channel;
     }
 
-    /** Keeps every agent off a data directory, or finds out that one is using it. */
-    static final class DataDirectoryUse implements Closeable {
-        private final FileChannel channel;
-
-        private DataDirectoryUse(FileChannel channel) {
-            this.channel = channel;
-        }
-
-        /**
-         * @param dataDirectory nothing is created in it, and it need not exist
-         * @throws MoveException if a process uses it
-         */
-        static DataDirectoryUse claim(Path dataDirectory) throws IOException {
-            Path file = dataDirectory.resolve(LOCK_FILE);
-            if (!Files.exists(file)) {
-                return new DataDirectoryUse(null);
-            }
-            FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
-            if (!isFree(channel)) {
-                channel.close();
-                throw new MoveException(
-                        AgentExitCode.IN_USE,
-                        "an agent is using " + dataDirectory,
-                        "stop it first, e.g. systemctl stop raftkv");
-            }
-            return new DataDirectoryUse(channel);
-        }
-
-        private static boolean isFree(FileChannel channel) throws IOException {
-            try {
-                FileLock lock = channel.tryLock();
-                return lock != null;
-            } catch (OverlappingFileLockException heldByThisProcess) {
-                return false;
-            }
-        }
-
-        @Override
-        public void close() throws IOException {
-            if (channel != null) {
-                channel.close();
-            }
+    private static boolean isFree(FileChannel channel) throws IOException {
+        try {
+            return channel.tryLock() != null;
+        } catch (OverlappingFileLockException heldByThisProcess) {
+            return false;
         }
     }
 

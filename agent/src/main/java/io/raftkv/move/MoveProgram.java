@@ -1,6 +1,7 @@
 package io.raftkv.move;
 
 import io.raftkv.api.AgentExitCode;
+import io.raftkv.api.OfflineException;
 import io.raftkv.check.ProblemWords;
 import io.raftkv.move.MovedData.Move;
 import java.io.IOException;
@@ -52,7 +53,7 @@ public final class MoveProgram {
                     .move(Move.valueOf(arguments.get(0)), place)
                     .ifPresent(out::println);
             return AgentExitCode.OK;
-        } catch (MoveException e) {
+        } catch (OfflineException e) {
             err.println("raftkv-agent: " + e.getMessage());
             e.remedy().ifPresent(remedy -> err.println("  try: " + remedy));
             return e.exitCode();

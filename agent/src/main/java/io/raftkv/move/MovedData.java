@@ -1,6 +1,7 @@
 package io.raftkv.move;
 
 import io.raftkv.api.AgentExitCode;
+import io.raftkv.api.OfflineException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -86,7 +87,7 @@ public final class MovedData {
      * Within the directory when that is a mount point.
      *
      * @return empty when there is nothing to set aside
-     * @throws MoveException for a link to a directory that can be renamed: the new data would come to lie beside the link,
+     * @throws OfflineException for a link to a directory that can be renamed: the new data would come to lie beside the link,
      *     perhaps on a smaller disk
      */
     public static Optional<Path> asideFor(FileView files, Path data, Instant now) throws IOException {
@@ -108,7 +109,7 @@ public final class MovedData {
         boolean mounted = files.isMountPoint(data);
         Optional<Path> target = mounted ? Optional.empty() : files.linkTarget(data);
         if (target.isPresent()) {
-            throw new MoveException(
+            throw new OfflineException(
                     AgentExitCode.REFUSED,
                     data + " is a link to " + target.get() + ", but the directory itself has to be replaced",
                     "give " + target.get()

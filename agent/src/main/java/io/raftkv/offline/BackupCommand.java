@@ -1,8 +1,10 @@
 package io.raftkv.offline;
 
 import io.raftkv.api.AgentExitCode;
+import io.raftkv.api.OfflineException;
 import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.backup.BackupManifest.ArchivedState;
+import io.raftkv.backup.BackupProgress;
 import io.raftkv.backup.BackupStart;
 import io.raftkv.backup.BackupWriter;
 import io.raftkv.backup.BackupWriter.WrittenArchive;
@@ -13,12 +15,10 @@ import io.raftkv.disk.Disk;
 import io.raftkv.disk.TemporaryDirectory;
 import io.raftkv.node.start.DirectoryReading;
 import io.raftkv.offline.InspectCommand.NodeReport;
+import io.raftkv.offline.OfflineSubcommand.Lines;
+import io.raftkv.offline.OfflineSubcommand.WorkDirectory;
 import io.raftkv.offline.RebuiltState.Replay;
-import io.raftkv.offline.Work.Lines;
-import io.raftkv.offline.Work.OfflineException;
-import io.raftkv.offline.Work.WorkDirectory;
 import io.raftkv.rocks.DisposableState;
-import io.raftkv.rocks.RocksOptions;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotInvalidException;
 import io.raftkv.snapshot.SnapshotManifest.Member;
@@ -45,7 +45,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -60,7 +59,6 @@ import picocli.CommandLine.Parameters;
             "From a cluster member it takes only entries known to be committed; from a node that ran alone, everything."
                     + " It reads every key before it writes anything, and it does not change the data directory."
         },
-        mixinStandardHelpOptions = true,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:backup written; with --dry-run: it can be written",
@@ -68,12 +66,9 @@ import picocli.CommandLine.Parameters;
             "9:an agent is using the directory",
             "11:the log is damaged, or there is neither an intact snapshot nor a log from entry 1 on"
         })
-final class BackupCommand implements Callable<Integer> {
+final class BackupCommand extends OfflineSubcommand {
     private static final Path STANDARD_OUTPUT = Path.of("-");
     private static final int BUFFER_BYTES = 256 << 10;
-
-    @Mixin
-    private Work work;
 
     @Mixin
     private WorkDirectory workDirectory;
@@ -106,7 +101,6 @@ final class BackupCommand implements Callable<Integer> {
             boolean alone,
             long sizeBytes,
             String words) {
-
         static Backup of(BackupChoice choice) {
             return new Backup(
                     choice.reading().path().toString(),
@@ -127,29 +121,26 @@ final class BackupCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
-        return work.run(disk -> {
-            try (StoppedDirectory stopped = StoppedDirectory.toRead(disk, directory)) {
-                DirectoryReading reading = stopped.reading(disk);
-                work.sayDamage(reading);
-                return backUp(disk, reading);
-            } catch (FileAlreadyExistsException e) {
-                throw new OfflineException(
-                        AgentExitCode.REFUSED, archive + " already exists", "choose another file name");
-            } catch (SnapshotInvalidException | WalCorruptException | BackupInvalidException e) {
-                throw new OfflineException(
-                        AgentExitCode.DAMAGED,
-                        e.getMessage(),
-                        "raftkv-agent offline check " + directory + " to list all damage");
-            }
-        });
+    AgentExitCode run() throws IOException {
+        try (StoppedDirectory stopped = StoppedDirectory.toRead(disk, directory)) {
+            DirectoryReading reading = stopped.reading(disk);
+            sayDamage(reading);
+            return backUp(reading);
+        } catch (FileAlreadyExistsException e) {
+            throw new OfflineException(AgentExitCode.REFUSED, archive + " already exists", "choose another file name");
+        } catch (SnapshotInvalidException | WalCorruptException | BackupInvalidException e) {
+            throw new OfflineException(
+                    AgentExitCode.DAMAGED,
+                    e.getMessage(),
+                    "raftkv-agent offline check " + directory + " to list all damage");
+        }
     }
 
-    private AgentExitCode backUp(Disk disk, DirectoryReading reading) throws OfflineException, IOException {
+    private AgentExitCode backUp(DirectoryReading reading) throws IOException {
         BackupChoice choice = BackupChoice.of(disk, reading, wholeLog);
         Backup backup = Backup.of(choice);
         if (dryRun) {
-            work.print("OfflineBackup", backup, backup.lines());
+            print("OfflineBackup", backup, backup.lines());
             return AgentExitCode.OK;
         }
         try (BackupMaterial material = BackupMaterial.of(disk, choice, workDirectory.path())) {
@@ -158,13 +149,13 @@ final class BackupCommand implements Callable<Integer> {
             if (archive.equals(STANDARD_OUTPUT)) {
                 try (OutputStream out =
                         new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), BUFFER_BYTES)) {
-                    prepared.writeTo(out, (done, total) -> {});
+                    prepared.writeTo(out, BackupProgress.NONE);
                 }
                 return AgentExitCode.OK;
             }
             WrittenArchive written =
-                    new BackupWriter(disk, Clock.systemUTC()).write(prepared, archive, (done, total) -> {});
-            work.print("OfflineBackup", backup, backup.lines().field("archive", written.archive()));
+                    new BackupWriter(disk, Clock.systemUTC()).write(prepared, archive, BackupProgress.NONE);
+            print("OfflineBackup", backup, backup.lines().field("archive", written.archive()));
             return AgentExitCode.OK;
         }
     }
@@ -187,8 +178,7 @@ final class BackupCommand implements Callable<Integer> {
         }
 
         /** @param wholeLog also take entries that are not known to be committed */
-        static BackupChoice of(Disk disk, DirectoryReading reading, boolean wholeLog)
-                throws OfflineException, IOException {
+        static BackupChoice of(Disk disk, DirectoryReading reading, boolean wholeLog) throws IOException {
             requireWholeLog(reading);
             Reach reach = Reach.of(reading);
             long limit = wholeLog ? Long.MAX_VALUE : reach.knownCommitted();
@@ -216,10 +206,8 @@ final class BackupCommand implements Callable<Integer> {
                                 + " entries of its log are committed",
                         "back up the running cluster, or add --whole-log to include every entry");
             }
-            throw new OfflineException(
-                    AgentExitCode.DAMAGED,
-                    reading.path() + " has no intact snapshot, and its log does not start at entry 1",
-                    RebuiltState.damagedRemedy(reading));
+            throw RebuiltState.damaged(
+                    reading, reading.path() + " has no intact snapshot, and its log does not start at entry 1");
         }
 
         /** A backup up to the damage would contain old data, and nobody who finds the archive later would know. */
@@ -243,15 +231,8 @@ final class BackupCommand implements Callable<Integer> {
         }
 
         private static boolean isWhole(Disk disk, Reach.Base base) throws IOException {
-            Optional<PublishedSnapshot> snapshot = base.snapshot();
-            try {
-                if (snapshot.isPresent()) {
-                    SnapshotVerification.FULL.verify(disk, snapshot.get().directory());
-                }
-                return true;
-            } catch (SnapshotInvalidException e) {
-                return false;
-            }
+            Optional<Path> snapshot = base.snapshot().map(PublishedSnapshot::directory);
+            return snapshot.isEmpty() || SnapshotVerification.FULL.isPassedBy(disk, snapshot.get());
         }
 
         /** At least the size of the files in the archive. */
@@ -279,18 +260,8 @@ final class BackupCommand implements Callable<Integer> {
      * The files for a backup of a stopped node. An archive starts with a snapshot. If the node never made one, it is
      * made here, in a temporary directory that is deleted on close.
      */
-    static final class BackupMaterial implements AutoCloseable {
-        private static final RocksOptions OPTIONS =
-                RocksOptions.ofBudget(64 << 20).withoutCachedScans();
+    record BackupMaterial(BackupSource source, Optional<TemporaryDirectory> built) implements AutoCloseable {
         private static final String MAKER = "raftkv-agent offline backup";
-
-        private final BackupSource source;
-        private final Optional<TemporaryDirectory> built;
-
-        private BackupMaterial(BackupSource source, Optional<TemporaryDirectory> built) {
-            this.source = source;
-            this.built = built;
-        }
 
         /**
          * Reads every key of the state that is backed up.
@@ -298,8 +269,7 @@ final class BackupCommand implements Callable<Integer> {
          * @param workDirectory where states are rebuilt
          * @throws OfflineException if the keys do not match what the state says about itself
          */
-        static BackupMaterial of(Disk disk, BackupChoice choice, Path workDirectory)
-                throws OfflineException, IOException {
+        static BackupMaterial of(Disk disk, BackupChoice choice, Path workDirectory) throws IOException {
             Optional<PublishedSnapshot> snapshot = choice.base().snapshot();
             if (snapshot.isEmpty()) {
                 return built(disk, choice, workDirectory);
@@ -311,11 +281,10 @@ final class BackupCommand implements Callable<Integer> {
             }
         }
 
-        private static BackupMaterial built(Disk disk, BackupChoice choice, Path workDirectory)
-                throws OfflineException, IOException {
+        private static BackupMaterial built(Disk disk, BackupChoice choice, Path workDirectory) throws IOException {
             TemporaryDirectory directory = TemporaryDirectory.in(workDirectory, disk, "raftkv-offline-");
             try (DisposableState state =
-                    DisposableState.empty(disk, directory.path().resolve("state"), OPTIONS)) {
+                    DisposableState.empty(disk, directory.path().resolve("state"), RebuiltState.OPTIONS)) {
                 StateHeader header =
                         Replay.run(disk, choice.reading().path(), choice.lastIndex(), new KvStateMachine(state));
                 Check.invariant(
@@ -323,24 +292,22 @@ final class BackupCommand implements Callable<Integer> {
                 SnapshotPublisher publisher = new SnapshotPublisher(disk, new SnapshotStore(disk, directory.path()));
                 PublishedSnapshot snapshot = publisher.create(state, origin(disk, choice.reading(), header));
                 return new BackupMaterial(source(choice, snapshot.directory(), header), Optional.of(directory));
-            } catch (IOException | OfflineException | RuntimeException e) {
+            } catch (IOException | RuntimeException e) {
                 directory.close();
                 throw e;
             }
         }
 
         private static SnapshotOrigin origin(Disk disk, DirectoryReading reading, StateHeader header)
-                throws OfflineException, IOException {
+                throws IOException {
             LatestRecords records = LatestRecords.of(disk, reading);
             List<Member> members = NodeReport.members(reading, records).stream()
                     .map(member -> new Member(
                             member.name(), member.address(), records.httpOf(member.address()), member.suffrage()))
                     .toList();
             UUID clusterId = reading.clusterId()
-                    .orElseThrow(() -> new OfflineException(
-                            AgentExitCode.DAMAGED,
-                            reading.path() + " does not say which cluster it belongs to",
-                            RebuiltState.damagedRemedy(reading)));
+                    .orElseThrow(() -> RebuiltState.damaged(
+                            reading, reading.path() + " does not say which cluster it belongs to"));
             return new SnapshotOrigin(clusterId, header.epoch(), MAKER, state -> members);
         }
 
@@ -349,10 +316,6 @@ final class BackupCommand implements Callable<Integer> {
                     end.applied().index(), end.keyCount(), end.hash().toHex());
             return new BackupSource(
                     new BackupStart.Snapshot(snapshot), choice.reading().path(), state, MAKER);
-        }
-
-        BackupSource source() {
-            return source;
         }
 
         @Override

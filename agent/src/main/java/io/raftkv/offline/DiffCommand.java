@@ -1,16 +1,16 @@
 package io.raftkv.offline;
 
 import io.raftkv.api.AgentExitCode;
+import io.raftkv.api.OfflineException;
+import io.raftkv.command.Space;
 import io.raftkv.disk.Disk;
 import io.raftkv.node.start.DirectoryReading;
-import io.raftkv.offline.Work.Lines;
-import io.raftkv.offline.Work.OfflineException;
-import io.raftkv.offline.Work.WorkDirectory;
+import io.raftkv.offline.OfflineSubcommand.Lines;
+import io.raftkv.offline.OfflineSubcommand.WorkDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -20,13 +20,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "diff",
         description = "Compares two stopped members at the last index that both have. Shows keys, never values.",
-        mixinStandardHelpOptions = true,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:no difference", "14:they differ"})
-final class DiffCommand implements Callable<Integer> {
-    @Mixin
-    private Work work;
-
+final class DiffCommand extends OfflineSubcommand {
     @Mixin
     private WorkDirectory workDirectory;
 
@@ -44,31 +40,27 @@ final class DiffCommand implements Callable<Integer> {
     private Path directoryB;
 
     @Override
-    public Integer call() {
-        return work.run(disk -> {
-            if (limit < 0) {
-                throw new OfflineException(AgentExitCode.USAGE, "--limit is negative: " + limit, "--limit 20");
-            }
-            if (directoryA
-                    .toAbsolutePath()
-                    .normalize()
-                    .equals(directoryB.toAbsolutePath().normalize())) {
-                throw new OfflineException(
-                        AgentExitCode.USAGE,
-                        "both directories are " + directoryA,
-                        "give the data directories of two members");
-            }
-            try (StoppedDirectory a = StoppedDirectory.toRead(disk, directoryA);
-                    StoppedDirectory b = StoppedDirectory.toRead(disk, directoryB)) {
-                DirectoryReading readingA = a.reading(disk);
-                DirectoryReading readingB = b.reading(disk);
-                work.sayDamage(readingA);
-                work.sayDamage(readingB);
-                Comparison comparison = Comparison.of(disk, readingA, readingB, limit, workDirectory.path());
-                work.print("Comparison", comparison, comparison.lines());
-                return comparison.same() ? AgentExitCode.OK : AgentExitCode.DIFFERENT;
-            }
-        });
+    AgentExitCode run() throws IOException {
+        requireNotNegative("--limit", limit, 20);
+        if (directoryA
+                .toAbsolutePath()
+                .normalize()
+                .equals(directoryB.toAbsolutePath().normalize())) {
+            throw new OfflineException(
+                    AgentExitCode.USAGE,
+                    "both directories are " + directoryA,
+                    "give the data directories of two members");
+        }
+        try (StoppedDirectory a = StoppedDirectory.toRead(disk, directoryA);
+                StoppedDirectory b = StoppedDirectory.toRead(disk, directoryB)) {
+            DirectoryReading readingA = a.reading(disk);
+            DirectoryReading readingB = b.reading(disk);
+            sayDamage(readingA);
+            sayDamage(readingB);
+            Comparison comparison = Comparison.of(disk, readingA, readingB, limit, workDirectory.path());
+            print("Comparison", comparison, comparison.lines());
+            return comparison.same() ? AgentExitCode.OK : AgentExitCode.DIFFERENT;
+        }
     }
 
     /**
@@ -87,13 +79,12 @@ final class DiffCommand implements Callable<Integer> {
             Side b,
             long differingKeys,
             List<StateDiff.Difference> differences) {
-
         /** One of the two nodes, and how far its data goes beyond the compared index. */
         record Side(String dataDir, String stateHash, long keyCount, long revision, long reaches) {}
 
         /** @throws OfflineException if there is no such index, or one of the states is damaged */
         static Comparison of(Disk disk, DirectoryReading a, DirectoryReading b, int limit, Path workDirectory)
-                throws OfflineException, IOException {
+                throws IOException {
             requireOneCluster(a, b);
             Reach reachOfA = Reach.of(a);
             Reach reachOfB = Reach.of(b);
@@ -108,7 +99,7 @@ final class DiffCommand implements Callable<Integer> {
                 stateOfB.verifiedTotals(b);
                 boolean same = stateOfA.header().hash().equals(stateOfB.header().hash())
                         && stateOfA.header().revision() == stateOfB.header().revision();
-                StateDiff diff = StateDiff.of(stateOfA.reader(), stateOfB.reader(), same ? 0 : limit);
+                StateDiff diff = StateDiff.of(stateOfA.reader(), stateOfB.reader(), same ? 0 : limit, Space.values());
                 return new Comparison(
                         a.clusterId().map(Object::toString).orElse(null),
                         index,

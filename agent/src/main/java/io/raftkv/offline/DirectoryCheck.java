@@ -157,10 +157,7 @@ final class DirectoryCheck {
     }
 
     private void snapshot(FoundSnapshot found) {
-        boolean chosen = reading.chosen()
-                .map(PublishedSnapshot::directory)
-                .filter(found.directory()::equals)
-                .isPresent();
+        boolean chosen = reading.isChosen(found);
         Severity severity = chosen ? Severity.DAMAGE : Severity.WARNING;
         String remedy =
                 chosen ? restore : "the node starts without it; move it away when you are sure that you do not need it";

@@ -7,8 +7,8 @@ import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandCodec.CommandFormatException;
 import io.raftkv.command.Space;
 import io.raftkv.offline.DumpedEntry.DumpedChange;
+import io.raftkv.offline.OfflineSubcommand.Lines;
 import io.raftkv.offline.StateDiff.ShownBytes;
-import io.raftkv.offline.Work.Lines;
 import io.raftkv.raft.GroupConfiguration;
 import io.raftkv.wal.WalEntry;
 import io.raftkv.wal.WalEntry.EntryType;
@@ -36,7 +36,6 @@ record DumpedEntry(
         List<String> voters,
         List<String> nonvoters,
         String problem) {
-
     static DumpedEntry of(WalEntry entry, Path file, long offset, long lengthBytes, boolean values) {
         List<DumpedChange> changes = new ArrayList<>();
         List<String> voters = List.of();

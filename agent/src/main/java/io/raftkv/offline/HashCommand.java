@@ -1,15 +1,15 @@
 package io.raftkv.offline;
 
 import io.raftkv.api.AgentExitCode;
+import io.raftkv.api.OfflineException;
 import io.raftkv.check.Check;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Space;
 import io.raftkv.disk.Disk;
 import io.raftkv.node.start.DirectoryReading;
+import io.raftkv.offline.OfflineSubcommand.Lines;
+import io.raftkv.offline.OfflineSubcommand.WorkDirectory;
 import io.raftkv.offline.StateDiff.ShownBytes;
-import io.raftkv.offline.Work.Lines;
-import io.raftkv.offline.Work.OfflineException;
-import io.raftkv.offline.Work.WorkDirectory;
 import io.raftkv.store.KeyRange;
 import io.raftkv.store.KeySpaceReader;
 import io.raftkv.store.StateHeader;
@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,12 +29,8 @@ import picocli.CommandLine.Parameters;
 /** {@code raftkv-agent offline hash}. */
 @Command(
         name = "hash",
-        description = "Rebuilds the state of a stopped node from its snapshot and log, and hashes every key.",
-        mixinStandardHelpOptions = true)
-final class HashCommand implements Callable<Integer> {
-    @Mixin
-    private Work work;
-
+        description = "Rebuilds the state of a stopped node from its snapshot and log, and hashes every key.")
+final class HashCommand extends OfflineSubcommand {
     @Mixin
     private WorkDirectory workDirectory;
 
@@ -65,25 +60,19 @@ final class HashCommand implements Callable<Integer> {
     private Path directory;
 
     @Override
-    public Integer call() {
-        return work.run(disk -> {
-            if (sampleSize < 0) {
-                throw new OfflineException(AgentExitCode.USAGE, "--sample is negative: " + sampleSize, "--sample 100");
-            }
-            if (whenTold && new BufferedReader(new InputStreamReader(System.in)).readLine() == null) {
-                throw new OfflineException(
-                        AgentExitCode.REFUSED,
-                        "standard input ended before a line arrived",
-                        "run it without --when-told");
-            }
-            try (StoppedDirectory stopped = StoppedDirectory.toRead(disk, directory)) {
-                DirectoryReading reading = stopped.readingWithoutDigests(disk);
-                work.sayDamage(reading);
-                StateFigures figures = StateFigures.at(disk, reading, index, workDirectory.path(), sampleSize, seed);
-                work.print("StateHash", figures, figures.lines());
-                return AgentExitCode.OK;
-            }
-        });
+    AgentExitCode run() throws IOException {
+        requireNotNegative("--sample", sampleSize, 100);
+        if (whenTold && new BufferedReader(new InputStreamReader(System.in)).readLine() == null) {
+            throw new OfflineException(
+                    AgentExitCode.REFUSED, "standard input ended before a line arrived", "run it without --when-told");
+        }
+        try (StoppedDirectory stopped = StoppedDirectory.toRead(disk, directory)) {
+            DirectoryReading reading = stopped.readingWithoutDigests(disk);
+            sayDamage(reading);
+            StateFigures figures = StateFigures.at(disk, reading, index, workDirectory.path(), sampleSize, seed);
+            print("StateHash", figures, figures.lines());
+            return AgentExitCode.OK;
+        }
     }
 
     /**
@@ -108,13 +97,6 @@ final class HashCommand implements Callable<Integer> {
             long committed,
             long replayedFrom,
             List<KeySample.SampledKey> sample) {
-
-        /** @throws OfflineException if the state at {@code index} cannot be rebuilt, or is damaged */
-        static StateFigures at(Disk disk, DirectoryReading reading, Long index, Path workDirectory)
-                throws OfflineException, IOException {
-            return at(disk, reading, index, workDirectory, 0, 0);
-        }
-
         /**
          * @param sampleSize how many keys to name as well
          * @param seed of their choice
@@ -122,7 +104,7 @@ final class HashCommand implements Callable<Integer> {
          */
         static StateFigures at(
                 Disk disk, DirectoryReading reading, Long index, Path workDirectory, int sampleSize, long seed)
-                throws OfflineException, IOException {
+                throws IOException {
             Reach reach = Reach.of(reading);
             long wanted = index != null ? index : highest(reading, reach);
             Reach.Base base = reach.baseOf(wanted)
@@ -153,11 +135,10 @@ final class HashCommand implements Callable<Integer> {
 
         private static long highest(DirectoryReading reading, Reach reach) throws OfflineException {
             return reach.highest()
-                    .orElseThrow(() -> new OfflineException(
-                            AgentExitCode.DAMAGED,
+                    .orElseThrow(() -> RebuiltState.damaged(
+                            reading,
                             "no state can be rebuilt from " + reading.path()
-                                    + ": no snapshot can be used, and the log does not begin with entry 1",
-                            RebuiltState.damagedRemedy(reading)));
+                                    + ": no snapshot can be used, and the log does not begin with entry 1"));
         }
 
         Lines lines() {

@@ -1,18 +1,19 @@
 package io.raftkv.offline;
 
 import io.raftkv.api.AgentExitCode;
+import io.raftkv.api.OfflineException;
 import io.raftkv.command.Bytes;
 import io.raftkv.node.start.DirectoryReading;
 import io.raftkv.offline.KeyHistory.KeySelection;
 import io.raftkv.offline.KeyHistory.Period;
+import io.raftkv.offline.OfflineSubcommand.Lines;
+import io.raftkv.offline.OfflineSubcommand.WorkDirectory;
 import io.raftkv.offline.StateDiff.ShownBytes;
-import io.raftkv.offline.Work.Lines;
-import io.raftkv.offline.Work.OfflineException;
-import io.raftkv.offline.Work.WorkDirectory;
 import io.raftkv.store.KeyRange;
 import io.raftkv.store.KvStateMachine.KeyChange;
 import io.raftkv.store.StateHeader;
 import io.raftkv.store.StoredValue;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,7 +21,6 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,12 +33,8 @@ import picocli.CommandLine.Parameters;
             "Shows what was put and deleted, oldest first, as far as the log of a stopped node or of an unpacked backup tells."
                     + " With -o json: one object per line.",
             "The log is replayed, so a write whose condition did not hold is not shown. Who made a change is not recorded."
-        },
-        mixinStandardHelpOptions = true)
-final class HistoryCommand implements Callable<Integer> {
-    @Mixin
-    private Work work;
-
+        })
+final class HistoryCommand extends OfflineSubcommand {
     @Mixin
     private WorkDirectory workDirectory;
 
@@ -85,23 +81,19 @@ final class HistoryCommand implements Callable<Integer> {
     private Path directory;
 
     @Override
-    public Integer call() {
-        return work.run(disk -> {
-            if (valueBytes < 0) {
-                throw new OfflineException(AgentExitCode.USAGE, "--values is negative: " + valueBytes, "--values 100");
-            }
-            KeySelection selection = selection();
-            try (StoppedDirectory stopped = StoppedDirectory.toRead(disk, directory)) {
-                DirectoryReading reading = stopped.readingWithoutDigests(disk);
-                work.sayDamage(reading);
-                new KeyHistory(disk, reading, workDirectory.path(), selection, new Printed())
-                        .tell(
-                                new Period(Optional.ofNullable(since), Optional.ofNullable(until)),
-                                Optional.ofNullable(earlierState),
-                                Optional.ofNullable(keptState));
-                return AgentExitCode.OK;
-            }
-        });
+    AgentExitCode run() throws IOException {
+        requireNotNegative("--values", valueBytes, 100);
+        KeySelection selection = selection();
+        try (StoppedDirectory stopped = StoppedDirectory.toRead(disk, directory)) {
+            DirectoryReading reading = stopped.readingWithoutDigests(disk);
+            sayDamage(reading);
+            new KeyHistory(disk, reading, workDirectory.path(), selection, new Printed())
+                    .tell(
+                            new Period(Optional.ofNullable(since), Optional.ofNullable(until)),
+                            Optional.ofNullable(earlierState),
+                            Optional.ofNullable(keptState));
+            return AgentExitCode.OK;
+        }
     }
 
     private KeySelection selection() throws OfflineException {
@@ -130,7 +122,7 @@ final class HistoryCommand implements Callable<Integer> {
     private final class Printed implements KeyHistory.Listener {
         @Override
         public void begins(StateHeader state, boolean continues, boolean complete) {
-            work.printLine(
+            printLine(
                     "HistoryStart",
                     HistoryPoint.of(state, continues, complete),
                     new Lines().line("from " + HistoryPoint.words(state)));
@@ -138,7 +130,7 @@ final class HistoryCommand implements Callable<Integer> {
 
         @Override
         public void changed(KeyChange change) {
-            print(ShownChange.of(
+            show(ShownChange.of(
                     change.position().index(),
                     change.stampMillis(),
                     change.revision(),
@@ -151,16 +143,16 @@ final class HistoryCommand implements Callable<Integer> {
         @Override
         public void differs(Bytes key, StoredValue before, StoredValue after) {
             Long revision = after == null ? null : after.revision();
-            print(ShownChange.of(null, null, revision, key, before, after, valueBytes));
+            show(ShownChange.of(null, null, revision, key, before, after, valueBytes));
         }
 
-        private void print(ShownChange change) {
-            work.printLine("KeyChange", change, new Lines().line(change.text()));
+        private void show(ShownChange change) {
+            printLine("KeyChange", change, new Lines().line(change.text()));
         }
 
         @Override
         public void ends(StateHeader state) {
-            work.printLine(
+            printLine(
                     "HistoryEnd",
                     HistoryPoint.of(state, null, null),
                     new Lines().line("to " + HistoryPoint.words(state)));

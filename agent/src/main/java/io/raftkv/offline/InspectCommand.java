@@ -4,7 +4,7 @@ import io.raftkv.api.AgentExitCode;
 import io.raftkv.disk.Disk;
 import io.raftkv.node.start.DirectoryReading;
 import io.raftkv.node.start.Identity;
-import io.raftkv.offline.Work.Lines;
+import io.raftkv.offline.OfflineSubcommand.Lines;
 import io.raftkv.raft.EngineFiles.TermAndVote;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.snapshot.FoundSnapshot;
@@ -19,32 +19,22 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code raftkv-agent offline inspect}. */
-@Command(
-        name = "inspect",
-        description = "Shows who a stopped node is and what data it has. Changes nothing.",
-        mixinStandardHelpOptions = true)
-final class InspectCommand implements Callable<Integer> {
-    @Mixin
-    private Work work;
-
+@Command(name = "inspect", description = "Shows who a stopped node is and what data it has. Changes nothing.")
+final class InspectCommand extends OfflineSubcommand {
     @Parameters(paramLabel = "DATA_DIR", description = "Data directory of a stopped node.")
     private Path directory;
 
     @Override
-    public Integer call() {
-        return work.run(disk -> {
-            try (StoppedDirectory stopped = StoppedDirectory.toRead(disk, directory)) {
-                NodeReport report = NodeReport.of(disk, stopped.reading(disk));
-                work.print("NodeReport", report, report.lines());
-                return AgentExitCode.OK;
-            }
-        });
+    AgentExitCode run() throws IOException {
+        try (StoppedDirectory stopped = StoppedDirectory.toRead(disk, directory)) {
+            NodeReport report = NodeReport.of(disk, stopped.reading(disk));
+            print("NodeReport", report, report.lines());
+            return AgentExitCode.OK;
+        }
     }
 
     /**
@@ -78,7 +68,6 @@ final class InspectCommand implements Callable<Integer> {
             String recordsProblem,
             List<Snapshot> snapshots,
             String start) {
-
         /** The log. Torn bytes were never acknowledged; they are cut at the next start, not now. */
         record Log(
                 long firstIndex,
@@ -201,10 +190,7 @@ final class InspectCommand implements Callable<Integer> {
         }
 
         private static Snapshot snapshot(DirectoryReading reading, FoundSnapshot found) {
-            boolean chosen = reading.chosen()
-                    .map(PublishedSnapshot::directory)
-                    .filter(found.directory()::equals)
-                    .isPresent();
+            boolean chosen = reading.isChosen(found);
             String name = found.directory().getFileName().toString();
             return found.snapshot()
                     .map(PublishedSnapshot::manifest)

@@ -1,12 +1,11 @@
 package io.raftkv.offline;
 
-import io.raftkv.api.AgentExitCode;
+import io.raftkv.api.OfflineException;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Space;
 import io.raftkv.disk.Disk;
 import io.raftkv.node.start.DirectoryReading;
 import io.raftkv.offline.Reach.Base;
-import io.raftkv.offline.Work.OfflineException;
 import io.raftkv.rocks.RocksKeySpace;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.store.KeyRange;
@@ -35,22 +34,7 @@ import java.util.stream.Collectors;
  * <p>Several logs tell one history if each run keeps the state at its end and the next one goes on after it: what two
  * logs have in common is told once, and where one does not lead on to the next, the two states are compared.
  */
-final class KeyHistory {
-    private final Disk disk;
-    private final DirectoryReading reading;
-    private final Path workDirectory;
-    private final KeySelection selection;
-    private final Listener listener;
-
-    /** @param workDirectory where states are rebuilt */
-    KeyHistory(Disk disk, DirectoryReading reading, Path workDirectory, KeySelection selection, Listener listener) {
-        this.disk = disk;
-        this.reading = reading;
-        this.workDirectory = workDirectory;
-        this.selection = selection;
-        this.listener = listener;
-    }
-
+record KeyHistory(Disk disk, DirectoryReading reading, Path workDirectory, KeySelection selection, Listener listener) {
     /** Hears everything in order. */
     interface Listener {
         /**
@@ -122,8 +106,7 @@ final class KeyHistory {
      * @param keptState where the state at the end is to be kept
      * @throws OfflineException if no state can be rebuilt from this directory
      */
-    void tell(Period period, Optional<Path> earlierState, Optional<Path> keptState)
-            throws OfflineException, IOException {
+    void tell(Period period, Optional<Path> earlierState, Optional<Path> keptState) throws IOException {
         Reach reach = Reach.of(reading);
         Span span = span(reach, period);
         try {
@@ -140,12 +123,11 @@ final class KeyHistory {
                 goOn(reach, span, earlier, keptState);
             }
         } catch (KeySpaceFailure e) {
-            throw new OfflineException(AgentExitCode.DAMAGED, e.getMessage(), RebuiltState.damagedRemedy(reading));
+            throw RebuiltState.damaged(reading, e.getMessage());
         }
     }
 
-    private void goOn(Reach reach, Span span, KeySpaceReader earlier, Optional<Path> keptState)
-            throws OfflineException, IOException {
+    private void goOn(Reach reach, Span span, KeySpaceReader earlier, Optional<Path> keptState) throws IOException {
         StateHeader known = earlier.header();
         long index = known.applied().index();
         boolean mayContinue = reach.placeOf(index)
@@ -209,17 +191,14 @@ final class KeyHistory {
         listener.ends(state.header());
     }
 
-    private RebuiltState state(Reach reach, long index) throws OfflineException, IOException {
+    private RebuiltState state(Reach reach, long index) throws IOException {
         return RebuiltState.of(disk, reading, reach.baseOf(index).orElseThrow(), index, workDirectory);
     }
 
     /** From the first state that leads on to the end of the log, or from a later one if that is early enough. */
-    private Span span(Reach reach, Period period) throws OfflineException, IOException {
+    private Span span(Reach reach, Period period) throws IOException {
         long end = reach.highest()
-                .orElseThrow(() -> new OfflineException(
-                        AgentExitCode.DAMAGED,
-                        "no state can be rebuilt from " + reading.path(),
-                        RebuiltState.damagedRemedy(reading)));
+                .orElseThrow(() -> RebuiltState.damaged(reading, "no state can be rebuilt from " + reading.path()));
         Base first = reach.reachOfBases().entrySet().stream()
                 .filter(base -> base.getValue() == end)
                 .map(Map.Entry::getKey)

@@ -32,7 +32,6 @@ import java.util.TreeMap;
  * @param problem why there are none; empty when they could be read
  */
 record LatestRecords(MemberDirectory.Contents contents, Optional<StateHeader> state, String problem) {
-
     /** @throws IOException if a file cannot be read; what is damaged is a problem */
     static LatestRecords of(Disk disk, DirectoryReading reading) throws IOException {
         Reach reach = Reach.of(reading);
@@ -118,9 +117,7 @@ record LatestRecords(MemberDirectory.Contents contents, Optional<StateHeader> st
                 return true;
             }));
             changed.forEach((key, value) -> {
-                boolean inRange = key.key().compareTo(range.start()) >= 0
-                        && (range.end() == null || key.key().compareTo(range.end()) < 0);
-                if (key.space() == space && inRange) {
+                if (key.space() == space && range.contains(key.key())) {
                     value.ifPresentOrElse(present -> records.put(key.key(), present), () -> records.remove(key.key()));
                 }
             });

@@ -1,11 +1,11 @@
 package io.raftkv.offline;
 
 import io.raftkv.api.AgentExitCode;
+import io.raftkv.api.OfflineException;
 import io.raftkv.disk.Disk;
 import io.raftkv.node.start.DirectoryLock;
 import io.raftkv.node.start.DirectoryLock.DirectoryInUseException;
 import io.raftkv.node.start.StartRefusedException;
-import io.raftkv.offline.Work.OfflineException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ final class NewDirectory {
     }
 
     /** @throws OfflineException if something is there already, or it has no parent to be in */
-    static NewDirectory of(Disk disk, Path target) throws OfflineException, IOException {
+    static NewDirectory of(Disk disk, Path target) throws IOException {
         Path path = target.toAbsolutePath().normalize();
         if (path.getParent() == null || !disk.isDirectory(path.getParent())) {
             throw new OfflineException(
@@ -68,7 +68,7 @@ final class NewDirectory {
      *
      * @throws OfflineException if another process is already creating it
      */
-    void fill(Content content) throws OfflineException, IOException {
+    void fill(Content content) throws IOException {
         Path part = path.resolveSibling(path.getFileName() + PART_SUFFIX);
         // Next to the lock, not around it, because the lock file does not belong to the new directory.
         Path made = part.resolve(path.getFileName());
@@ -91,7 +91,7 @@ final class NewDirectory {
      * Only files that an earlier run left there may be deleted, and not, for example, the archive that is being
      * unpacked.
      */
-    private void requireOwn(Path part, Path made) throws OfflineException, IOException {
+    private void requireOwn(Path part, Path made) throws IOException {
         for (Path found : disk.list(part)) {
             if (!found.equals(made) && !found.getFileName().toString().equals(DirectoryLock.FILE_NAME)) {
                 throw new OfflineException(

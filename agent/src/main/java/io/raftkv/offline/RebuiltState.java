@@ -1,6 +1,7 @@
 package io.raftkv.offline;
 
 import io.raftkv.api.AgentExitCode;
+import io.raftkv.api.OfflineException;
 import io.raftkv.check.Check;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandCodec.CommandFormatException;
@@ -8,7 +9,6 @@ import io.raftkv.command.LogPosition;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.TemporaryDirectory;
 import io.raftkv.node.start.DirectoryReading;
-import io.raftkv.offline.Work.OfflineException;
 import io.raftkv.rocks.RocksKeySpace;
 import io.raftkv.rocks.RocksOptions;
 import io.raftkv.rocks.StateSource;
@@ -39,7 +39,7 @@ import java.util.function.Consumer;
  * otherwise.
  */
 final class RebuiltState implements AutoCloseable {
-    private static final RocksOptions OPTIONS = RocksOptions.ofBudget(64 << 20).withoutCachedScans();
+    static final RocksOptions OPTIONS = RocksOptions.ofBudget(64 << 20).withoutCachedScans();
 
     private final Disk disk;
     private final TemporaryDirectory directory;
@@ -55,7 +55,7 @@ final class RebuiltState implements AutoCloseable {
      * @throws OfflineException if the snapshot is damaged, or there is no room for a copy
      */
     static RebuiltState of(Disk disk, DirectoryReading reading, Reach.Base base, long index, Path workDirectory)
-            throws OfflineException, IOException {
+            throws IOException {
         if (!Files.isDirectory(workDirectory)) {
             throw new OfflineException(
                     AgentExitCode.NOT_FOUND,
@@ -71,8 +71,8 @@ final class RebuiltState implements AutoCloseable {
             return state;
         } catch (KeySpaceFailure e) {
             state.close();
-            throw new OfflineException(AgentExitCode.DAMAGED, e.getMessage(), damagedRemedy(reading));
-        } catch (OfflineException | IOException | RuntimeException e) {
+            throw damaged(reading, e.getMessage());
+        } catch (IOException | RuntimeException e) {
             state.close();
             throw e;
         }
@@ -119,22 +119,23 @@ final class RebuiltState implements AutoCloseable {
             if (totals.matches(header())) {
                 return totals;
             }
-            throw new OfflineException(
-                    AgentExitCode.DAMAGED,
+            throw damaged(
+                    reading,
                     "the state at index " + header().applied().index() + " should have " + header().keyCount()
                             + " keys with hash " + header().hash().toHex() + ", but has " + totals.keyCount()
-                            + " with hash " + totals.hash().toHex(),
-                    damagedRemedy(reading));
+                            + " with hash " + totals.hash().toHex());
         } catch (KeySpaceFailure e) {
-            throw new OfflineException(AgentExitCode.DAMAGED, e.getMessage(), damagedRemedy(reading));
+            throw damaged(reading, e.getMessage());
         }
     }
 
-    static String damagedRemedy(DirectoryReading reading) {
-        return "raftkv-agent offline check " + reading.path() + " to list the damage";
+    /** With the way to all that is damaged there. */
+    static OfflineException damaged(DirectoryReading reading, String reason) {
+        return new OfflineException(
+                AgentExitCode.DAMAGED, reason, "raftkv-agent offline check " + reading.path() + " to list the damage");
     }
 
-    private void build(DirectoryReading reading, Reach.Base base, long index) throws OfflineException, IOException {
+    private void build(DirectoryReading reading, Reach.Base base, long index) throws IOException {
         Optional<PublishedSnapshot> snapshot = base.snapshot();
         if (snapshot.isPresent()) {
             for (FileEntry file : snapshot.get().manifest().files()) {
@@ -145,10 +146,7 @@ final class RebuiltState implements AutoCloseable {
         if (snapshot.isPresent()) {
             Optional<String> contradiction = snapshot.get().manifest().contradiction(header());
             if (contradiction.isPresent()) {
-                throw new OfflineException(
-                        AgentExitCode.DAMAGED,
-                        snapshot.get().directory() + ": " + contradiction.get(),
-                        damagedRemedy(reading));
+                throw damaged(reading, snapshot.get().directory() + ": " + contradiction.get());
             }
         }
         Replay.run(disk, reading.path(), index, new KvStateMachine(keySpace));
@@ -163,8 +161,7 @@ final class RebuiltState implements AutoCloseable {
         }
     }
 
-    private static void requireRoom(PublishedSnapshot snapshot, Path workDirectory)
-            throws OfflineException, IOException {
+    private static void requireRoom(PublishedSnapshot snapshot, Path workDirectory) throws IOException {
         boolean shared = Files.getFileStore(snapshot.directory()).equals(Files.getFileStore(workDirectory));
         long usable = Files.getFileStore(workDirectory).getUsableSpace();
         if (!shared && usable < snapshot.manifest().sizeBytes()) {

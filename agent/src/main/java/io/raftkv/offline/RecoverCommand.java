@@ -1,22 +1,20 @@
 package io.raftkv.offline;
 
 import io.raftkv.api.AgentExitCode;
-import io.raftkv.disk.Disk;
+import io.raftkv.api.OfflineException;
 import io.raftkv.node.start.DirectoryReading;
 import io.raftkv.node.start.ForcedRecovery;
 import io.raftkv.node.start.Identity;
 import io.raftkv.node.start.RecoveryReversal;
 import io.raftkv.node.start.StartRefusedException;
 import io.raftkv.offline.InspectCommand.NodeReport;
-import io.raftkv.offline.Work.Lines;
-import io.raftkv.offline.Work.OfflineException;
+import io.raftkv.offline.OfflineSubcommand.Lines;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.Callable;
+import java.util.Objects;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -28,12 +26,8 @@ import picocli.CommandLine.Parameters;
                     + " all the data it has. Data that only the other members had is lost.",
             "Choose the member with the newest data (highest last term, then highest index; see inspect). First make"
                     + " sure that the other members cannot start again by themselves."
-        },
-        mixinStandardHelpOptions = true)
-final class RecoverCommand implements Callable<Integer> {
-    @Mixin
-    private Work work;
-
+        })
+final class RecoverCommand extends OfflineSubcommand {
     @Option(
             names = "--accept-data-loss",
             paramLabel = "CLUSTER_ID",
@@ -54,29 +48,28 @@ final class RecoverCommand implements Callable<Integer> {
     private Path directory;
 
     @Override
-    public Integer call() {
-        return work.run(disk -> {
-            try (StoppedDirectory stopped =
-                    dryRun ? StoppedDirectory.toRead(disk, directory) : StoppedDirectory.toChange(disk, directory)) {
-                return takeBack
-                        ? takeBack(RecoveryReversal.of(disk, stopped.path()))
-                        : recover(disk, ForcedRecovery.of(disk, stopped.path(), Instant.now()));
-            } catch (StartRefusedException e) {
-                throw new OfflineException(AgentExitCode.REFUSED, e.reason(), e.remedy());
-            }
-        });
+    AgentExitCode run() throws IOException {
+        try (StoppedDirectory stopped =
+                dryRun ? StoppedDirectory.toRead(disk, directory) : StoppedDirectory.toChange(disk, directory)) {
+            return takeBack
+                    ? takeBack(RecoveryReversal.of(disk, stopped.path()))
+                    : recover(ForcedRecovery.of(disk, stopped.path(), Instant.now()));
+        } catch (StartRefusedException e) {
+            throw new OfflineException(AgentExitCode.REFUSED, e.reason(), e.remedy());
+        }
     }
 
-    private AgentExitCode recover(Disk disk, ForcedRecovery recovery) throws OfflineException, IOException {
-        RecoveryReport plan = RecoveryReport.planned(disk, recovery);
+    private AgentExitCode recover(ForcedRecovery recovery) throws IOException {
+        LatestRecords records = LatestRecords.of(disk, recovery.reading());
+        RecoveryReport plan = RecoveryReport.of(recovery, records, null);
         if (dryRun || recovery.newEpoch().isEmpty()) {
-            work.print("Recovery", plan, plan.lines());
+            print("Recovery", plan, plan.lines());
             return AgentExitCode.OK;
         }
         requireAcceptance(plan);
-        RecoveryReport done = plan.done(recovery.carryOut().toString());
-        work.print("Recovery", done, done.lines());
-        work.say("Done. Start the agent on this directory. The other members are fenced: set their data directories"
+        RecoveryReport done = RecoveryReport.of(recovery, records, recovery.carryOut());
+        print("Recovery", done, done.lines());
+        say("Done. Start the agent on this directory. The other members are fenced: set their data directories"
                 + " aside (rename them) before you start them again, and they join as new.");
         return AgentExitCode.OK;
     }
@@ -86,7 +79,7 @@ final class RecoverCommand implements Callable<Integer> {
         if (!dryRun && !reversal.isDone()) {
             reversal.carryOut();
         }
-        work.print("Reversal", report, report.lines());
+        print("Reversal", report, report.lines());
         return AgentExitCode.OK;
     }
 
@@ -95,7 +88,7 @@ final class RecoverCommand implements Callable<Integer> {
             return;
         }
         String right = "--accept-data-loss=" + plan.clusterId();
-        work.explain(plan.lines());
+        explain(plan.lines());
         if (accepted == null) {
             throw new OfflineException(
                     AgentExitCode.CONFIRMATION_NEEDED,
@@ -130,15 +123,14 @@ final class RecoverCommand implements Callable<Integer> {
             Long uncertain,
             List<NodeReport.Member> abandoned,
             String kept) {
-
-        static RecoveryReport planned(Disk disk, ForcedRecovery recovery) throws IOException {
+        /** @param kept where the files of before are; {@code null} until it was carried out */
+        static RecoveryReport of(ForcedRecovery recovery, LatestRecords records, Path kept) {
             DirectoryReading reading = recovery.reading();
             Identity identity = reading.identity().orElseThrow();
-            LatestRecords records = LatestRecords.of(disk, reading);
             long committed = Reach.of(reading).knownCommitted();
             long last = recovery.last().index();
             return new RecoveryReport(
-                    recovery.newEpoch().isPresent() ? "planned" : "nothing to do",
+                    recovery.newEpoch().isEmpty() ? "nothing to do" : kept == null ? "planned" : "done",
                     reading.path().toString(),
                     identity.nodeId(),
                     identity.clusterId().toString(),
@@ -153,13 +145,7 @@ final class RecoverCommand implements Callable<Integer> {
                     NodeReport.members(reading, records).stream()
                             .filter(member -> !member.self())
                             .toList(),
-                    null);
-        }
-
-        RecoveryReport done(String keptIn) {
-            return new RecoveryReport(
-                    "done", dataDir, nodeId, clusterId, epoch, newEpoch, index, term, lastStamp, keyCount, revision,
-                    uncertain, abandoned, keptIn);
+                    Objects.toString(kept, null));
         }
 
         Lines lines() {

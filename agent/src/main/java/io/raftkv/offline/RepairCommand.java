@@ -1,17 +1,16 @@
 package io.raftkv.offline;
 
 import io.raftkv.api.AgentExitCode;
+import io.raftkv.api.OfflineException;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.Disk.DiskFile;
 import io.raftkv.node.start.DirectoryReading;
 import io.raftkv.offline.CheckCommand.Finding;
 import io.raftkv.offline.HashCommand.StateFigures;
-import io.raftkv.offline.Work.Lines;
-import io.raftkv.offline.Work.OfflineException;
-import io.raftkv.offline.Work.WorkDirectory;
+import io.raftkv.offline.OfflineSubcommand.Lines;
+import io.raftkv.offline.OfflineSubcommand.WorkDirectory;
 import io.raftkv.snapshot.FoundSnapshot;
 import io.raftkv.snapshot.PublishedSnapshot;
-import io.raftkv.snapshot.SnapshotInvalidException;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.snapshot.SnapshotManifest.FileEntry;
 import io.raftkv.snapshot.SnapshotVerification;
@@ -24,7 +23,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -39,17 +37,13 @@ import picocli.CommandLine.Parameters;
             "The copy has no raft/, so an agent that starts on it founds a new epoch. A node that may have lost entries must"
                     + " not vote under its old name."
         },
-        mixinStandardHelpOptions = true,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:copied; with --dry-run: it can be copied",
             "6:the target already exists, or there is too little space for it",
             "11:nothing can be saved"
         })
-final class RepairCommand implements Callable<Integer> {
-    @Mixin
-    private Work work;
-
+final class RepairCommand extends OfflineSubcommand {
     @Mixin
     private WorkDirectory workDirectory;
 
@@ -67,31 +61,30 @@ final class RepairCommand implements Callable<Integer> {
     private Path directory;
 
     @Override
-    public Integer call() {
-        return work.run(disk -> {
-            try (StoppedDirectory stopped = StoppedDirectory.toRead(disk, directory)) {
-                return repair(disk, stopped.reading(disk));
-            }
-        });
+    AgentExitCode run() throws IOException {
+        try (StoppedDirectory stopped = StoppedDirectory.toRead(disk, directory)) {
+            return repair(stopped.reading(disk));
+        }
     }
 
-    private AgentExitCode repair(Disk disk, DirectoryReading reading) throws OfflineException, IOException {
+    private AgentExitCode repair(DirectoryReading reading) throws IOException {
         Salvage salvage = Salvage.of(disk, reading);
         List<Finding> notSaved = DirectoryCheck.of(disk, reading).findings().stream()
                 .filter(finding -> finding.severity() != Finding.Severity.NOTE)
                 .toList();
-        RepairReport plan = RepairReport.planned(reading.path().toString(), salvage, notSaved);
         SalvageCopy copy = new SalvageCopy(disk, target, sizeBytes(disk, reading.path(), salvage));
         if (dryRun) {
-            work.print("Repair", plan, plan.lines());
+            RepairReport plan = RepairReport.of(reading.path(), salvage, notSaved, null, null);
+            print("Repair", plan, plan.lines());
             return AgentExitCode.OK;
         }
         copy.write(salvage);
         // The proof: the copy can be rebuilt into a state, counted key by key.
-        StateFigures figures = StateFigures.at(disk, DirectoryReading.of(disk, target), null, workDirectory.path());
-        RepairReport done = plan.done(target.toString(), figures);
-        work.print("Repair", done, done.lines());
-        work.say("To restore the cluster from it: tar czf repaired.tar.gz -C " + target
+        StateFigures figures =
+                StateFigures.at(disk, DirectoryReading.of(disk, target), null, workDirectory.path(), 0, 0);
+        RepairReport done = RepairReport.of(reading.path(), salvage, notSaved, target.toString(), figures);
+        print("Repair", done, done.lines());
+        say("To restore the cluster from it: tar czf repaired.tar.gz -C " + target
                 + " . and then raftkvctl restore run repaired.tar.gz. Or start one agent on it with raft.bootstrap: true."
                 + (notSaved.isEmpty() ? "" : " A newer backup or another member may have more data."));
         return AgentExitCode.OK;
@@ -136,31 +129,19 @@ final class RepairCommand implements Callable<Integer> {
             notSaved = List.copyOf(notSaved);
         }
 
-        static RepairReport planned(String dataDir, Salvage salvage, List<Finding> notSaved) {
+        /** @param figures of the state in the copy; {@code null}, like {@code copy}, as long as there is none */
+        static RepairReport of(
+                Path dataDir, Salvage salvage, List<Finding> notSaved, String copy, StateFigures figures) {
             return new RepairReport(
-                    dataDir,
-                    null,
+                    dataDir.toString(),
+                    copy,
                     salvage.clusterId().toString(),
                     salvage.afterIndex(),
                     salvage.log().lastIndex(),
                     salvage.log().lastTerm(),
-                    salvage.log().lastStampMillis(),
-                    null,
-                    null,
-                    notSaved);
-        }
-
-        RepairReport done(String directory, StateFigures figures) {
-            return new RepairReport(
-                    dataDir,
-                    directory,
-                    clusterId,
-                    snapshotIndex,
-                    lastIndex,
-                    lastTerm,
-                    Math.max(lastStampMillis, figures.stampMillis()),
-                    figures.keyCount(),
-                    figures.stateHash(),
+                    Math.max(salvage.log().lastStampMillis(), figures == null ? 0 : figures.stampMillis()),
+                    figures == null ? null : figures.keyCount(),
+                    figures == null ? null : figures.stateHash(),
                     notSaved);
         }
 
@@ -202,10 +183,10 @@ final class RepairCommand implements Callable<Integer> {
                 .thenComparing(Salvage::afterIndex);
 
         /** @throws OfflineException if nothing can be saved here */
-        static Salvage of(Disk disk, DirectoryReading reading) throws OfflineException, IOException {
+        static Salvage of(Disk disk, DirectoryReading reading) throws IOException {
             List<Salvage> candidates = new ArrayList<>();
             for (FoundSnapshot found : reading.snapshots()) {
-                if (found.isUsable() && isWhole(disk, found.directory())) {
+                if (found.isUsable() && SnapshotVerification.FULL.isPassedBy(disk, found.directory())) {
                     SnapshotManifest manifest = found.snapshot().get().manifest();
                     candidates.add(new Salvage(
                             manifest.clusterId(),
@@ -230,15 +211,6 @@ final class RepairCommand implements Callable<Integer> {
                             "restore a backup, or use the data directory of another member"));
         }
 
-        private static boolean isWhole(Disk disk, Path snapshot) throws IOException {
-            try {
-                SnapshotVerification.FULL.verify(disk, snapshot);
-                return true;
-            } catch (SnapshotInvalidException e) {
-                return false;
-            }
-        }
-
         long afterIndex() {
             return snapshot.map(found -> found.manifest().index()).orElse(0L);
         }
@@ -257,37 +229,30 @@ final class RepairCommand implements Callable<Integer> {
         private static final int BUFFER_BYTES = 1 << 20;
 
         private final Disk disk;
-        private final Path target;
+        private final NewDirectory target;
 
         /** @throws OfflineException if there is something under that name, or too little space for it */
-        SalvageCopy(Disk disk, Path target, long neededBytes) throws OfflineException, IOException {
+        SalvageCopy(Disk disk, Path given, long neededBytes) throws IOException {
             this.disk = disk;
-            this.target = target.toAbsolutePath().normalize();
-            if (disk.exists(this.target)) {
+            Path path = given.toAbsolutePath().normalize();
+            if (disk.exists(path)) {
                 throw new OfflineException(
-                        AgentExitCode.REFUSED,
-                        this.target + " already exists",
-                        "choose a directory that does not exist yet");
+                        AgentExitCode.REFUSED, path + " already exists", "choose a directory that does not exist yet");
             }
-            if (!disk.isDirectory(this.target.getParent())) {
-                throw new OfflineException(
-                        AgentExitCode.NOT_FOUND,
-                        "directory " + this.target.getParent() + " does not exist",
-                        "create it first");
-            }
-            long usable = disk.usableBytes(this.target.getParent());
+            target = NewDirectory.of(disk, path);
+            long usable = disk.usableBytes(path.getParent());
             if (usable < neededBytes) {
                 throw new OfflineException(
                         AgentExitCode.REFUSED,
                         "the copy needs up to " + neededBytes + " bytes, but only " + usable + " are free at "
-                                + this.target.getParent(),
+                                + path.getParent(),
                         "choose a directory on a larger file system");
             }
         }
 
         /** Durable under its name when this returns. */
-        void write(Salvage salvage) throws OfflineException, IOException {
-            NewDirectory.of(disk, target).fill(part -> write(salvage, part));
+        void write(Salvage salvage) throws IOException {
+            target.fill(part -> write(salvage, part));
         }
 
         private void write(Salvage salvage, Path part) throws IOException {

@@ -1,11 +1,11 @@
 package io.raftkv.offline;
 
 import io.raftkv.api.AgentExitCode;
+import io.raftkv.api.OfflineException;
 import io.raftkv.command.Space;
 import io.raftkv.disk.Disk;
+import io.raftkv.offline.OfflineSubcommand.Lines;
 import io.raftkv.offline.StateDiff.ShownBytes;
-import io.raftkv.offline.Work.Lines;
-import io.raftkv.offline.Work.OfflineException;
 import io.raftkv.rocks.RocksKeySpace;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotInvalidException;
@@ -17,9 +17,7 @@ import io.raftkv.store.KeySpaceReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -29,12 +27,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Shows which keys were added, removed or changed between two snapshots. Never shows values.",
             "Snapshots never change, so the agent may keep running."
-        },
-        mixinStandardHelpOptions = true)
-final class SnapshotDiffCommand implements Callable<Integer> {
-    @Mixin
-    private Work work;
-
+        })
+final class SnapshotDiffCommand extends OfflineSubcommand {
     @Option(names = "--keys", paramLabel = "N", defaultValue = "0", description = "List the first N of these keys.")
     private int keys;
 
@@ -48,28 +42,24 @@ final class SnapshotDiffCommand implements Callable<Integer> {
     private Path b;
 
     @Override
-    public Integer call() {
-        return work.run(disk -> {
-            if (keys < 0) {
-                throw new OfflineException(AgentExitCode.USAGE, "--keys is negative: " + keys, "--keys 20");
-            }
-            Found before = found(disk, a);
-            Found after = found(disk, b);
-            try {
-                SnapshotComparison comparison = SnapshotComparison.of(
-                        before.directory(), before.manifest(), after.directory(), after.manifest(), keys);
-                work.print("SnapshotComparison", comparison, comparison.lines());
-                return AgentExitCode.OK;
-            } catch (KeySpaceFailure e) {
-                throw new OfflineException(
-                        AgentExitCode.DAMAGED, e.getMessage(), "raftkvctl snapshot inspect to see the damage");
-            }
-        });
+    AgentExitCode run() throws IOException {
+        requireNotNegative("--keys", keys, 20);
+        Found before = found(disk, a);
+        Found after = found(disk, b);
+        try {
+            SnapshotComparison comparison = SnapshotComparison.of(
+                    before.directory(), before.manifest(), after.directory(), after.manifest(), keys);
+            print("SnapshotComparison", comparison, comparison.lines());
+            return AgentExitCode.OK;
+        } catch (KeySpaceFailure e) {
+            throw new OfflineException(
+                    AgentExitCode.DAMAGED, e.getMessage(), "raftkvctl snapshot inspect to see the damage");
+        }
     }
 
     private record Found(Path directory, SnapshotManifest manifest) {}
 
-    private static Found found(Disk disk, Path given) throws OfflineException, IOException {
+    private static Found found(Disk disk, Path given) throws IOException {
         Path path = given.toAbsolutePath().normalize();
         if (disk.exists(path.resolve("snapshots"))) {
             PublishedSnapshot newest = new SnapshotStore(disk, path)
@@ -110,7 +100,6 @@ final class SnapshotDiffCommand implements Callable<Integer> {
             List<String> membersAdded,
             List<String> membersRemoved,
             List<StateDiff.Difference> keys) {
-
         record Side(
                 String snapshot,
                 String clusterId,

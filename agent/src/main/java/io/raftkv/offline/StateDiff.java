@@ -53,10 +53,6 @@ final class StateDiff {
         }
     }
 
-    static StateDiff of(KeySpaceReader a, KeySpaceReader b, int limit) {
-        return of(a, b, limit, Space.values());
-    }
-
     static StateDiff of(KeySpaceReader a, KeySpaceReader b, int limit, Space... spaces) {
         StateDiff diff = new StateDiff(limit);
         for (Space space : spaces) {

@@ -1,30 +1,22 @@
 package io.raftkv.offline;
 
 import io.raftkv.api.AgentExitCode;
+import io.raftkv.api.OfflineException;
 import io.raftkv.disk.Disk;
 import io.raftkv.node.start.DirectoryLock;
 import io.raftkv.node.start.DirectoryLock.DirectoryInUseException;
 import io.raftkv.node.start.DirectoryReading;
 import io.raftkv.node.start.StartRefusedException;
-import io.raftkv.offline.Work.OfflineException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The data directory of a stopped node. No agent can start on it until this is closed. */
-final class StoppedDirectory implements AutoCloseable {
+record StoppedDirectory(Path path, DirectoryLock lock) implements AutoCloseable {
     private static final Path THIS_PROCESS = Path.of("/proc/self");
 
-    private final Path path;
-    private final DirectoryLock lock;
-
-    private StoppedDirectory(Path path, DirectoryLock lock) {
-        this.path = path;
-        this.lock = lock;
-    }
-
     /** For reading: changes nothing, and other readers may come in. */
-    static StoppedDirectory toRead(Disk disk, Path directory) throws OfflineException, IOException {
+    static StoppedDirectory toRead(Disk disk, Path directory) throws IOException {
         Path path = requireDataDirectory(disk, directory);
         try {
             return new StoppedDirectory(path, DirectoryLock.share(path));
@@ -36,7 +28,7 @@ final class StoppedDirectory implements AutoCloseable {
     /**
      * For changes. Only the owner may do this: root would leave files behind that the agent's own user cannot replace.
      */
-    static StoppedDirectory toChange(Disk disk, Path directory) throws OfflineException, IOException {
+    static StoppedDirectory toChange(Disk disk, Path directory) throws IOException {
         Path path = requireDataDirectory(disk, directory);
         requireOwner(path);
         try {
@@ -48,10 +40,6 @@ final class StoppedDirectory implements AutoCloseable {
         }
     }
 
-    Path path() {
-        return path;
-    }
-
     DirectoryReading reading(Disk disk) throws IOException {
         return DirectoryReading.of(disk, path);
     }
@@ -61,7 +49,7 @@ final class StoppedDirectory implements AutoCloseable {
         return DirectoryReading.withoutDigests(disk, path);
     }
 
-    private static Path requireDataDirectory(Disk disk, Path directory) throws OfflineException, IOException {
+    private static Path requireDataDirectory(Disk disk, Path directory) throws IOException {
         Path path = directory.toAbsolutePath().normalize();
         if (!Files.exists(path)) {
             throw new OfflineException(
@@ -85,7 +73,7 @@ final class StoppedDirectory implements AutoCloseable {
         return path;
     }
 
-    private static void requireOwner(Path path) throws OfflineException, IOException {
+    private static void requireOwner(Path path) throws IOException {
         // By number, because a user in a container may have no name.
         Object owner = Files.getAttribute(path, "unix:uid");
         Object user = Files.getAttribute(THIS_PROCESS, "unix:uid");

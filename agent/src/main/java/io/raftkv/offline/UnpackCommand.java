@@ -1,6 +1,7 @@
 package io.raftkv.offline;
 
 import io.raftkv.api.AgentExitCode;
+import io.raftkv.api.OfflineException;
 import io.raftkv.backup.BackupExtractor;
 import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.backup.BackupKey;
@@ -12,9 +13,7 @@ import io.raftkv.backup.RestorePoint;
 import io.raftkv.backup.RestorePointSearch;
 import io.raftkv.backup.RestoreTarget;
 import io.raftkv.backup.RestoreTarget.PointOutOfReachException;
-import io.raftkv.disk.Disk;
-import io.raftkv.offline.Work.Lines;
-import io.raftkv.offline.Work.OfflineException;
+import io.raftkv.offline.OfflineSubcommand.Lines;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -22,10 +21,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -37,7 +34,6 @@ import picocli.CommandLine.Parameters;
                     + " Every byte is verified; if anything is damaged, nothing is left behind.",
             "An agent that starts on it with raft.bootstrap: true opens a new epoch. Set owner and group yourself."
         },
-        mixinStandardHelpOptions = true,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:unpacked; with --dry-run: it can be unpacked",
@@ -45,11 +41,8 @@ import picocli.CommandLine.Parameters;
             "6:the target is not empty or has too little space, or the key is wrong",
             "11:an archive is damaged, or does not continue the one before"
         })
-final class UnpackCommand implements Callable<Integer> {
+final class UnpackCommand extends OfflineSubcommand {
     private static final String RANDOM = "random";
-
-    @Mixin
-    private Work work;
 
     @ArgGroup
     private End end;
@@ -98,11 +91,7 @@ final class UnpackCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
-        return work.run(this::unpack);
-    }
-
-    private AgentExitCode unpack(Disk disk) throws OfflineException, IOException {
+    AgentExitCode run() throws IOException {
         if (paths.size() < 2) {
             throw new OfflineException(
                     AgentExitCode.USAGE,
@@ -117,20 +106,22 @@ final class UnpackCommand implements Callable<Integer> {
             RestoreTarget wanted = end == null ? RestoreTarget.LATEST : end.target();
             if (dryRun) {
                 RestorePoint point = new RestorePointSearch(disk, key).find(archives, wanted, BackupProgress.NONE);
-                UnpackReport plan = UnpackReport.planned(point, clusterId.orElse(point.clusterId()), target.path());
-                work.print("Unpacking", plan, plan.lines());
+                UnpackReport plan = UnpackReport.of("planned", point, clusterId, target.path());
+                print("Unpacking", plan, plan.lines());
                 return AgentExitCode.OK;
             }
             BackupExtractor plain = new BackupExtractor(disk, key);
             BackupExtractor extractor = toStartOn ? plain.toStartOn() : plain;
             RestorePoint[] point = new RestorePoint[1];
             target.fill(part -> point[0] = extractor.extract(archives, wanted, part, clusterId, BackupProgress.NONE));
-            UnpackReport done = UnpackReport.planned(point[0], clusterId.orElse(point[0].clusterId()), target.path())
-                    .done();
-            work.print("Unpacking", done, done.lines());
+            UnpackReport done = UnpackReport.of("done", point[0], clusterId, target.path());
+            print("Unpacking", done, done.lines());
             return AgentExitCode.OK;
         } catch (PointOutOfReachException e) {
-            throw new OfflineException(AgentExitCode.NOT_FOUND, e.getMessage(), nearest(e));
+            throw new OfflineException(
+                    AgentExitCode.NOT_FOUND,
+                    e.getMessage(),
+                    "--to-index " + e.nearestIndex() + ", the nearest one that they contain");
         } catch (BackupInvalidException e) {
             throw new OfflineException(
                     AgentExitCode.DAMAGED,
@@ -150,13 +141,6 @@ final class UnpackCommand implements Callable<Integer> {
                     "file " + e.getFile() + " does not exist",
                     "give the archives first and the directory last");
         }
-    }
-
-    private static String nearest(PointOutOfReachException outside) {
-        return outside.nearestBefore()
-                .or(outside::nearestAfter)
-                .map(nearest -> "--to-index " + nearest.index() + ", the nearest one that they contain")
-                .orElseThrow();
     }
 
     private Optional<UUID> clusterId() throws OfflineException {
@@ -199,13 +183,12 @@ final class UnpackCommand implements Callable<Integer> {
             List<String> archives,
             long sizeBytes,
             List<String> warnings) {
-
-        static UnpackReport planned(RestorePoint point, UUID clusterId, Path target) {
+        static UnpackReport of(String action, RestorePoint point, Optional<UUID> newClusterId, Path target) {
             Optional<ArchivedState> state = point.state();
             return new UnpackReport(
-                    "planned",
+                    action,
                     target.toString(),
-                    clusterId.toString(),
+                    newClusterId.orElse(point.clusterId()).toString(),
                     point.clusterId().toString(),
                     point.archives().get(point.archives().size() - 1).epoch(),
                     point.last().index(),
@@ -220,25 +203,6 @@ final class UnpackCommand implements Callable<Integer> {
                             .toList(),
                     point.sizeBytes(),
                     point.warnings());
-        }
-
-        UnpackReport done() {
-            return new UnpackReport(
-                    "done",
-                    dataDir,
-                    clusterId,
-                    formerClusterId,
-                    epoch,
-                    index,
-                    term,
-                    stampMillis,
-                    keyCount,
-                    stateHash,
-                    snapshotIndex,
-                    logEntries,
-                    archives,
-                    sizeBytes,
-                    warnings);
         }
 
         Lines lines() {

@@ -1,18 +1,15 @@
 package io.raftkv.offline;
 
 import io.raftkv.api.AgentExitCode;
-import io.raftkv.disk.Disk;
-import io.raftkv.offline.Work.Lines;
-import io.raftkv.offline.Work.OfflineException;
+import io.raftkv.api.OfflineException;
+import io.raftkv.offline.OfflineSubcommand.Lines;
 import io.raftkv.wal.WalEntry;
 import io.raftkv.wal.WalScan;
 import io.raftkv.wal.WalScan.WalReport;
 import io.raftkv.wal.WalVerdict;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -23,13 +20,9 @@ import picocli.CommandLine.Parameters;
             "Shows the log entries of a stopped node in order, each with its file and offset. Stops at the first damage.",
             "With -o json: one object per line, the verdict last. Changes nothing."
         },
-        mixinStandardHelpOptions = true,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:the log is intact (a torn tail is normal after a crash)", "11:the log is damaged"})
-final class WalDumpCommand implements Callable<Integer> {
-    @Mixin
-    private Work work;
-
+final class WalDumpCommand extends OfflineSubcommand {
     @Option(names = "--from", paramLabel = "N", defaultValue = "1", description = "Start at entry N.")
     private long from;
 
@@ -46,25 +39,21 @@ final class WalDumpCommand implements Callable<Integer> {
     private record Verdict(String verdict, boolean usable, long firstIndex, long lastIndex) {}
 
     @Override
-    public Integer call() {
-        return work.run(disk -> {
-            if (to != null && to < from) {
-                throw new OfflineException(
-                        AgentExitCode.USAGE,
-                        "--to " + to + " is before --from " + from,
-                        "--from " + to + " --to " + from);
-            }
-            try (StoppedDirectory stopped = StoppedDirectory.toRead(disk, directory)) {
-                return dump(disk, stopped.path());
-            }
-        });
+    AgentExitCode run() throws IOException {
+        if (to != null && to < from) {
+            throw new OfflineException(
+                    AgentExitCode.USAGE, "--to " + to + " is before --from " + from, "--from " + to + " --to " + from);
+        }
+        try (StoppedDirectory stopped = StoppedDirectory.toRead(disk, directory)) {
+            return dump(stopped.path());
+        }
     }
 
-    private AgentExitCode dump(Disk disk, Path path) throws IOException {
+    private AgentExitCode dump(Path path) throws IOException {
         WalScan scan = new WalScan(disk, path);
         WalReport report = (to == null ? scan : scan.upTo(to)).run(this::show);
         WalVerdict verdict = report.verdict();
-        work.printLine(
+        printLine(
                 "WalVerdict",
                 new Verdict(verdict.describe(), verdict.usable(), report.firstIndex(), report.lastIndex()),
                 new Lines()
@@ -79,7 +68,7 @@ final class WalDumpCommand implements Callable<Integer> {
     private void show(WalEntry entry, Path file, long offset, long lengthBytes) {
         if (entry.index() >= from) {
             DumpedEntry shown = DumpedEntry.of(entry, file, offset, lengthBytes, values);
-            work.printLine("WalEntry", shown, shown.lines());
+            printLine("WalEntry", shown, shown.lines());
         }
     }
 }

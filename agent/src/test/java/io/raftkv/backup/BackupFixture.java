@@ -140,7 +140,8 @@ final class BackupFixture {
     }
 
     static void extract(VerifiedBackup backup, Path target) throws IOException {
-        new BackupExtractor(new LocalDisk()).extract(backup, target, BackupProgress.NONE);
+        new BackupExtractor(new LocalDisk())
+                .extract(RestorePoint.endOf(backup), target, Optional.empty(), BackupProgress.NONE);
     }
 
     /** Verified and unpacked at once, as a restore does it. */

@@ -8,6 +8,7 @@ import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.backup.BackupProgress;
 import io.raftkv.backup.BackupVerifier;
 import io.raftkv.backup.BackupVerifier.VerifiedBackup;
+import io.raftkv.backup.RestorePoint;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.it.cluster.SequentialWriters;
@@ -17,6 +18,7 @@ import io.raftkv.it.cluster.TestNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -87,7 +89,8 @@ final class BackupUnderLoadIT {
             throws IOException {
         VerifiedBackup verified = verify(archive);
         TestNode restored = cluster.newNode(id).set("raft.enabled", "false");
-        new BackupExtractor(new LocalDisk()).extract(verified, restored.data(), BackupProgress.NONE);
+        new BackupExtractor(new LocalDisk())
+                .extract(RestorePoint.endOf(verified), restored.data(), Optional.empty(), BackupProgress.NONE);
         restored.start();
         cluster.awaitReady(restored);
         try {

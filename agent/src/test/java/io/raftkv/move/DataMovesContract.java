@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.AgentExitCode;
+import io.raftkv.api.OfflineException;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.move.MovedData.Move;
@@ -155,8 +156,8 @@ abstract class DataMovesContract {
 
         assertThatThrownBy(() -> moved().move(Move.PUT_IN_PLACE))
                 .isInstanceOfSatisfying(
-                        MoveException.class, e -> assertThat(e.exitCode()).isEqualTo(AgentExitCode.REFUSED));
-        assertThatThrownBy(() -> moved().move(Move.PUT_BACK)).isInstanceOf(MoveException.class);
+                        OfflineException.class, e -> assertThat(e.exitCode()).isEqualTo(AgentExitCode.REFUSED));
+        assertThatThrownBy(() -> moved().move(Move.PUT_BACK)).isInstanceOf(OfflineException.class);
 
         assertThat(data.resolve("new")).hasContent("z");
         assertThat(aside.resolve("before")).hasContent("x");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.AgentExitCode;
+import io.raftkv.api.OfflineException;
 import io.raftkv.move.MovedData.Move;
 import java.io.Closeable;
 import java.io.IOException;
@@ -24,7 +25,7 @@ final class DataMovesTest extends DataMovesContract {
     private void assertFailure(int rename, AgentExitCode code) {
         assertThatThrownBy(() -> restore(moved(new FailingRenames(rename))))
                 .isInstanceOfSatisfying(
-                        MoveException.class, e -> assertThat(e.exitCode()).isEqualTo(code));
+                        OfflineException.class, e -> assertThat(e.exitCode()).isEqualTo(code));
     }
 
     @Test
@@ -61,7 +62,7 @@ final class DataMovesTest extends DataMovesContract {
                 assertThatThrownBy(() -> moved().move(move))
                         .as(move.name())
                         .isInstanceOfSatisfying(
-                                MoveException.class,
+                                OfflineException.class,
                                 e -> assertThat(e.exitCode()).isEqualTo(AgentExitCode.IN_USE));
             }
         }

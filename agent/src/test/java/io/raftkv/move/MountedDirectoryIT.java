@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.AgentExitCode;
+import io.raftkv.api.OfflineException;
 import io.raftkv.disk.Mount;
 import io.raftkv.move.MovedData.Move;
 import java.io.Closeable;
@@ -56,7 +57,8 @@ final class MountedDirectoryIT extends DataMovesContract {
             assertThatThrownBy(() -> moved().move(Move.PUT_IN_PLACE))
                     .hasMessageContaining(data + " was a separate file system")
                     .isInstanceOfSatisfying(
-                            MoveException.class, e -> assertThat(e.exitCode()).isEqualTo(AgentExitCode.REFUSED));
+                            OfflineException.class,
+                            e -> assertThat(e.exitCode()).isEqualTo(AgentExitCode.REFUSED));
         } finally {
             mount = Mount.of(data);
         }

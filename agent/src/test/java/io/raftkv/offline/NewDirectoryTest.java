@@ -3,9 +3,9 @@ package io.raftkv.offline;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkv.api.OfflineException;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.offline.Work.OfflineException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

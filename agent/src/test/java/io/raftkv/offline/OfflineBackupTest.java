@@ -8,12 +8,14 @@ import io.raftkv.api.Json;
 import io.raftkv.backup.BackupExtractor;
 import io.raftkv.backup.BackupVerifier;
 import io.raftkv.backup.BackupVerifier.VerifiedBackup;
+import io.raftkv.backup.RestorePoint;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.offline.StoppedNodeFixture.Ended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,7 +49,8 @@ class OfflineBackupTest {
     /** What a restore of the archive holds. */
     private JsonNode restored(VerifiedBackup backup) throws IOException {
         Path target = temporary.resolve("restored");
-        new BackupExtractor(new LocalDisk()).extract(backup, target, (done, total) -> {});
+        new BackupExtractor(new LocalDisk())
+                .extract(RestorePoint.endOf(backup), target, Optional.empty(), (done, total) -> {});
         return Json.mapper().readTree(run("hash", "-o", "json", target).out());
     }
 

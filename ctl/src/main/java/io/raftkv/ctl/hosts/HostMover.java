@@ -1,11 +1,11 @@
 package io.raftkv.ctl.hosts;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.OfflineException;
 import io.raftkv.ctl.hosts.HostException.HostProblem;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.move.DataMoves;
 import io.raftkv.move.DataPlace;
-import io.raftkv.move.MoveException;
 import io.raftkv.move.MoveProgram;
 import io.raftkv.move.MovedData.Move;
 import io.raftkv.move.MovedData.Mover;
@@ -55,7 +55,7 @@ public final class HostMover implements Mover {
     private static Optional<Path> here(Move move, DataPlace place) throws IOException {
         try {
             return DataMoves.of(DataMoves.FILES).move(move, place);
-        } catch (MoveException e) {
+        } catch (OfflineException e) {
             throw OfflineAgent.failure(e);
         }
     }

@@ -1,9 +1,9 @@
 package io.raftkv.ctl.hosts;
 
+import io.raftkv.api.OfflineException;
 import io.raftkv.move.DataMoves;
 import io.raftkv.move.DataPlace;
 import io.raftkv.move.FileView;
-import io.raftkv.move.MoveException;
 import io.raftkv.move.MovedData;
 import io.raftkv.move.MovedData.Mover;
 import java.io.IOException;
@@ -33,7 +33,7 @@ public record NodeFiles(FileView view, Mover mover) {
     public Optional<Path> asideFor(Path data) throws IOException {
         try {
             return MovedData.asideFor(view, data, Instant.now());
-        } catch (MoveException e) {
+        } catch (OfflineException e) {
             throw OfflineAgent.failure(e);
         }
     }
@@ -42,7 +42,7 @@ public record NodeFiles(FileView view, Mover mover) {
     public Optional<Path> asideForRemoved(Path data) throws IOException {
         try {
             return MovedData.asideForRemoved(view, data, Instant.now());
-        } catch (MoveException e) {
+        } catch (OfflineException e) {
             throw OfflineAgent.failure(e);
         }
     }

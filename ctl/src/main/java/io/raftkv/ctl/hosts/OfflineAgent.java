@@ -5,11 +5,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
+import io.raftkv.api.OfflineException;
 import io.raftkv.check.Daemon;
 import io.raftkv.ctl.hosts.CommandRunner.CommandInput;
 import io.raftkv.ctl.hosts.CommandRunner.CommandOutcome;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.move.MoveException;
 import java.io.Closeable;
 import java.io.OutputStream;
 import java.net.URISyntaxException;
@@ -163,7 +163,7 @@ public final class OfflineAgent {
     }
 
     /** Of a move that this process has tried itself. */
-    static CtlException failure(MoveException e) {
+    static CtlException failure(OfflineException e) {
         return new CtlException(
                 translated(e.exitCode()), e.getMessage(), e.remedy().orElse(null), e);
     }

@@ -1,22 +1,21 @@
-package io.raftkv.move;
+package io.raftkv.api;
 
-import io.raftkv.api.AgentExitCode;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Data cannot be moved as it was asked. Says what became of it, and the way out. */
-public final class MoveException extends IOException {
+/** An offline command cannot do what it was asked for. Says why, what became of the data, and the way out. */
+public final class OfflineException extends IOException {
     private static final long serialVersionUID = 1L;
 
     private final AgentExitCode exitCode;
     private final String remedy;
 
-    MoveException(AgentExitCode exitCode, String message, String remedy) {
+    public OfflineException(AgentExitCode exitCode, String message, String remedy) {
         this(exitCode, message, remedy, null);
     }
 
     /** @param remedy may be {@code null} */
-    MoveException(AgentExitCode exitCode, String message, String remedy, Throwable cause) {
+    public OfflineException(AgentExitCode exitCode, String message, String remedy, Throwable cause) {
         super(message, cause);
         this.exitCode = exitCode;
         this.remedy = remedy;

@@ -1,10 +1,9 @@
 package io.raftkv.offline;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.Json;
-import io.raftkv.check.Check.InvariantViolation;
+import io.raftkv.api.OfflineException;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.node.start.DirectoryReading;
@@ -16,15 +15,18 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** What all offline commands share: where results and errors are printed, and how they become exit codes. */
-final class Work {
-    @Spec(Spec.Target.MIXEE)
+@Command(mixinStandardHelpOptions = true)
+abstract class OfflineSubcommand implements Callable<Integer> {
+    @Spec
     private CommandSpec command;
 
     @Option(
@@ -34,7 +36,7 @@ final class Work {
             description = "table (default) or json.")
     private Format format;
 
-    private final Disk disk = new LocalDisk();
+    final Disk disk = new LocalDisk();
 
     /** How a result is printed. */
     enum Format {
@@ -42,16 +44,15 @@ final class Work {
         json
     }
 
-    /** One command's work. */
-    interface Step {
-        AgentExitCode run(Disk disk) throws OfflineException, IOException;
-    }
+    /** Does the work of this command, and prints its result. */
+    abstract AgentExitCode run() throws IOException;
 
-    int run(Step step) {
+    @Override
+    public final Integer call() {
         try {
-            return step.run(disk).value();
+            return run().value();
         } catch (OfflineException e) {
-            return failed(e.exitCode(), e.getMessage(), e.remedy());
+            return failed(e.exitCode(), e.getMessage(), e.remedy().orElse(null));
         } catch (AccessDeniedException e) {
             return failed(
                     AgentExitCode.FAILURE,
@@ -64,6 +65,13 @@ final class Work {
                     "if the disk is failing, first copy everything that can still be read");
         } finally {
             command.commandLine().getOut().flush();
+        }
+    }
+
+    /** @param example of a value that would do */
+    static void requireNotNegative(String option, int value, int example) throws OfflineException {
+        if (value < 0) {
+            throw new OfflineException(AgentExitCode.USAGE, option + " is negative: " + value, option + " " + example);
         }
     }
 
@@ -120,35 +128,7 @@ final class Work {
         ObjectNode document = Json.mapper().createObjectNode();
         document.put("kind", kind);
         document.setAll((ObjectNode) Json.mapper().valueToTree(data));
-        try {
-            return pretty
-                    ? Json.mapper().writerWithDefaultPrettyPrinter().writeValueAsString(document)
-                    : Json.mapper().writeValueAsString(document);
-        } catch (JsonProcessingException e) {
-            throw new InvariantViolation("a result is plain data", e);
-        }
-    }
-
-    /** An offline command cannot do what it was asked for. One line for the operator: why, and what to do. */
-    static final class OfflineException extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        private final AgentExitCode exitCode;
-        private final String remedy;
-
-        OfflineException(AgentExitCode exitCode, String reason, String remedy) {
-            super(reason);
-            this.exitCode = exitCode;
-            this.remedy = remedy;
-        }
-
-        AgentExitCode exitCode() {
-            return exitCode;
-        }
-
-        String remedy() {
-            return remedy;
-        }
+        return pretty ? document.toPrettyString() : Json.text(document);
     }
 
     /** A result for people: aligned fields, tables and plain lines. */
