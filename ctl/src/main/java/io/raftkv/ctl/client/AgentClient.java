@@ -11,6 +11,7 @@ import io.raftkv.api.ClusterApi.RemoveRequest;
 import io.raftkv.api.ClusterApi.RemoveResponse;
 import io.raftkv.api.ClusterApi.TransferRequest;
 import io.raftkv.api.ClusterApi.TransferResponse;
+import io.raftkv.api.Json;
 import io.raftkv.api.KeysApi.BatchResponse;
 import io.raftkv.api.KeysApi.KeysResponse;
 import io.raftkv.api.LeaseApi.LeaseRequest;
@@ -90,7 +91,7 @@ public final class AgentClient implements Closeable {
     public static AgentClient of(Context context, Optional<String> token, Duration timeout) {
         List<Endpoint> endpoints =
                 context.endpoints().stream().map(Endpoint::parse).toList();
-        SocketTransport transport = new SocketTransport(Optional.of(new TlsSockets(context.tls())));
+        SocketTransport transport = new SocketTransport(new TlsSockets(context.tls()));
         return new AgentClient(endpoints, transport, token, context.clusterId(), timeout, Map.of());
     }
 
@@ -173,7 +174,7 @@ public final class AgentClient implements Closeable {
     }
 
     public SnapshotResponse snapshot() {
-        return requests.json(post("/admin/snapshot", NOTHING), SnapshotResponse.class);
+        return post("/admin/snapshot", NOTHING, SnapshotResponse.class);
     }
 
     /**
@@ -209,21 +210,20 @@ public final class AgentClient implements Closeable {
     }
 
     public JoinResponse join(JoinRequest request) {
-        return requests.json(post("/cluster/join", Requests.body(request)), JoinResponse.class);
+        return post("/cluster/join", Json.bytes(request), JoinResponse.class);
     }
 
     public RemoveResponse remove(RemoveRequest request) {
-        return requests.json(post("/cluster/remove", Requests.body(request)), RemoveResponse.class);
+        return post("/cluster/remove", Json.bytes(request), RemoveResponse.class);
     }
 
     public PromoteResponse promote(String nodeId) {
-        return requests.json(
-                post("/cluster/promote", Requests.body(new PromoteRequest(nodeId))), PromoteResponse.class);
+        return post("/cluster/promote", Json.bytes(new PromoteRequest(nodeId)), PromoteResponse.class);
     }
 
     public TransferResponse transfer(Optional<String> nodeId) {
-        byte[] body = Requests.body(new TransferRequest(nodeId.orElse(null)));
-        return requests.json(post("/cluster/transfer", body), TransferResponse.class);
+        byte[] body = Json.bytes(new TransferRequest(nodeId.orElse(null)));
+        return post("/cluster/transfer", body, TransferResponse.class);
     }
 
     /**
@@ -239,7 +239,7 @@ public final class AgentClient implements Closeable {
 
     /** Of the one agent that this client asks. Answered when nothing is left to wait for, or after half a minute. */
     public DrainResponse drain() {
-        return requests.json(post("/admin/drain", NOTHING), DrainResponse.class);
+        return post("/admin/drain", NOTHING, DrainResponse.class);
     }
 
     /** How far a drain of that agent is. */
@@ -248,7 +248,7 @@ public final class AgentClient implements Closeable {
     }
 
     public DrainResponse undrain() {
-        return requests.json(post("/admin/undrain", NOTHING), DrainResponse.class);
+        return post("/admin/undrain", NOTHING, DrainResponse.class);
     }
 
     /** The lease on changes to the cluster, as the agent that answers knows it. */
@@ -258,7 +258,7 @@ public final class AgentClient implements Closeable {
 
     /** Fails with LEASE_HELD while another operation holds it. */
     public LeaseResponse acquireLease(LeaseRequest request) {
-        return requests.json(post("/admin/lease", Requests.body(request)), LeaseResponse.class);
+        return post("/admin/lease", Json.bytes(request), LeaseResponse.class);
     }
 
     /** Renews the lease that this client is under; fails with LEASE_LOST when it is not in force any more. */
@@ -303,15 +303,16 @@ public final class AgentClient implements Closeable {
 
     /** @param json a {@link BatchRequest}, already encoded: who bounds batches by their size has it anyway */
     public BatchResponse batch(byte[] json) {
-        return requests.json(post("/batch", json), BatchResponse.class);
+        return post("/batch", json, BatchResponse.class);
     }
 
     private <T> T get(String target, Class<T> type) {
         return requests.json(requests.send(HttpCall.get(target), timeout), type);
     }
 
-    private HttpReply post(String target, byte[] body) {
-        return requests.send(new HttpCall("POST", target, marked(body.length == 0 ? Map.of() : JSON), body), timeout);
+    private <T> T post(String target, byte[] body, Class<T> type) {
+        HttpCall call = new HttpCall("POST", target, marked(body.length == 0 ? Map.of() : JSON), body);
+        return requests.json(requests.send(call, timeout), type);
     }
 
     private static long revision(HttpReply reply) {

@@ -106,35 +106,12 @@ public record KeyQuery(
     public record StoredEntry(byte[] value, long revision) {}
 
     /** What must hold of a key for a write to happen. */
-    public sealed interface WriteCondition {
-        WriteCondition ALWAYS = new Always();
-        WriteCondition IF_ABSENT = new IfAbsent();
+    public record WriteCondition(Map<String, String> headers) {
+        public static final WriteCondition ALWAYS = new WriteCondition(Map.of());
+        public static final WriteCondition IF_ABSENT = new WriteCondition(Map.of("If-None-Match", "*"));
 
-        static WriteCondition ifRevision(long revision) {
-            return new IfRevision(revision);
-        }
-
-        Map<String, String> headers();
-
-        record Always() implements WriteCondition {
-            @Override
-            public Map<String, String> headers() {
-                return Map.of();
-            }
-        }
-
-        record IfAbsent() implements WriteCondition {
-            @Override
-            public Map<String, String> headers() {
-                return Map.of("If-None-Match", "*");
-            }
-        }
-
-        record IfRevision(long revision) implements WriteCondition {
-            @Override
-            public Map<String, String> headers() {
-                return Map.of("If-Match", "\"" + revision + "\"");
-            }
+        public static WriteCondition ifRevision(long revision) {
+            return new WriteCondition(Map.of("If-Match", "\"" + revision + "\""));
         }
     }
 }

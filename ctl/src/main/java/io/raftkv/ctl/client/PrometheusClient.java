@@ -48,7 +48,7 @@ public final class PrometheusClient implements Closeable {
         this.endpoint = Endpoint.parse(scheme + "://" + parts.group(3) + ":" + port);
         this.path = parts.group(5) == null ? "" : parts.group(5).replaceAll("/+$", "");
         this.headers = parts.group(2) == null ? Map.of() : login(parts.group(2));
-        this.transport = new SocketTransport(Optional.of(new TlsSockets(tls)));
+        this.transport = new SocketTransport(new TlsSockets(tls));
         this.requests =
                 new Requests(List.of(endpoint), transport, new ClusterGuard(Optional.empty()), Optional.empty());
         this.timeout = timeout;

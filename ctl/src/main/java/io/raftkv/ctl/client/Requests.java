@@ -1,6 +1,5 @@
 package io.raftkv.ctl.client;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkv.api.ApiException.ApiError;
 import io.raftkv.api.ClusterApi.LeaderResponse;
 import io.raftkv.api.ErrorCode;
@@ -263,14 +262,6 @@ public final class Requests {
         } catch (IOException e) {
             throw new CtlException(
                     ExitCode.FAILURE, "this program does not understand the agent's answer", "raftkvctl version", e);
-        }
-    }
-
-    static byte[] body(Object value) {
-        try {
-            return Json.mapper().writeValueAsBytes(value);
-        } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("not JSON: " + value.getClass(), e);
         }
     }
 

@@ -35,14 +35,14 @@ import javax.net.ssl.SSLHandshakeException;
 final class SocketTransport implements Closeable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
-    private final Optional<TlsSockets> tls;
+    private final TlsSockets tls;
     /** By URL: to hash a record, Java first has to put code together, which takes longer than a request. */
     private final Map<String, Deque<HttpConnection>> idle = new HashMap<>();
 
     private boolean closed;
 
     /** @param tls made on first use of an {@code https} endpoint */
-    SocketTransport(Optional<TlsSockets> tls) {
+    SocketTransport(TlsSockets tls) {
         this.tls = tls;
     }
 
@@ -60,16 +60,9 @@ final class SocketTransport implements Closeable {
             HttpReply reply = exchange(connection, endpoint, call, deadline);
             giveBack(endpoint, connection);
             return reply;
-        } catch (SocketTimeoutException e) {
-            connection.close();
-            throw new TransportException(Effect.UNKNOWN, true, endpoint + " did not answer in time", e);
-        } catch (SSLHandshakeException e) {
-            connection.close();
-            throw new UntrustedException(endpoint, e);
         } catch (IOException e) {
             connection.close();
-            throw new TransportException(
-                    Effect.UNKNOWN, false, "connection to " + endpoint + " lost: " + e.getMessage(), e);
+            throw failure(endpoint, e);
         }
     }
 
@@ -85,17 +78,21 @@ final class SocketTransport implements Closeable {
         try {
             connection.write(endpoint, call, deadline);
             return connection.stream(deadline, stall);
-        } catch (SocketTimeoutException e) {
-            connection.close();
-            throw new TransportException(Effect.UNKNOWN, true, endpoint + " did not answer in time", e);
-        } catch (SSLHandshakeException e) {
-            connection.close();
-            throw new UntrustedException(endpoint, e);
         } catch (IOException e) {
             connection.close();
-            throw new TransportException(
-                    Effect.UNKNOWN, false, "connection to " + endpoint + " lost: " + e.getMessage(), e);
+            throw failure(endpoint, e);
         }
+    }
+
+    /** Of a connection that stood. */
+    private static TransportException failure(Endpoint endpoint, IOException e) {
+        if (e instanceof SSLHandshakeException refused) {
+            return new UntrustedException(endpoint, refused);
+        }
+        boolean late = e instanceof SocketTimeoutException;
+        String message =
+                late ? endpoint + " did not answer in time" : "connection to " + endpoint + " lost: " + e.getMessage();
+        return new TransportException(Effect.UNKNOWN, late, message, e);
     }
 
     /** An agent may refuse a body before it has read all of it: then writing fails, and the answer is already there. */
@@ -140,18 +137,14 @@ final class SocketTransport implements Closeable {
                 int millis = (int) Math.min(CONNECT_TIMEOUT.toMillis(), deadline.leftMillis());
                 socket.connect(new InetSocketAddress(address, endpoint.port()), millis);
                 socket.setSoTimeout(deadline.leftMillis());
-                return new HttpConnection(socket, endpoint.secure() ? secure(endpoint, socket) : socket);
+                return new HttpConnection(
+                        socket, endpoint.secure() ? tls.over(socket, endpoint.socketHost(), endpoint.port()) : socket);
             } catch (IOException e) {
                 socket.close();
                 last = e;
             }
         }
         throw last;
-    }
-
-    private Socket secure(Endpoint endpoint, Socket socket) throws IOException {
-        return tls.orElseThrow(() -> new IOException("https is not set up"))
-                .over(socket, endpoint.socketHost(), endpoint.port());
     }
 
     private synchronized HttpConnection takeIdle(Endpoint endpoint) {

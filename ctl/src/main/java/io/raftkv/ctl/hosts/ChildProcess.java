@@ -63,9 +63,10 @@ public final class ChildProcess {
     }
 
     private Optional<CommandRunner.Ending> finish(CommandInput input, OutputStream output, Duration timeout) {
-        Thread feeder = start("feed", () -> feed(input));
-        Thread reader = start("read", () -> pump(process.getInputStream(), output, true));
-        Thread errorReader = start("read errors", () -> pump(process.getErrorStream(), errors, false));
+        Thread feeder = Daemon.start("feed child process", () -> feed(input));
+        Thread reader = Daemon.start("read child process", () -> pump(process.getInputStream(), output, true));
+        Thread errorReader =
+                Daemon.start("read errors child process", () -> pump(process.getErrorStream(), errors, false));
         try {
             boolean ended = process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS);
             if (!ended) {
@@ -75,16 +76,14 @@ public final class ChildProcess {
             reader.join(DRAIN_MAX.toMillis());
             errorReader.join(DRAIN_MAX.toMillis());
             rethrow();
-            return ended ? Optional.of(new CommandRunner.Ending(process.exitValue(), errorText())) : Optional.empty();
+            return ended
+                    ? Optional.of(new CommandRunner.Ending(process.exitValue(), errors.redactedText()))
+                    : Optional.empty();
         } catch (InterruptedException e) {
             kill();
             Thread.currentThread().interrupt();
             throw new HostException(HostProblem.HOST_COMMAND_FAILED, "interrupted", null, e);
         }
-    }
-
-    private String errorText() {
-        return Redaction.of(new String(errors.bytes(), StandardCharsets.UTF_8)).strip();
     }
 
     private void rethrow() {
@@ -151,11 +150,6 @@ public final class ChildProcess {
         }
     }
 
-    private static Thread start(String name, Runnable task) {
-        Thread thread = Daemon.start(name + " child process", task);
-        return thread;
-    }
-
     /** Keeps the first bytes of a stream and remembers whether there were more. Thread-safe. */
     static final class BoundedOutput extends OutputStream {
         private final ByteArrayOutputStream kept = new ByteArrayOutputStream();
@@ -184,6 +178,11 @@ public final class ChildProcess {
 
         synchronized byte[] bytes() {
             return kept.toByteArray();
+        }
+
+        /** For a person. */
+        String redactedText() {
+            return Redaction.of(new String(bytes(), StandardCharsets.UTF_8)).strip();
         }
     }
 

@@ -38,10 +38,6 @@ public interface CommandRunner {
 
         /** Called once, from a thread of its own; the stream is closed afterwards. */
         void writeTo(OutputStream out) throws IOException;
-
-        static CommandInput of(String text) {
-            return out -> out.write(text.getBytes(StandardCharsets.UTF_8));
-        }
     }
 
     /**

@@ -4,14 +4,12 @@ import io.raftkv.check.Daemon;
 import io.raftkv.ctl.hosts.ChildProcess.BoundedOutput;
 import io.raftkv.ctl.hosts.ChildProcess.OwnSession;
 import io.raftkv.ctl.hosts.CommandRunner.CommandOutcome;
-import io.raftkv.ctl.hosts.Host.Redaction;
 import io.raftkv.ctl.hosts.HostException.CommandFailure;
 import io.raftkv.ctl.hosts.HostException.HostProblem;
 import io.raftkv.ctl.hosts.LocalCommands.EnglishInUtf8;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -117,8 +115,7 @@ public final class FileServer {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
-            String said = Redaction.of(new String(errors.bytes(), StandardCharsets.UTF_8))
-                    .strip();
+            String said = errors.redactedText();
             int status = process.isAlive() ? 0 : process.exitValue();
             if (said.contains("subsystem request failed") || status == CommandFailure.NOT_FOUND_STATUS) {
                 return new HostException(

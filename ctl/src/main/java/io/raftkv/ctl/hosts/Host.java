@@ -38,6 +38,15 @@ public final class Host {
         this.sudo = sudo;
     }
 
+    /**
+     * Where this program runs, with the rights of this user.
+     *
+     * @param name for messages
+     */
+    public static Host here(String name) {
+        return new Host(name, new LocalCommands(name), false);
+    }
+
     /** The id of the node that lives on it, for messages. */
     public String node() {
         return node;
@@ -46,6 +55,11 @@ public final class Host {
     /** Whether what needs it is done as root there. */
     public boolean usesSudo() {
         return sudo;
+    }
+
+    /** A program that needs the rights that the inventory gives there. */
+    public HostCommand privileged(String... arguments) {
+        return HostCommand.of(arguments).asRoot(sudo);
     }
 
     /**
@@ -85,9 +99,9 @@ public final class Host {
     /** Runs a program and hands on each line of its output as it comes. */
     public CommandOutcome stream(HostCommand command, Consumer<String> lines) {
         LineOutput output = new LineOutput(lines);
-        CommandRunner.Ending ending = finish(command, output);
+        CommandOutcome outcome = pipe(command, output);
         output.close();
-        return new CommandOutcome(ending.exitStatus(), new byte[0], ending.errors());
+        return outcome;
     }
 
     /** Runs a program and hands on its output as it is, however much it is. */
@@ -151,7 +165,7 @@ public final class Host {
 
     /** The bytes of a file there, as they are: what is shown of them is the caller's business. */
     public byte[] read(String path, int bytesMax) {
-        HostCommand command = HostCommand.of("cat", "--", path).asRoot(sudo);
+        HostCommand command = privileged("cat", "--", path);
         CommandOutcome outcome = run(command, bytesMax);
         if (!outcome.isSuccess()) {
             throw fileFailure(command, path, outcome);

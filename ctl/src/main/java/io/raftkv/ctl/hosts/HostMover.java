@@ -73,8 +73,7 @@ public final class HostMover implements Mover {
             }
             arguments.addAll(0, List.of("sh", "-c", BROUGHT));
             agent.run(
-                    HostCommand.of(arguments.toArray(String[]::new))
-                            .asRoot(host.usesSudo())
+                    host.privileged(arguments.toArray(String[]::new))
                             .reading(HostMover::writeProgram)
                             .within(HostCommand.NO_LIMIT),
                     kept::add);

@@ -36,7 +36,7 @@ public final class Hosts implements AutoCloseable {
 
     /** Where this program runs; it need not be a node. */
     public Host thisMachine() {
-        return new Host(Host.THIS_MACHINE, new LocalCommands(Host.THIS_MACHINE), false);
+        return Host.here(Host.THIS_MACHINE);
     }
 
     /** Connects to nothing yet. */
@@ -61,7 +61,8 @@ public final class Hosts implements AutoCloseable {
 
     private CommandRunner runner(NodeEntry node) {
         if (node.ssh().isPresent()) {
-            return new OpenSsh(node.id(), node.ssh().get(), value(SSH_CONFIG).map(Path::of), connections());
+            return new OpenSsh(
+                    node.id(), node.ssh().get(), value(SSH_CONFIG).map(Path::of), Optional.empty(), connections());
         }
         if (node.isLocal()) {
             return new LocalCommands(node.id());

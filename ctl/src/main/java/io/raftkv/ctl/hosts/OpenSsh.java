@@ -2,14 +2,12 @@ package io.raftkv.ctl.hosts;
 
 import io.raftkv.ctl.hosts.ChildProcess.BoundedOutput;
 import io.raftkv.ctl.hosts.CommandRunner.CommandInput;
-import io.raftkv.ctl.hosts.Host.Redaction;
 import io.raftkv.ctl.hosts.HostException.HostProblem;
 import io.raftkv.ctl.hosts.LocalCommands.Privilege;
 import io.raftkv.ctl.output.HumanDuration;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -48,12 +46,8 @@ final class OpenSsh implements CommandRunner {
      * @param node for messages
      * @param host name, {@code user@name} or {@code ssh://} address, as the inventory has it
      * @param configuration instead of the user's and the system's, if given
+     * @param identity the only key that is offered, if given
      */
-    OpenSsh(String node, String host, Optional<Path> configuration, SshConnections connections) {
-        this(node, host, configuration, Optional.empty(), connections);
-    }
-
-    /** @param identity the only key that is offered, if given */
     OpenSsh(
             String node,
             String host,
@@ -241,8 +235,7 @@ final class OpenSsh implements CommandRunner {
         }
 
         String precedingText() {
-            return Redaction.of(new String(preceding.bytes(), StandardCharsets.UTF_8))
-                    .strip();
+            return preceding.redactedText();
         }
 
         /** @return all of them if the program was not started: then they say why */

@@ -65,8 +65,7 @@ public record RemoteFile(Host host, String path) {
     }
 
     public Rights rights() {
-        String[] found = host.require(HostCommand.of("stat", "-L", "-c", "%a %u:%g", "--", path)
-                        .asRoot(host.usesSudo()))
+        String[] found = host.require(host.privileged("stat", "-L", "-c", "%a %u:%g", "--", path))
                 .text()
                 .strip()
                 .split(" ");
@@ -103,7 +102,7 @@ public record RemoteFile(Host host, String path) {
     }
 
     public void delete() {
-        host.run(HostCommand.of("rm", "-f", "--", path).asRoot(host.usesSudo()));
+        host.run(host.privileged("rm", "-f", "--", path));
     }
 
     /** @return why the agent there would not start with this text in this place, in its own words; empty if it would */

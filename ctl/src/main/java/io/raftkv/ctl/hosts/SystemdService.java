@@ -1,6 +1,5 @@
 package io.raftkv.ctl.hosts;
 
-import io.raftkv.ctl.hosts.CommandRunner.CommandInput;
 import io.raftkv.ctl.hosts.CommandRunner.CommandOutcome;
 import io.raftkv.ctl.hosts.Host.Redaction;
 import io.raftkv.ctl.hosts.HostException.CommandFailure;
@@ -49,11 +48,9 @@ public final class SystemdService implements Service {
     private void change(String verb, Duration timeout) {
         if (!verb.equals("stop")) {
             // systemd does not start a unit for minutes if it crashed too often, even if the fault has been fixed.
-            host.run(HostCommand.of("systemctl", "reset-failed", "--", unit).asRoot(host.usesSudo()));
+            host.run(host.privileged("systemctl", "reset-failed", "--", unit));
         }
-        HostCommand command = HostCommand.of("systemctl", verb, "--", unit)
-                .asRoot(host.usesSudo())
-                .within(timeout);
+        HostCommand command = host.privileged("systemctl", verb, "--", unit).within(timeout);
         CommandOutcome outcome = host.run(command);
         if (outcome.isSuccess()) {
             return;
@@ -116,8 +113,7 @@ public final class SystemdService implements Service {
 
     @Override
     public void startAtBoot(boolean starts) {
-        host.require(HostCommand.of("systemctl", starts ? "enable" : "disable", "--quiet", "--", unit)
-                .asRoot(host.usesSudo()));
+        host.require(host.privileged("systemctl", starts ? "enable" : "disable", "--quiet", "--", unit));
     }
 
     @Override
@@ -146,16 +142,11 @@ public final class SystemdService implements Service {
         List<String> arguments = new ArrayList<>(List.of(
                 "journalctl", "--no-pager", "--output=short-iso", "--unit=" + unit, "--lines=" + query.linesMax()));
         query.since().ifPresent(age -> arguments.add("--since=-" + Math.max(1, age.toSeconds()) + "s"));
-        HostCommand command = new HostCommand(
-                arguments,
-                host.usesSudo(),
-                CommandInput.NOTHING,
-                HostCommand.of("journalctl").timeout());
         if (query.follow()) {
             arguments.add("--follow");
-            command = new HostCommand(arguments, host.usesSudo(), CommandInput.NOTHING, HostCommand.NO_LIMIT);
         }
-        CommandOutcome outcome = host.stream(command, line -> {
+        HostCommand command = host.privileged(arguments.toArray(String[]::new));
+        CommandOutcome outcome = host.stream(query.follow() ? command.within(HostCommand.NO_LIMIT) : command, line -> {
             if (!line.startsWith("-- ")) { // journalctl's own words: where the journal begins, that it is empty
                 lines.accept(Redaction.of(line));
             }

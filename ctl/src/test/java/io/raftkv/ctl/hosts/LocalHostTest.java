@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.ctl.context.NodeEntry;
-import io.raftkv.ctl.hosts.CommandRunner.CommandInput;
 import io.raftkv.ctl.hosts.CommandRunner.CommandOutcome;
 import io.raftkv.ctl.hosts.FileCopy.CopySource;
 import io.raftkv.ctl.hosts.FileCopy.HostFile;
 import io.raftkv.ctl.hosts.HostException.HostProblem;
 import io.raftkv.ctl.testing.Await;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -133,7 +133,7 @@ final class LocalHostTest {
         HostCommand whole =
                 FileCopy.command(CopySource.of(source), HostFile.of(target.toString(), "0600"), false, PATIENCE);
 
-        CommandOutcome outcome = host.run(whole.reading(CommandInput.of("all of")));
+        CommandOutcome outcome = host.run(whole.reading(in -> in.write("all of".getBytes(StandardCharsets.UTF_8))));
 
         assertThat(outcome.exitStatus()).isEqualTo(FileCopy.INCOMPLETE_STATUS);
         assertThat(target).hasContent("old");
@@ -168,8 +168,9 @@ final class LocalHostTest {
 
     @Test
     void shouldNotReadWhatTheProgramWasNotGiven() {
-        CommandOutcome outcome =
-                host.run(HostCommand.of("cat").reading(CommandInput.of("given")).within(PATIENCE));
+        CommandOutcome outcome = host.run(HostCommand.of("cat")
+                .reading(in -> in.write("given".getBytes(StandardCharsets.UTF_8)))
+                .within(PATIENCE));
 
         assertThat(outcome.text()).isEqualTo("given");
         assertThat(host.run(HostCommand.of("cat").within(PATIENCE)).output()).isEmpty();

@@ -100,7 +100,7 @@ final class OpenSshIT {
         try (Hosts hosts = hosts()) {
             CommandOutcome outcome = hosts.host(node("node1"))
                     .run(HostCommand.of("sh", "-c", "cat; echo out; echo token=hunter22 >&2; exit 7")
-                            .reading(CommandInput.of("given\n")));
+                            .reading(in -> in.write("given\n".getBytes(StandardCharsets.UTF_8))));
 
             assertThat(outcome.exitStatus()).isEqualTo(7);
             assertThat(outcome.text()).isEqualTo("given\nout\n");
@@ -273,7 +273,7 @@ final class OpenSshIT {
     void shouldNotTakeAHostForAnOption() {
         assertThatThrownBy(() -> node("-oProxyCommand=touch pwned")).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> node("n1\n-v")).isInstanceOf(IllegalArgumentException.class);
-        OpenSsh ssh = new OpenSsh("n", "n1", Optional.empty(), SshConnections.open("ssh", Map.of()));
+        OpenSsh ssh = new OpenSsh("n", "n1", Optional.empty(), Optional.empty(), SshConnections.open("ssh", Map.of()));
         List<String> arguments = ssh.arguments(HostCommand.of("true"));
 
         assertThat(arguments.get(arguments.indexOf("n1") - 1)).isEqualTo("--");
@@ -288,8 +288,12 @@ final class OpenSshIT {
         "u@::1, u, ::1, 22"
     })
     void shouldTakeEveryFormOfAddress(String address, String user, String host, int port) throws Exception {
-        OpenSsh ssh =
-                new OpenSsh("n", address, Optional.of(Path.of("/dev/null")), SshConnections.open("ssh", Map.of()));
+        OpenSsh ssh = new OpenSsh(
+                "n",
+                address,
+                Optional.of(Path.of("/dev/null")),
+                Optional.empty(),
+                SshConnections.open("ssh", Map.of()));
         List<String> arguments = ssh.subsystem("sftp");
         arguments.add(1, "-G");
         Process process = new ProcessBuilder(arguments).start();
