@@ -9,6 +9,7 @@ import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
+import io.raftkv.ctl.cli.GivenValue;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.output.CtlException;
@@ -105,27 +106,19 @@ public final class BenchCommand extends GroupCommand {
         }
 
         private Duration partDuration() {
-            try {
-                Duration given = HumanDuration.parse(duration);
-                if (given.compareTo(PART_MIN) >= 0) {
-                    return given;
-                }
-            } catch (IllegalArgumentException e) {
-                throw new CtlException(ExitCode.USAGE, "--duration: " + e.getMessage(), null, e);
+            Duration given = GivenValue.parse("--duration", () -> HumanDuration.parse(duration));
+            if (given.compareTo(PART_MIN) < 0) {
+                throw new CtlException(ExitCode.USAGE, "--duration: at least " + HumanDuration.of(PART_MIN));
             }
-            throw new CtlException(ExitCode.USAGE, "--duration: at least " + HumanDuration.of(PART_MIN));
+            return given;
         }
 
         private int valueBytes() {
-            try {
-                long given = HumanSize.parse(valueSize);
-                if (given <= VALUE_BYTES_MAX) {
-                    return (int) given;
-                }
-            } catch (IllegalArgumentException e) {
-                throw new CtlException(ExitCode.USAGE, "--value-size: " + e.getMessage(), null, e);
+            long given = GivenValue.parse("--value-size", () -> HumanSize.parse(valueSize));
+            if (given > VALUE_BYTES_MAX) {
+                throw new CtlException(ExitCode.USAGE, "--value-size: at most " + HumanSize.of(VALUE_BYTES_MAX));
             }
-            throw new CtlException(ExitCode.USAGE, "--value-size: at most " + HumanSize.of(VALUE_BYTES_MAX));
+            return (int) given;
         }
     }
 

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** What one run of a command works with: its cluster, its client, its output. Each is created on first use. */
 public final class Invocation implements Closeable {
@@ -185,8 +186,19 @@ public final class Invocation implements Closeable {
     }
 
     /** The same agents, with as much time for a change of the membership as it may need. */
-    public AgentClient patient(AgentClient agents) {
+    AgentClient patient(AgentClient agents) {
         return agents.withTimeout(givenTimeout().orElse(LiveCluster.CHANGE_MAX));
+    }
+
+    /**
+     * Makes one change of the membership, under a lease of its own.
+     *
+     * @param what it is, as others shall read it
+     */
+    public <T> T changeMembers(String what, Function<AgentClient, T> change) {
+        try (HeldLease lease = HeldLease.take(client(), what)) {
+            return change.apply(patient(lease.client()));
+        }
     }
 
     /** What procedures work on. */

@@ -81,8 +81,8 @@ final class LiveCluster implements Cluster {
 
     @Override
     public List<String> whoDisagrees(String id, Optional<String> suffrage) {
-        return status().nodes().stream()
-                .filter(node -> node.suffrage() != null && node.isUp() && node.http() != null)
+        return status().members().stream()
+                .filter(node -> node.isUp() && node.http() != null)
                 .filter(node -> !says(node, id, suffrage))
                 .map(NodeStatus::id)
                 .toList();

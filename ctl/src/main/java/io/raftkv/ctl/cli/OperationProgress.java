@@ -37,17 +37,13 @@ public final class OperationProgress implements OperationListener, AutoCloseable
 
     @Override
     public synchronized void examined(int step, String name) {
-        endLine();
-        current = output.waiting(name);
-        counted = false;
+        waitFor(name);
         current.note("checking whether it is already done");
     }
 
     @Override
     public synchronized ProgressListener started(int step, String name) {
-        endLine();
-        current = output.waiting(name);
-        counted = false;
+        waitFor(name);
         return new Voice(name);
     }
 
@@ -84,9 +80,7 @@ public final class OperationProgress implements OperationListener, AutoCloseable
                     return;
                 }
                 if (counted) {
-                    current.close();
-                    current = output.waiting(name);
-                    counted = false;
+                    waitFor(name);
                 }
                 current.note(words);
             }
@@ -127,6 +121,12 @@ public final class OperationProgress implements OperationListener, AutoCloseable
             current.close();
             current = null;
         }
+    }
+
+    private void waitFor(String name) {
+        endLine();
+        current = output.waiting(name);
+        counted = false;
     }
 
     @Override

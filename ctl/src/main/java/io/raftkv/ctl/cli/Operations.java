@@ -118,13 +118,7 @@ public final class Operations {
                 throw e;
             }
         } catch (IOException | RuntimeException e) {
-            if (open.operation().ended().isEmpty() && !isInterrupted(e)) {
-                output.say(
-                        open.operation().aborting()
-                                ? "operation " + id + " is not rolled back; try again: raftkvctl op abort " + id
-                                : "operation " + id + " is not finished; resume: raftkvctl op resume " + id
-                                        + "   roll back: raftkvctl op abort " + id);
-            }
+            sayHowToGoOn(open.operation(), open.operation().aborting(), e);
             throw e;
         }
         tidy(kind, open.operation());
@@ -196,9 +190,7 @@ public final class Operations {
             OperationRun run = new OperationRun(procedure, open, progress, stop, lease, Clock.systemUTC());
             requireEnded(run.takeBack(operator), id, "abort");
         } catch (IOException | RuntimeException e) {
-            if (open.operation().ended().isEmpty() && !isInterrupted(e)) {
-                output.say("operation " + id + " is not rolled back; try again: raftkvctl op abort " + id);
-            }
+            sayHowToGoOn(open.operation(), true, e);
             throw e;
         }
         return open.operation();
@@ -225,17 +217,22 @@ public final class Operations {
 
     /** @throws CtlException when it ended in another way */
     private static boolean hasEndedAs(Ending ending, OpenOperation open) {
-        open.operation().ended().ifPresent(ended -> {
-            if (ended.as() != ending) {
-                throw new CtlException(
-                        ExitCode.REFUSED, "operation " + open.operation().id() + " has ended: " + ended.as());
-            }
-        });
-        return open.operation().ended().isPresent();
+        if (open.operation().ended().filter(ended -> ended.as() == ending).isPresent()) {
+            return true;
+        }
+        open.operation().requireOpen();
+        return false;
     }
 
-    private static boolean isInterrupted(Exception e) {
-        return e instanceof CtlException known && known.exitCode() == ExitCode.INTERRUPTED;
+    /** An interruption says that itself. */
+    private void sayHowToGoOn(Operation operation, boolean aborting, Exception because) {
+        if (operation.ended().isEmpty() && CtlException.exitCodeOf(because) != ExitCode.INTERRUPTED) {
+            String id = operation.id();
+            String state = aborting
+                    ? " is not rolled back; try again: "
+                    : " is not finished; resume: raftkvctl op resume " + id + "   roll back: ";
+            output.say("operation " + id + state + "raftkvctl op abort " + id);
+        }
     }
 
     private static void requireEnded(OperationRun.Outcome outcome, String id, String verb) {

@@ -43,6 +43,15 @@ public record ClusterStatus(
         return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
     }
 
+    /** Without agents that answer, and that the cluster does not list. */
+    public List<NodeStatus> members() {
+        return nodes.stream().filter(NodeStatus::isMember).toList();
+    }
+
+    public Optional<NodeStatus> member(String id) {
+        return node(id).filter(NodeStatus::isMember);
+    }
+
     /** @throws CtlException when there is no such node, naming those that there are */
     public NodeStatus require(String id) {
         return node(id).orElseThrow(() -> new CtlException(

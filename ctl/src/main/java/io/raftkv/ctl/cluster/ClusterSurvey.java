@@ -123,49 +123,35 @@ public final class ClusterSurvey {
         try {
             return answer.get(2 * perNode.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            return NodeProbe.failed(endpoint, "no answer within " + perNode.toMillis() + "ms");
+            return NodeProbe.failed(endpoint, "no answer within " + perNode.toMillis() + "ms", null);
         } catch (ExecutionException e) {
-            return NodeProbe.failed(endpoint, String.valueOf(e.getCause().getMessage()));
+            return NodeProbe.failed(endpoint, String.valueOf(e.getCause().getMessage()), null);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return NodeProbe.failed(endpoint, "interrupted");
+            return NodeProbe.failed(endpoint, "interrupted", null);
         }
     }
 
     private NodeProbe probe(String endpoint) {
         AgentClient agent = client.at(endpoint).withTimeout(perNode);
         try {
-            HealthResponse health = agent.health();
-            NodesResponse nodes = agent.nodes();
-            NodeProbe answered = new NodeProbe(
-                    endpoint,
-                    Optional.of(nodes),
-                    Optional.empty(),
-                    Optional.of(health),
-                    agent.cluster(),
-                    Optional.empty(),
-                    Optional.empty());
-            return withStats(answered, agent);
+            return withStats(endpoint, agent, agent.health(), agent.nodes());
         } catch (CtlException e) {
-            return NodeProbe.failed(endpoint, e.getMessage()).refusedWith(e);
+            return NodeProbe.failed(endpoint, e.getMessage(), e);
         }
     }
 
     /** Figures may need a token that this user does not have; the status then has none. */
-    private static NodeProbe withStats(NodeProbe answered, AgentClient agent) {
+    private static NodeProbe withStats(String endpoint, AgentClient agent, HealthResponse health, NodesResponse nodes) {
+        Optional<StatsResponse> stats = Optional.empty();
+        Optional<CtlException> refusal = Optional.empty();
         try {
-            StatsResponse stats = agent.stats();
-            return new NodeProbe(
-                    answered.endpoint(),
-                    answered.nodes(),
-                    Optional.of(stats),
-                    answered.health(),
-                    agent.cluster(),
-                    Optional.empty(),
-                    Optional.empty());
+            stats = Optional.of(agent.stats());
         } catch (CtlException e) {
-            return answered.refusedWith(e);
+            refusal = Optional.of(e);
         }
+        return new NodeProbe(
+                endpoint, Optional.of(nodes), stats, Optional.of(health), agent.cluster(), Optional.empty(), refusal);
     }
 
     /**
@@ -183,7 +169,8 @@ public final class ClusterSurvey {
             Optional<ClusterTag> tag,
             Optional<String> failure,
             Optional<CtlException> refusal) {
-        static NodeProbe failed(String endpoint, String reason) {
+        /** @param refusal {@code null} where it said nothing at all */
+        static NodeProbe failed(String endpoint, String reason, CtlException refusal) {
             return new NodeProbe(
                     endpoint,
                     Optional.empty(),
@@ -191,11 +178,7 @@ public final class ClusterSurvey {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.of(reason),
-                    Optional.empty());
-        }
-
-        NodeProbe refusedWith(CtlException why) {
-            return new NodeProbe(endpoint, nodes, stats, health, tag, failure, Optional.of(why));
+                    Optional.ofNullable(refusal));
         }
 
         /** The node's own id, where it told it. */

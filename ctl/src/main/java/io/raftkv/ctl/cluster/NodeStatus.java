@@ -100,6 +100,12 @@ public record NodeStatus(
         return "Voter".equals(suffrage);
     }
 
+    /** Whether it is in the configuration, with or without a vote. */
+    @JsonIgnore
+    public boolean isMember() {
+        return suffrage != null;
+    }
+
     /**
      * Whether it counts while another voter is stopped, restarted, drained or upgraded: it votes, and is at most
      * {@link Quorum#LAG_MAX} entries behind.

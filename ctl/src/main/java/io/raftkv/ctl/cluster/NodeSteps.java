@@ -87,7 +87,7 @@ public final class NodeSteps {
     }
 
     /** A node that has just joined has no vote yet: a cluster is as strong as it shall be once all of them have. */
-    public record VotesStep(String name, Cluster cluster, List<String> ids) implements Step {
+    public record VotesStep(String name, Cluster cluster, List<String> ids) implements Step.Wait {
         @Override
         public boolean isProven() {
             return missing().isEmpty();
@@ -123,11 +123,6 @@ public final class NodeSteps {
                             ExitCode.TIMEOUT,
                             "some nodes have no vote yet, or have not caught up: " + words,
                             "this continues by itself; to wait for it: raftkvctl wait --for=caught-up"));
-        }
-
-        @Override
-        public UndoResult undo(ProgressListener listener) {
-            return UndoResult.UNDONE;
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.journal;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.raftkv.api.ExitCode;
 import io.raftkv.check.Check;
 import io.raftkv.ctl.journal.JournalRecord.AbortBegun;
 import io.raftkv.ctl.journal.JournalRecord.Begun;
@@ -11,6 +12,7 @@ import io.raftkv.ctl.journal.JournalRecord.Intended;
 import io.raftkv.ctl.journal.JournalRecord.Resumed;
 import io.raftkv.ctl.journal.JournalRecord.Undone;
 import io.raftkv.ctl.journal.Operation.StepState;
+import io.raftkv.ctl.output.CtlException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -82,6 +84,18 @@ public record Operation(Begun begun, List<StepState> steps, boolean aborting, Op
         return begun.id();
     }
 
+    /** What it was begun with, as its kind knows it. */
+    public <T> T parameters(Class<T> type) {
+        return Procedure.readParameters(begun.parameters(), type);
+    }
+
+    /** @throws CtlException when it has ended */
+    public void requireOpen() {
+        ended.ifPresent(end -> {
+            throw new CtlException(ExitCode.REFUSED, "operation " + id() + " has ended: " + end.as());
+        });
+    }
+
     /** Whether every action that was begun has been rolled back: then there is nothing left to roll back. */
     public boolean isWithoutEffect() {
         return steps.stream().noneMatch(StepState::mayHaveActed);
@@ -91,14 +105,6 @@ public record Operation(Begun begun, List<StepState> steps, boolean aborting, Op
     public List<StepState> notUndone() {
         return steps.stream()
                 .filter(step -> step.progress() == StepState.Progress.NOT_UNDONE)
-                .toList();
-    }
-
-    /** What undos remarked, e.g. which data was kept. */
-    public List<String> remarks() {
-        return steps.stream()
-                .filter(step -> step.progress() == StepState.Progress.UNDONE)
-                .flatMap(step -> step.note().stream())
                 .toList();
     }
 

@@ -74,7 +74,7 @@ public final class OperationRun {
      *     ended as aborted, otherwise it can be resumed
      */
     public Outcome carryOut() throws IOException {
-        requireOpen();
+        journal.operation().requireOpen();
         if (journal.operation().aborting()) {
             throw new CtlException(
                     ExitCode.REFUSED,
@@ -183,7 +183,7 @@ public final class OperationRun {
      *     the abort can be repeated
      */
     public Outcome takeBack(Operator operator) throws IOException {
-        requireOpen();
+        journal.operation().requireOpen();
         if (!journal.operation().aborting()) {
             journal.append(new JournalRecord.AbortBegun(operator, clock.millis()));
         }
@@ -232,13 +232,6 @@ public final class OperationRun {
             unwritten.addSuppressed(e);
             throw unwritten;
         }
-    }
-
-    private void requireOpen() {
-        journal.operation().ended().ifPresent(ended -> {
-            throw new CtlException(
-                    ExitCode.REFUSED, "operation " + journal.operation().id() + " has ended: " + ended.as());
-        });
     }
 
     /** Hears how an operation goes, after the journal has it. Steps count from 1. */

@@ -33,6 +33,25 @@ public record Procedure(
         Check.argument(!steps.isEmpty(), "procedure %s has no steps", kind);
     }
 
+    /**
+     * One that works on the cluster of a context.
+     *
+     * @param clusterId {@code null} where it is not known
+     * @param parameters a record, which {@link Operation#parameters} gives back
+     */
+    public static Procedure ofContext(
+            String kind,
+            String title,
+            String context,
+            String clusterId,
+            Object parameters,
+            List<Step> steps,
+            List<String> consequences) {
+        JsonNode json = Json.mapper().valueToTree(parameters);
+        return new Procedure(
+                kind, title, "context " + context, Optional.ofNullable(clusterId), json, steps, consequences);
+    }
+
     /** The parameters as their kind knows them, of what a journal has. */
     public static <T> T readParameters(JsonNode journalled, Class<T> type) {
         try {

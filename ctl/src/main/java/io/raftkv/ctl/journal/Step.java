@@ -50,6 +50,14 @@ public interface Step {
      */
     UndoResult undo(ProgressListener listener) throws IOException;
 
+    /** A step that only waits for its proof: it has nothing to take back. */
+    interface Wait extends Step {
+        @Override
+        default UndoResult undo(ProgressListener listener) {
+            return UndoResult.UNDONE;
+        }
+    }
+
     /** What a running step can say about how far it is. May be called from any thread. */
     public interface ProgressListener {
         ProgressListener NONE = new ProgressListener() {

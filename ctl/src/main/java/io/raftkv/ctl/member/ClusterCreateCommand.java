@@ -3,11 +3,9 @@ package io.raftkv.ctl.member;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Quorum;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.GivenValue;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.Operations;
-import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.client.Endpoint;
 import io.raftkv.ctl.cluster.Node;
 import io.raftkv.ctl.context.Context;
@@ -15,9 +13,6 @@ import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.AgentPackage;
 import io.raftkv.ctl.hosts.Host;
 import io.raftkv.ctl.hosts.Software;
-import io.raftkv.ctl.journal.Operation;
-import io.raftkv.ctl.journal.Procedure;
-import io.raftkv.ctl.member.ClusterKind.ContextStep;
 import io.raftkv.ctl.member.MemberChange.Installation;
 import io.raftkv.ctl.member.MemberChange.JoiningNode;
 import io.raftkv.ctl.member.MemberChange.Place;
@@ -76,9 +71,9 @@ final class ClusterCreateCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) throws IOException {
         AgentPackage agent = AgentPackage.of(file);
         List<NodeEntry> nodes = nodes();
-        Context context = context(nodes);
+        Context context = GivenValue.parse(() -> ClusterKind.context(name, nodes));
         Optional<Context> known = invocation.contextStore().writable().context(name);
-        if (known.filter(each -> !each.nodes().equals(nodes)).isPresent()) {
+        if (known.filter(each -> !each.nodes().equals(context.nodes())).isPresent()) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "there is a context '" + name + "' already, with other nodes",
@@ -86,37 +81,7 @@ final class ClusterCreateCommand extends CtlCommand {
         }
         MemberChange wanted =
                 new MemberChange(name, null, arrivals(invocation, nodes, agent), List.of(), remarks(nodes.size()));
-        ClusterKind kind = new ClusterKind(invocation);
-        Operations operations = new Operations(invocation);
-        String id = operations.store().freeId();
-        Procedure procedure = kind.procedure(wanted, id);
-        boolean begins = false;
-        try {
-            begins = new Confirmation(invocation, change).permits(Plan.of(procedure), null);
-        } finally {
-            if (!begins) {
-                MemberPlanner.tidy(invocation, wanted);
-            }
-        }
-        if (!begins) {
-            return ExitCode.OK;
-        }
-        if (known.isEmpty()) {
-            new ContextStep("", invocation, context).write();
-        }
-        invocation.requireContext(name);
-        Operation done = operations.carryOut(kind, procedure, id);
-        invocation.print(kind.report(done));
-        return ExitCode.OK;
-    }
-
-    private Context context(List<NodeEntry> nodes) {
-        try {
-            return Context.of(name, nodes.stream().map(NodeEntry::http).toList())
-                    .withNodes(nodes);
-        } catch (IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
-        }
+        return new ClusterKind(invocation).carryOut(wanted, change);
     }
 
     private List<NodeEntry> nodes() {

@@ -2,17 +2,12 @@ package io.raftkv.ctl.member;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
-import io.raftkv.ctl.cli.Operations;
-import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.cluster.Node;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.context.NodeEntry;
-import io.raftkv.ctl.journal.Operation;
-import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.member.MemberChange.LeavingNode;
 import io.raftkv.ctl.member.MemberChange.Place;
 import io.raftkv.ctl.output.CtlException;
@@ -59,15 +54,6 @@ final class ClusterDestroyCommand extends CtlCommand {
                         "NOBODY CAN READ OR WRITE any more",
                         "all data is kept on the machines, beside the data directories",
                         "the program, its configuration and the context " + context.name() + " stay"));
-        ClusterKind kind = new ClusterKind(invocation);
-        Operations operations = new Operations(invocation);
-        String id = operations.store().freeId();
-        Procedure procedure = kind.procedure(wanted, id);
-        if (!new Confirmation(invocation, change).aloud().permits(Plan.of(procedure), context.name())) {
-            return ExitCode.OK;
-        }
-        Operation done = operations.carryOut(kind, procedure, id);
-        invocation.print(kind.report(done));
-        return ExitCode.OK;
+        return new ClusterKind(invocation).carryOut(wanted, change);
     }
 }

@@ -1,13 +1,10 @@
 package io.raftkv.ctl.member;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.OperationKind;
 import io.raftkv.ctl.cli.OperationKind.LeaseCover;
-import io.raftkv.ctl.cluster.Cluster;
-import io.raftkv.ctl.cluster.Node;
-import io.raftkv.ctl.cluster.NodeSteps.SetAsideStep;
-import io.raftkv.ctl.cluster.NodeSteps.VotesStep;
+import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.context.ContextFile;
 import io.raftkv.ctl.context.NodeEntry;
@@ -16,27 +13,17 @@ import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.journal.Step;
 import io.raftkv.ctl.journal.Step.ProgressListener;
 import io.raftkv.ctl.journal.Step.UndoResult;
-import io.raftkv.ctl.member.MemberChange.Installation;
-import io.raftkv.ctl.member.MemberChange.JoiningNode;
-import io.raftkv.ctl.member.MemberChange.LeavingNode;
-import io.raftkv.ctl.member.MemberSteps.ConfigureStep;
-import io.raftkv.ctl.member.MemberSteps.InstallStep;
-import io.raftkv.ctl.member.MemberSteps.RetireStep;
-import io.raftkv.ctl.member.MemberSteps.StartStep;
 import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.move.DataPlace;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
-/** {@code cluster create} and {@code cluster destroy}: all machines of one context at once. */
-public final class ClusterKind implements OperationKind {
-    private final Invocation invocation;
-
+/** {@code cluster create} and {@code cluster destroy}: a change in which everybody comes, or everybody leaves. */
+public final class ClusterKind extends MembershipKind {
     public ClusterKind(Invocation invocation) {
-        this.invocation = invocation;
+        super(invocation);
     }
 
     private record Made(String cluster, List<String> created, List<String> destroyed, long durationMs) {}
@@ -47,89 +34,59 @@ public final class ClusterKind implements OperationKind {
     }
 
     @Override
-    public Procedure rebuild(Operation operation) {
-        return procedure(MemberChange.of(operation.begun().parameters()), operation.id());
+    String title(MemberChange change) {
+        return creates(change)
+                ? "Create the cluster " + change.cluster() + " of " + String.join(", ", change.come())
+                : "DESTROY the cluster " + change.cluster();
     }
 
-    /** @param change everybody arrives, the founder first, or everybody leaves */
-    Procedure procedure(MemberChange change, String operation) {
-        boolean creates = change.departures().isEmpty();
-        return new Procedure(
-                name(),
-                creates
-                        ? "Create the cluster " + change.cluster() + " of " + String.join(", ", change.come())
-                        : "DESTROY the cluster " + change.cluster(),
-                "context " + change.cluster(),
-                Optional.ofNullable(change.clusterId()),
-                change.toJson(),
-                creates ? creation(change, operation) : destruction(change, operation),
-                change.remarks());
+    private static boolean creates(MemberChange change) {
+        return change.departures().isEmpty();
     }
 
-    private List<Step> creation(MemberChange change, String operation) {
-        Cluster cluster = invocation.cluster();
-        List<Step> steps = new ArrayList<>();
-        List<Step> starts = new ArrayList<>();
-        steps.add(new ContextStep("write the context " + change.cluster(), invocation, context(change)));
-        for (JoiningNode arrival : change.arrivals()) {
-            String id = arrival.id();
-            Installation outfit = arrival.outfit();
-            boolean founds = arrival.instance() == null;
-            Node node = cluster.node(arrival.place().entry());
-            DataPlace place = MemberProcedure.place(node, arrival.aside(), operation);
-            NodeSetup setup =
-                    new HostSetup(invocation, operation, arrival.place().entry(), arrival.instance(), outfit);
-            steps.add(new InstallStep(
-                    id + ": install raftkv-agent " + outfit.version(), node, outfit.mark(), outfit.before()));
-            steps.add(new ConfigureStep(id + ": configure it", node, place, setup, !founds));
-            starts.add(new StartStep(
-                    "start " + id + (founds ? ": it founds the cluster" : ": it joins"), cluster, node, place));
+    @Override
+    List<Step> steps(MemberSteps members) {
+        if (!creates(members.change())) {
+            return members.ofDestruction();
         }
-        steps.addAll(starts);
-        steps.add(new VotesStep("wait until every node has a vote", cluster, change.come()));
+        List<Step> steps = new ArrayList<>(List.of(contextStep(members.change())));
+        steps.addAll(members.ofCreation());
         return steps;
     }
 
-    private List<Step> destruction(MemberChange change, String operation) {
-        Cluster cluster = invocation.cluster();
-        List<Step> steps = new ArrayList<>();
-        List<Step> moves = new ArrayList<>();
-        for (LeavingNode departure : change.departures()) {
-            Node node = cluster.node(departure.place().entry());
-            steps.add(new RetireStep(
-                    departure.id() + ": stop its service, also for the next boot", cluster, node, departure.ran()));
-            if (departure.aside() != null) {
-                moves.add(new SetAsideStep(
-                        departure.id() + ": set its data aside as " + departure.aside(),
-                        cluster,
-                        node,
-                        MemberProcedure.place(node, departure.aside(), operation),
-                        false));
+    @Override
+    boolean isPermitted(MemberChange change, Confirmation confirmation, Plan plan) throws IOException {
+        return creates(change)
+                ? confirmation.permits(plan, null)
+                : confirmation.aloud().permits(plan, change.cluster());
+    }
+
+    @Override
+    void prepare(MemberChange change) {
+        if (creates(change)) {
+            ContextStep context = contextStep(change);
+            if (!context.isProven()) {
+                context.act(Step.ProgressListener.NONE);
             }
+            invocation.requireContext(change.cluster());
         }
-        steps.addAll(moves);
-        return steps;
     }
 
     /** A cluster that does not exist yet gives none, and one that is being stopped gives it before. */
     @Override
     public LeaseCover lease(JsonNode parameters) {
-        boolean creates = MemberChange.of(parameters).departures().isEmpty();
-        return creates ? LeaseCover.NONE : new LeaseCover(step -> step == 1, true, false);
-    }
-
-    @Override
-    public void tidy(Operation ended) {
-        MemberPlanner.tidy(invocation, MemberChange.of(ended.begun().parameters()));
+        return creates(Procedure.readParameters(parameters, MemberChange.class))
+                ? LeaseCover.NONE
+                : new LeaseCover(step -> step == 1, true, false);
     }
 
     @Override
     public Report report(Operation done) {
-        MemberChange change = MemberChange.of(done.begun().parameters());
+        MemberChange change = done.parameters(MemberChange.class);
         long millis = Math.max(0, done.lastMillis() - done.begun().atMillis());
         Report report = Report.of("ClusterChanged", new Made(change.cluster(), change.come(), change.gone(), millis));
         String time = "  " + HumanDuration.of(Duration.ofMillis(millis));
-        if (change.departures().isEmpty()) {
+        if (creates(change)) {
             return report.line(change.cluster(), " serves, with " + String.join(", ", change.come()), time)
                     .line("  next: raftkvctl --context " + change.cluster() + " status")
                     .names(change.come());
@@ -141,12 +98,15 @@ public final class ClusterKind implements OperationKind {
         return report.names(change.gone());
     }
 
-    static Context context(MemberChange change) {
+    private ContextStep contextStep(MemberChange change) {
         List<NodeEntry> nodes = change.arrivals().stream()
                 .map(arrival -> arrival.place().entry())
                 .toList();
-        return Context.of(change.cluster(), nodes.stream().map(NodeEntry::http).toList())
-                .withNodes(nodes);
+        return new ContextStep("write the context " + change.cluster(), invocation, context(change.cluster(), nodes));
+    }
+
+    static Context context(String name, List<NodeEntry> nodes) {
+        return Context.of(name, nodes.stream().map(NodeEntry::http).toList()).withNodes(nodes);
     }
 
     /**
@@ -166,10 +126,6 @@ public final class ClusterKind implements OperationKind {
 
         @Override
         public void act(ProgressListener listener) {
-            write();
-        }
-
-        void write() {
             ContextFile file = invocation.contextStore().writable().with(context);
             (file.contexts().size() == 1 ? file.withCurrent(context.name()) : file).save();
         }

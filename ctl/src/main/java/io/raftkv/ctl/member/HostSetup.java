@@ -7,10 +7,10 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.Host;
-import io.raftkv.ctl.hosts.HostCommand;
 import io.raftkv.ctl.hosts.RemoteFile;
 import io.raftkv.ctl.hosts.RemoteFile.Rights;
 import io.raftkv.ctl.member.MemberChange.Installation;
+import io.raftkv.ctl.member.MemberChange.JoiningNode;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.setup.ConfigEdit;
 import java.nio.charset.StandardCharsets;
@@ -62,15 +62,11 @@ final class HostSetup implements NodeSetup {
     /** The first line of what this operation writes. */
     private final String mark;
 
-    /**
-     * @param instance the life that begins there; {@code null} for none
-     * @param outfit {@code null} where nothing is to be installed
-     */
-    HostSetup(Invocation invocation, String operation, NodeEntry entry, String instance, Installation outfit) {
+    HostSetup(Invocation invocation, String operation, JoiningNode arrival) {
         this.invocation = invocation;
-        this.entry = entry;
-        this.instance = instance;
-        this.outfit = outfit;
+        this.entry = arrival.place().entry();
+        this.instance = arrival.instance();
+        this.outfit = arrival.outfit();
         this.host = invocation.hosts().host(entry);
         this.configuration = new RemoteFile(host, CONFIGURATION);
         this.joining =
@@ -129,8 +125,7 @@ final class HostSetup implements NodeSetup {
 
     /** @param what it does, for messages */
     private void run(String script, String what) {
-        host.require(HostCommand.of("sh", "-c", script, what, mark, CONFIGURATION, SECRETS)
-                .asRoot(host.usesSudo()));
+        host.require(host.privileged("sh", "-c", script, what, mark, CONFIGURATION, SECRETS));
     }
 
     @Override

@@ -11,10 +11,8 @@ import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.client.Endpoint;
 import io.raftkv.ctl.cluster.Cluster;
 import io.raftkv.ctl.cluster.ClusterStatus;
-import io.raftkv.ctl.cluster.HeldLease;
 import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.cluster.Patience.Missing;
-import io.raftkv.ctl.cluster.QuorumWords;
 import io.raftkv.ctl.member.MemberChange.JoiningNode;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
@@ -86,10 +84,7 @@ public final class JoinCommand extends CtlCommand {
         String url = http == null ? null : Endpoint.parse(http).toString();
         JoinRequest request =
                 new JoinRequest(id, address, url, null, null, null, null, nonvoter ? Boolean.TRUE : null, null);
-        JoinResponse answer;
-        try (HeldLease lease = HeldLease.take(invocation.client(), "join " + id)) {
-            answer = invocation.patient(lease.client()).join(request);
-        }
+        JoinResponse answer = invocation.changeMembers("join " + id, leader -> leader.join(request));
         if (answer.warning() != null) {
             invocation.warn(answer.warning());
         }
@@ -129,7 +124,7 @@ public final class JoinCommand extends CtlCommand {
     private String votersAfterwards(ClusterStatus status) {
         return nonvoter
                 ? "it gets no vote: the cluster tolerates as many failures as before"
-                : QuorumWords.change(status.voters(), status.voters() + 1);
+                : MemberPlanner.votersWith(status, 1);
     }
 
     private Plan plan(Invocation invocation, ClusterStatus status, String address) {

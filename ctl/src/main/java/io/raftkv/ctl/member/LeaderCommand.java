@@ -9,7 +9,6 @@ import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.cluster.ClusterStatus;
-import io.raftkv.ctl.cluster.HeldLease;
 import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.member.LeaderCommand.LeaderShowCommand;
 import io.raftkv.ctl.member.LeaderCommand.LeaderTransferCommand;
@@ -92,9 +91,9 @@ public final class LeaderCommand extends GroupCommand {
             if (!new Confirmation(invocation, change).permitsEveryday(plan)) {
                 return ExitCode.OK;
             }
-            try (HeldLease lease = HeldLease.take(invocation.client(), "leader transfer")) {
-                print(invocation, invocation.patient(lease.client()).transfer(Optional.ofNullable(to)));
-            }
+            print(
+                    invocation,
+                    invocation.changeMembers("leader transfer", leader -> leader.transfer(Optional.ofNullable(to))));
             return ExitCode.OK;
         }
 

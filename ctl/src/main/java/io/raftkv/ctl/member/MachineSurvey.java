@@ -71,7 +71,7 @@ final class MachineSurvey {
 
     /** Whether commands run there, and as root. */
     void requireAccess() {
-        host.require(HostCommand.of("true").asRoot(host.usesSudo()));
+        host.require(host.privileged("true"));
     }
 
     /** @param service of the agent, which a new machine need not have */
@@ -172,9 +172,8 @@ final class MachineSurvey {
             }
         }
         for (Map.Entry<String, String> each : files.entrySet()) {
-            boolean there = host.run(
-                            HostCommand.of("test", "-s", each.getValue()).asRoot(host.usesSudo()))
-                    .isSuccess();
+            boolean there =
+                    host.run(host.privileged("test", "-s", each.getValue())).isSuccess();
             if (!there) {
                 throw new CtlException(
                         ExitCode.REFUSED,

@@ -1,9 +1,6 @@
 package io.raftkv.ctl.member;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.api.Json;
 import io.raftkv.ctl.context.NodeEntry;
-import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.setup.ConfigEdit;
 import java.nio.file.Path;
 import java.util.List;
@@ -113,13 +110,5 @@ record MemberChange(
     /** Who leaves. */
     List<String> gone() {
         return departures.stream().map(LeavingNode::id).toList();
-    }
-
-    JsonNode toJson() {
-        return Json.mapper().valueToTree(this);
-    }
-
-    static MemberChange of(JsonNode json) {
-        return Procedure.readParameters(json, MemberChange.class);
     }
 }

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.member;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.Quorum;
 import io.raftkv.config.ConfigFile;
 import io.raftkv.config.EffectiveSettings.EffectiveSetting;
 import io.raftkv.ctl.cli.Invocation;
@@ -51,6 +52,56 @@ final class MemberPlanner {
         this.status = status;
     }
 
+    /** @throws CtlException when there is none, naming those that there are */
+    static NodeStatus member(ClusterStatus status, String id) {
+        return status.member(id)
+                .orElseThrow(() -> new CtlException(
+                        ExitCode.NOT_FOUND,
+                        "there is no member '" + id + "'",
+                        "members are "
+                                + String.join(
+                                        ", ",
+                                        status.members().stream()
+                                                .map(NodeStatus::id)
+                                                .toList())));
+    }
+
+    /** The agents judge it as well; this says it before anybody is asked, and to --dry-run. */
+    static void requireQuorum(ClusterStatus status, NodeStatus node) {
+        if (!node.isVoter()) {
+            return;
+        }
+        String id = node.id();
+        Quorum left = new Quorum(status.voters() - 1);
+        if (left.voters() == 0) {
+            throw new CtlException(ExitCode.REFUSED, id + " is the last voter: without it there is no cluster");
+        }
+        long answering = status.others(id, NodeStatus::isAnsweringVoter);
+        if (!left.isReachedBy(answering)) {
+            List<String> silent = status.nodes().stream()
+                    .filter(each -> each.isVoter() && !each.isAnsweringVoter())
+                    .map(NodeStatus::id)
+                    .filter(each -> !each.equals(id))
+                    .toList();
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "without " + id + " the cluster would stop: " + left.majority() + " of the " + left.voters()
+                            + " voters left would have to answer the leader, and only " + answering
+                            + (answering == 1 ? " does" : " do"),
+                    "bring back " + String.join(", ", silent) + ", or remove "
+                            + (silent.size() == 1 ? "it" : "one of them") + " first");
+        }
+    }
+
+    /** What one voter more or less means for the majority, spelled out for a plan. */
+    static String votersWith(ClusterStatus status, int more) {
+        Quorum before = new Quorum(status.voters());
+        Quorum after = new Quorum(status.voters() + more);
+        return "voters " + before.voters() + " → " + after.voters() + ", majority " + before.majority() + " → "
+                + after.majority() + ", tolerated failures " + before.tolerates() + " → " + after.tolerates()
+                + after.evenWarning().map(warning -> " (" + warning + ")").orElse("");
+    }
+
     /** A running member whose machine can be reached: the newcomer becomes like it. */
     private record Model(NodeEntry entry, NodeStatus node, String file, String text, ConfigFile configuration) {
         String value(String key) {
@@ -87,9 +138,8 @@ final class MemberPlanner {
             survey.requireAccess();
             survey.requireIdle(node.service());
             progress.note("the way to the other members, and back");
-            survey.requireWayTo(addresses(status.nodes().stream()
-                    .filter(each -> each.suffrage() != null && each.isUp())
-                    .toList()));
+            survey.requireWayTo(
+                    addresses(status.members().stream().filter(NodeStatus::isUp).toList()));
             requireWayFromMembers(List.of(address, authority(complete.http())));
             survey.requireSameTime(modelHost);
             survey.requireCertificates(
@@ -133,7 +183,7 @@ final class MemberPlanner {
     }
 
     private void refuseKnown(String id) {
-        status.node(id).filter(node -> node.suffrage() != null).ifPresent(node -> {
+        status.member(id).ifPresent(node -> {
             throw new CtlException(
                     ExitCode.REFUSED,
                     id + " is a member already, at " + node.address(),
@@ -146,8 +196,8 @@ final class MemberPlanner {
         if (status.nodes().stream().noneMatch(NodeStatus::isUp)) {
             throw new CtlException(ExitCode.UNHEALTHY, "no node answers", "raftkvctl status");
         }
-        List<NodeStatus> candidates = status.nodes().stream()
-                .filter(node -> node.suffrage() != null && node.isUp() && !node.isChanging())
+        List<NodeStatus> candidates = status.members().stream()
+                .filter(node -> node.isUp() && !node.isChanging())
                 .filter(node -> context.node(node.id()).isPresent())
                 .sorted(Comparator.comparing(node -> node.id().equals(status.leader())))
                 .toList();
@@ -206,12 +256,8 @@ final class MemberPlanner {
 
     /** What a node has for itself alone. */
     private List<ConfigEdit> edits(NodeEntry entry, String address, Model model) {
-        String members = String.join(
-                ",",
-                status.nodes().stream()
-                        .filter(node -> node.suffrage() != null)
-                        .map(NodeStatus::http)
-                        .toList());
+        String members =
+                String.join(",", status.members().stream().map(NodeStatus::http).toList());
         return List.of(
                 new ConfigEdit("raft.node_id", entry.id()),
                 new ConfigEdit("raft.raft_addr", listens(model.value("raft.raft_addr"), address)),
@@ -281,15 +327,6 @@ final class MemberPlanner {
         return version;
     }
 
-    /** Deletes programs that were brought to machines, and are not installed there. */
-    static void tidy(Invocation invocation, MemberChange change) {
-        for (JoiningNode arrival : change.arrivals()) {
-            if (arrival.outfit() != null) {
-                invocation.hosts().service(arrival.place().entry()).software().tidy();
-            }
-        }
-    }
-
     private static long usedBytes(Node node) throws IOException {
         return node.files().view().usedBytes(node.dataDirectory());
     }
@@ -314,8 +351,8 @@ final class MemberPlanner {
     /** A node that begins anew on its own machine, with nothing but its name. */
     JoiningNode comeback(String id) throws IOException {
         NodeEntry entry = NodeArgument.entry(invocation.context(), id);
-        Optional<NodeStatus> member = status.node(id).filter(each -> each.suffrage() != null);
-        member.ifPresent(each -> RemoveCommand.requireQuorum(status, each));
+        Optional<NodeStatus> member = status.member(id);
+        member.ifPresent(each -> requireQuorum(status, each));
         StartInstructions next = StartInstructions.of(invocation, entry);
         requireSomebodyToAsk(next, id);
         Node node = invocation.cluster().node(entry);
@@ -341,8 +378,7 @@ final class MemberPlanner {
             String others = String.join(
                     "\", \"",
                     status.nodes().stream()
-                            .filter(each ->
-                                    each.suffrage() != null && !each.id().equals(id))
+                            .filter(each -> each.isMember() && !each.id().equals(id))
                             .map(NodeStatus::http)
                             .toList());
             throw new CtlException(

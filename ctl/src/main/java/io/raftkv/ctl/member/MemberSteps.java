@@ -7,6 +7,8 @@ import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.Node;
 import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.cluster.NodeSteps;
+import io.raftkv.ctl.cluster.NodeSteps.SetAsideStep;
+import io.raftkv.ctl.cluster.NodeSteps.VotesStep;
 import io.raftkv.ctl.cluster.Patience;
 import io.raftkv.ctl.cluster.Patience.Missing;
 import io.raftkv.ctl.hosts.Service;
@@ -14,20 +16,147 @@ import io.raftkv.ctl.hosts.Service.ServiceStatus;
 import io.raftkv.ctl.journal.Step;
 import io.raftkv.ctl.journal.Step.ProgressListener;
 import io.raftkv.ctl.journal.Step.UndoResult;
+import io.raftkv.ctl.member.MemberChange.Installation;
+import io.raftkv.ctl.member.MemberChange.JoiningNode;
+import io.raftkv.ctl.member.MemberChange.LeavingNode;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.move.DataPlace;
 import io.raftkv.move.MovedData.Move;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
-/** The steps of which joining, leaving and coming back are made. */
-final class MemberSteps {
+/**
+ * The steps of one change of the members, made from its parameters alone. Whoever comes has its vote before anybody
+ * leaves, so the cluster never tolerates fewer failures than at the beginning.
+ *
+ * @param setups what the machine of one that comes gets
+ */
+record MemberSteps(MemberChange change, String operation, Cluster cluster, Function<JoiningNode, NodeSetup> setups) {
+    private static final String VOTER = "Voter";
+    private static final String NONVOTER = "Nonvoter";
     private static final Duration INSTALL_MAX = Duration.ofMinutes(10);
 
-    private MemberSteps() {}
+    /** In a cluster that serves. */
+    List<Step> ofChange() {
+        List<Step> steps = new ArrayList<>();
+        change.arrivals().forEach(arrival -> arrive(arrival, steps));
+        change.departures().forEach(departure -> depart(departure, steps));
+        return steps;
+    }
+
+    /** Everybody comes, the founder first. No node is started before all are ready for it. */
+    List<Step> ofCreation() {
+        List<Step> steps = new ArrayList<>();
+        List<Step> starts = new ArrayList<>();
+        for (JoiningNode arrival : change.arrivals()) {
+            String id = arrival.id();
+            boolean founds = arrival.instance() == null;
+            Node node = cluster.node(arrival.place().entry());
+            DataPlace place = place(node, arrival.aside());
+            steps.add(install(node, arrival.outfit()));
+            steps.add(new ConfigureStep(id + ": configure it", node, place, setups.apply(arrival), !founds));
+            starts.add(new StartStep(
+                    "start " + id + (founds ? ": it founds the cluster" : ": it joins"), cluster, node, place));
+        }
+        steps.addAll(starts);
+        steps.add(new VotesStep("wait until every node has a vote", cluster, change.come()));
+        return steps;
+    }
+
+    /** Everybody leaves. No data is moved before all are down. */
+    List<Step> ofDestruction() {
+        List<Step> steps = new ArrayList<>();
+        change.departures().forEach(departure -> steps.add(retire(departure)));
+        change.departures().forEach(departure -> wipe(departure).ifPresent(steps::add));
+        return steps;
+    }
+
+    private void arrive(JoiningNode arrival, List<Step> steps) {
+        String id = arrival.id();
+        Installation outfit = arrival.outfit();
+        Node node = cluster.node(arrival.place().entry());
+        DataPlace place = place(node, arrival.aside());
+        NodeSetup setup = setups.apply(arrival);
+        if (outfit != null) {
+            steps.add(install(node, outfit));
+        }
+        if (arrival.aside() != null) {
+            steps.add(new SetAsideStep(
+                    id + ": set its old data aside as " + arrival.aside(), cluster, node, place, arrival.ran()));
+        }
+        if (outfit != null) {
+            steps.add(new ConfigureStep(id + ": configure it like " + outfit.source(), node, place, setup, true));
+        }
+        if (arrival.comesBack()) {
+            steps.add(new EndLifeStep(
+                    "take " + id + " out of the cluster: its old data is fenced from here on",
+                    cluster,
+                    node,
+                    place,
+                    setup));
+        }
+        JoinRequest request = new JoinRequest(
+                id,
+                arrival.address(),
+                arrival.place().http(),
+                null,
+                arrival.instance(),
+                null,
+                null,
+                arrival.nonvoter() ? Boolean.TRUE : null,
+                null);
+        String enters = "let " + id + " (" + arrival.address() + ") in without a vote, and start it";
+        steps.add(new EnterStep(enters, cluster, request, new StartStep(enters, cluster, node, place)));
+        steps.add(new CatchUpStep(
+                "let " + id + " receive the data" + (arrival.nonvoter() ? "" : ", and give it a vote"),
+                cluster,
+                node,
+                arrival.nonvoter(),
+                arrival.bytes()));
+        steps.add(new AgreementStep(
+                "check that every member lists " + id, cluster, id, arrival.nonvoter() ? NONVOTER : VOTER));
+    }
+
+    private void depart(LeavingNode departure, List<Step> steps) {
+        String id = departure.id();
+        steps.add(new LeaveStep("take " + id + " out of the cluster", cluster, id));
+        steps.add(new AgreementStep("check that no member lists " + id, cluster, id, null));
+        if (departure.place() != null) {
+            steps.add(retire(departure));
+            wipe(departure).ifPresent(steps::add);
+        }
+    }
+
+    private static Step install(Node node, Installation outfit) {
+        String name = node.id() + ": install raftkv-agent " + outfit.version();
+        return new InstallStep(name, node, outfit.mark(), outfit.before());
+    }
+
+    private Step retire(LeavingNode departure) {
+        Node node = cluster.node(departure.place().entry());
+        return new RetireStep(node.id() + ": stop its service, also for the next boot", cluster, node, departure.ran());
+    }
+
+    /** @return empty where it has no data */
+    private Optional<Step> wipe(LeavingNode departure) {
+        Node node = cluster.node(departure.place().entry());
+        DataPlace place = place(node, departure.aside());
+        return Optional.ofNullable(departure.aside())
+                .map(aside -> departure.deletes()
+                        ? new DeleteStep(node.id() + ": delete its data", cluster, node, place)
+                        : new SetAsideStep(
+                                node.id() + ": set its data aside as " + aside, cluster, node, place, false));
+    }
+
+    private DataPlace place(Node node, String aside) {
+        return new DataPlace(node.dataDirectory(), Optional.ofNullable(aside).map(Path::of), operation);
+    }
 
     /** Whether an agent has become a member with the data directory of this node. */
     private static boolean hasJoined(Node node) throws IOException {
@@ -146,7 +275,7 @@ final class MemberSteps {
 
     private static void requireQuorum(Cluster cluster, String id) {
         ClusterStatus clusterStatus = cluster.status();
-        clusterStatus.node(id).ifPresent(node -> RemoveCommand.requireQuorum(clusterStatus, node));
+        clusterStatus.node(id).ifPresent(node -> MemberPlanner.requireQuorum(clusterStatus, node));
     }
 
     /**
@@ -191,7 +320,7 @@ final class MemberSteps {
                         ExitCode.NO_LEADER,
                         "no node leads, so nobody can say who the members are",
                         "raftkvctl status"));
-        return told.node(id).filter(node -> node.suffrage() != null).isPresent();
+        return told.member(id).isPresent();
     }
 
     /** Lets a node in without a vote, and starts it. */
@@ -271,7 +400,7 @@ final class MemberSteps {
      *
      * @param bytes about how much it has to receive; 0 when not known
      */
-    record CatchUpStep(String name, Cluster cluster, Node node, boolean nonvoter, long bytes) implements Step {
+    record CatchUpStep(String name, Cluster cluster, Node node, boolean nonvoter, long bytes) implements Step.Wait {
         /** More than any number of bytes: who replays its log has received them all. */
         private static final long REPLAYS = 1L << 62;
 
@@ -285,7 +414,7 @@ final class MemberSteps {
                     && clusterStatus
                             .node(node.id())
                             .filter(seen -> seen.isUp() && seen.isCaughtUp())
-                            .filter(seen -> nonvoter ? seen.suffrage() != null : seen.isVoter() && seen.votes())
+                            .filter(seen -> nonvoter ? seen.isMember() : seen.isVoter() && seen.votes())
                             .isPresent();
         }
 
@@ -334,11 +463,6 @@ final class MemberSteps {
                 return 0;
             }
         }
-
-        @Override
-        public UndoResult undo(ProgressListener listener) {
-            return UndoResult.UNDONE;
-        }
     }
 
     /** How fast a lag gets smaller. */
@@ -365,7 +489,7 @@ final class MemberSteps {
      *
      * @param suffrage {@code null} if the node is to be in no list
      */
-    record AgreementStep(String name, Cluster cluster, String id, String suffrage) implements Step {
+    record AgreementStep(String name, Cluster cluster, String id, String suffrage) implements Step.Wait {
         @Override
         public boolean isProven() {
             return others().isEmpty();
@@ -388,11 +512,6 @@ final class MemberSteps {
                             ExitCode.TIMEOUT,
                             "another list of the members is still known to " + ids,
                             "raftkvctl status; then resume"));
-        }
-
-        @Override
-        public UndoResult undo(ProgressListener listener) {
-            return UndoResult.UNDONE;
         }
     }
 

@@ -12,6 +12,7 @@ import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.journal.Operation;
 import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.journal.Step;
+import io.raftkv.ctl.member.MemberChange.JoiningNode;
 import io.raftkv.ctl.member.MemberSteps.IrreversibleStep;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
@@ -23,8 +24,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** {@code join --install}, {@code remove --wipe} and {@code replace}: nodes that come, go, and come back. */
-public final class MembershipKind implements OperationKind {
-    private final Invocation invocation;
+public sealed class MembershipKind implements OperationKind permits ClusterKind {
+    final Invocation invocation;
 
     public MembershipKind(Invocation invocation) {
         this.invocation = invocation;
@@ -44,19 +45,25 @@ public final class MembershipKind implements OperationKind {
         Procedure procedure = procedure(change, id);
         boolean begins = false;
         try {
-            begins = new Confirmation(invocation, options).permits(Plan.of(procedure));
+            begins = isPermitted(change, new Confirmation(invocation, options), Plan.of(procedure));
         } finally {
             if (!begins) {
-                MemberPlanner.tidy(invocation, change); // the program was brought there to be looked at
+                tidy(change); // the program was brought there to be looked at
             }
         }
-        if (!begins) {
-            return ExitCode.OK;
+        if (begins) {
+            prepare(change);
+            invocation.print(report(operations.carryOut(this, procedure, id)));
         }
-        Operation done = operations.carryOut(this, procedure, id);
-        invocation.print(report(done));
         return ExitCode.OK;
     }
+
+    boolean isPermitted(MemberChange change, Confirmation confirmation, Plan plan) throws IOException {
+        return confirmation.permits(plan);
+    }
+
+    /** What has to be there before the journal begins. */
+    void prepare(MemberChange change) {}
 
     /** @return {@link ExitCode#PARTIAL} if a machine that was to be wiped could not be reached */
     ExitCode carryOutAndWipe(MemberChange change, ChangeOptions options) throws IOException {
@@ -67,29 +74,23 @@ public final class MembershipKind implements OperationKind {
 
     @Override
     public Procedure rebuild(Operation operation) {
-        return procedure(MemberChange.of(operation.begun().parameters()), operation.id());
+        return procedure(operation.parameters(MemberChange.class), operation.id());
     }
 
     private Procedure procedure(MemberChange change, String operation) {
-        MemberProcedure parts = new MemberProcedure(
-                change,
-                operation,
-                invocation.cluster(),
-                arrival -> new HostSetup(
-                        invocation, operation, arrival.place().entry(), arrival.instance(), arrival.outfit()));
-        List<Step> steps = new ArrayList<>(parts.steps());
-        inventory(change).ifPresent(steps::add);
-        return new Procedure(
-                name(),
-                title(change),
-                "context " + change.cluster(),
-                Optional.ofNullable(change.clusterId()),
-                change.toJson(),
-                steps,
-                change.remarks());
+        MemberSteps steps = new MemberSteps(
+                change, operation, invocation.cluster(), arrival -> new HostSetup(invocation, operation, arrival));
+        return Procedure.ofContext(
+                name(), title(change), change.cluster(), change.clusterId(), change, steps(steps), change.remarks());
     }
 
-    private static String title(MemberChange change) {
+    List<Step> steps(MemberSteps members) {
+        List<Step> steps = new ArrayList<>(members.ofChange());
+        inventory(members.change()).ifPresent(steps::add);
+        return steps;
+    }
+
+    String title(MemberChange change) {
         String left = String.join(", ", change.gone());
         String come = String.join(", ", change.come());
         if (change.gone().isEmpty()) {
@@ -153,12 +154,20 @@ public final class MembershipKind implements OperationKind {
     /** Programs that were brought, and are not needed any more. */
     @Override
     public void tidy(Operation ended) {
-        MemberPlanner.tidy(invocation, MemberChange.of(ended.begun().parameters()));
+        tidy(ended.parameters(MemberChange.class));
+    }
+
+    private void tidy(MemberChange change) {
+        for (JoiningNode arrival : change.arrivals()) {
+            if (arrival.outfit() != null) {
+                invocation.hosts().service(arrival.place().entry()).software().tidy();
+            }
+        }
     }
 
     @Override
     public Report report(Operation done) {
-        MemberChange change = MemberChange.of(done.begun().parameters());
+        MemberChange change = done.parameters(MemberChange.class);
         List<String> aside = Stream.concat(
                         change.arrivals().stream()
                                 .filter(arrival -> arrival.aside() != null)

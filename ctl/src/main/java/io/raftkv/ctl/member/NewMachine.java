@@ -1,6 +1,7 @@
 package io.raftkv.ctl.member;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.cli.GivenValue;
 import io.raftkv.ctl.client.Endpoint;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.AgentPackage;
@@ -43,11 +44,8 @@ final class NewMachine {
 
     /** With root's rights through sudo, which a user who is root does not need. */
     static NodeEntry entry(String id, Endpoint http, String ssh) {
-        try {
-            return new NodeEntry(id, http.toString(), Optional.of(ssh), Optional.empty(), Optional.empty(), true);
-        } catch (IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
-        }
+        return GivenValue.parse(
+                () -> new NodeEntry(id, http.toString(), Optional.of(ssh), Optional.empty(), Optional.empty(), true));
     }
 
     /** @param host as given, with or without a port */

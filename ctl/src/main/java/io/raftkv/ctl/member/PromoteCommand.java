@@ -8,8 +8,6 @@ import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.cluster.ClusterStatus;
-import io.raftkv.ctl.cluster.HeldLease;
-import io.raftkv.ctl.cluster.QuorumWords;
 import io.raftkv.ctl.output.Report;
 import java.io.IOException;
 import java.util.List;
@@ -32,14 +30,11 @@ public final class PromoteCommand extends CtlCommand {
         Plan plan = new Plan(
                 "Promote " + id + " in " + invocation.context().name(),
                 List.of("make " + id + " a voter, if it is at most 100 entries behind"),
-                List.of(QuorumWords.change(status.voters(), status.voters() + 1)));
+                List.of(MemberPlanner.votersWith(status, 1)));
         if (!new Confirmation(invocation, change).permits(plan)) {
             return ExitCode.OK;
         }
-        PromoteResponse answer;
-        try (HeldLease lease = HeldLease.take(invocation.client(), "promote " + id)) {
-            answer = invocation.patient(lease.client()).promote(id);
-        }
+        PromoteResponse answer = invocation.changeMembers("promote " + id, leader -> leader.promote(id));
         invocation.print(Report.of("NodePromoted", answer)
                 .line(answer.nodeId(), "  ", answer.suffrage(), "  ", answer.status())
                 .name(answer.nodeId()));

@@ -3,16 +3,13 @@ package io.raftkv.ctl.member;
 import io.raftkv.api.ClusterApi.RemoveRequest;
 import io.raftkv.api.ClusterApi.RemoveResponse;
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.Quorum;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.cluster.ClusterStatus;
-import io.raftkv.ctl.cluster.HeldLease;
 import io.raftkv.ctl.cluster.NodeStatus;
-import io.raftkv.ctl.cluster.QuorumWords;
 import io.raftkv.ctl.member.MemberChange.LeavingNode;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
@@ -63,17 +60,15 @@ public final class RemoveCommand extends CtlCommand {
         if (wipe) {
             return wipe(invocation, status);
         }
-        NodeStatus node = member(status, id);
+        NodeStatus node = MemberPlanner.member(status, id);
         if (acceptDataLoss == null) {
-            requireQuorum(status, node);
+            MemberPlanner.requireQuorum(status, node);
         }
         if (!new Confirmation(invocation, change).permits(plan(invocation, status, node))) {
             return ExitCode.OK;
         }
-        RemoveResponse answer;
-        try (HeldLease lease = HeldLease.take(invocation.client(), "remove " + id)) {
-            answer = invocation.patient(lease.client()).remove(new RemoveRequest(id, acceptDataLoss));
-        }
+        RemoveResponse answer = invocation.changeMembers(
+                "remove " + id, leader -> leader.remove(new RemoveRequest(id, acceptDataLoss)));
         if (answer.warning() != null) {
             invocation.warn(answer.warning());
         }
@@ -100,60 +95,17 @@ public final class RemoveCommand extends CtlCommand {
 
     private ExitCode wipe(Invocation invocation, ClusterStatus status) throws IOException {
         if (invocation.context().node(id).isEmpty()) {
-            member(status, id);
+            MemberPlanner.member(status, id);
         }
         List<String> remarks = new ArrayList<>();
         status.node(id).filter(NodeStatus::isVoter).ifPresent(node -> {
-            requireQuorum(status, node);
-            remarks.add(QuorumWords.change(status.voters(), status.voters() - 1));
+            MemberPlanner.requireQuorum(status, node);
+            remarks.add(MemberPlanner.votersWith(status, -1));
         });
         LeavingNode departure = new MemberPlanner(invocation, status).departure(id, true, deleteData, remarks);
         MemberChange wanted =
                 new MemberChange(status.name(), status.clusterId(), List.of(), List.of(departure), remarks);
         return new MembershipKind(invocation).carryOutAndWipe(wanted, change);
-    }
-
-    /** @throws CtlException when there is none, naming those that there are */
-    static NodeStatus member(ClusterStatus status, String id) {
-        return status.node(id)
-                .filter(each -> each.suffrage() != null)
-                .orElseThrow(() -> new CtlException(
-                        ExitCode.NOT_FOUND,
-                        "there is no member '" + id + "'",
-                        "members are "
-                                + String.join(
-                                        ", ",
-                                        status.nodes().stream()
-                                                .filter(each -> each.suffrage() != null)
-                                                .map(NodeStatus::id)
-                                                .toList())));
-    }
-
-    /** The agents judge it as well; this says it before anybody is asked, and to --dry-run. */
-    static void requireQuorum(ClusterStatus status, NodeStatus node) {
-        if (!node.isVoter()) {
-            return;
-        }
-        String id = node.id();
-        Quorum left = new Quorum(status.voters() - 1);
-        if (left.voters() == 0) {
-            throw new CtlException(ExitCode.REFUSED, id + " is the last voter: without it there is no cluster");
-        }
-        long answering = status.others(id, NodeStatus::isAnsweringVoter);
-        if (!left.isReachedBy(answering)) {
-            List<String> silent = status.nodes().stream()
-                    .filter(each -> each.isVoter() && !each.isAnsweringVoter())
-                    .map(NodeStatus::id)
-                    .filter(each -> !each.equals(id))
-                    .toList();
-            throw new CtlException(
-                    ExitCode.REFUSED,
-                    "without " + id + " the cluster would stop: " + left.majority() + " of the " + left.voters()
-                            + " voters left would have to answer the leader, and only " + answering
-                            + (answering == 1 ? " does" : " do"),
-                    "bring back " + String.join(", ", silent) + ", or remove "
-                            + (silent.size() == 1 ? "it" : "one of them") + " first");
-        }
     }
 
     private Plan plan(Invocation invocation, ClusterStatus status, NodeStatus node) {
@@ -165,7 +117,7 @@ public final class RemoveCommand extends CtlCommand {
         steps.add("take " + id + " (" + node.role() + ", " + node.state() + ") out of the configuration");
         steps.add("record that it was removed, so that it does not join again by itself");
         if (node.isVoter()) {
-            consequences.add(QuorumWords.change(status.voters(), status.voters() - 1));
+            consequences.add(MemberPlanner.votersWith(status, -1));
         }
         consequences.add("its process and its data stay where they are");
         if (acceptDataLoss != null) {

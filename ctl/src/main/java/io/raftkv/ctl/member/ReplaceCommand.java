@@ -113,7 +113,7 @@ public final class ReplaceCommand extends CtlCommand {
 
     private MemberChange exchange(ClusterStatus status, MemberPlanner planner, List<String> remarks)
             throws IOException {
-        NodeStatus old = RemoveCommand.member(status, id);
+        NodeStatus old = MemberPlanner.member(status, id);
         boolean nonvoter = !old.isVoter() && !old.isChanging();
         String address = NewMachine.raftAddress(host);
         NodeEntry entry = machine.entry(newId, address, http);

@@ -2,7 +2,7 @@
  * Who belongs to a cluster: nodes that join, leave, begin anew or take another's place, and who leads.
  *
  * <p>{@link io.raftkv.ctl.member.MemberPlanner} looks at cluster and machines and says what has to be done;
- * {@link io.raftkv.ctl.member.MemberProcedure} makes {@link io.raftkv.ctl.member.MemberSteps} of that, which change the
+ * {@link io.raftkv.ctl.member.MemberSteps} makes the steps of that, which change the
  * {@link io.raftkv.ctl.cluster.Cluster} and each {@link io.raftkv.ctl.cluster.Node}; {@link
  * io.raftkv.ctl.member.NodeSetup} is what a new machine gets besides.
  *

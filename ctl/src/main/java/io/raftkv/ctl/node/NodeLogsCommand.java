@@ -2,6 +2,7 @@ package io.raftkv.ctl.node;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.GivenValue;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.context.Context;
@@ -118,16 +119,12 @@ final class NodeLogsCommand extends CtlCommand {
             throw new CtlException(ExitCode.USAGE, "--lines must not be negative");
         }
         int usual = since == null ? 100 : ALL_THAT_IS_RECENT;
-        return new LogQuery(age(), lines == null ? usual : lines, follow);
+        return new LogQuery(Optional.ofNullable(since).map(this::age), lines == null ? usual : lines, follow);
     }
 
-    private Optional<Duration> age() {
-        try {
-            Instant now = Instant.now();
-            return Optional.ofNullable(since)
-                    .map(text -> Duration.between(HumanTime.parse(text, now, ZoneId.systemDefault()), now));
-        } catch (IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, "--since: " + e.getMessage(), null, e);
-        }
+    private Duration age(String text) {
+        Instant now = Instant.now();
+        return GivenValue.parse(
+                "--since", () -> Duration.between(HumanTime.parse(text, now, ZoneId.systemDefault()), now));
     }
 }

@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 
 /** {@code node restart}: a rolling change of nothing but the processes. */
@@ -37,7 +36,7 @@ public final class RestartKind implements OperationKind {
 
     @Override
     public Procedure rebuild(Operation operation) {
-        Procedure now = procedure(RollingChange.of(operation.begun().parameters()));
+        Procedure now = procedure(operation.parameters(RollingChange.class));
         List<Step> steps = EarlierStep.of(operation.begun().steps(), now.steps());
         return new Procedure(
                 now.kind(), now.title(), now.subject(), now.clusterId(), now.parameters(), steps, now.consequences());
@@ -45,12 +44,12 @@ public final class RestartKind implements OperationKind {
 
     Procedure procedure(RollingChange change) {
         NodeEdit edit = new Restart(this::service);
-        return new Procedure(
+        return Procedure.ofContext(
                 name(),
                 title(change),
-                "context " + change.cluster(),
-                Optional.of(change.clusterId()),
-                change.toJson(),
+                change.cluster(),
+                change.clusterId(),
+                change,
                 change.steps(invocation.cluster(), edit),
                 change.consequences(edit));
     }
@@ -74,7 +73,7 @@ public final class RestartKind implements OperationKind {
 
     @Override
     public Report report(Operation done) {
-        RollingChange change = RollingChange.of(done.begun().parameters());
+        RollingChange change = done.parameters(RollingChange.class);
         long millis = done.lastMillis() - done.begun().atMillis();
         return Report.of("Restarted", new Restarted(change.ids(), millis))
                 .line(

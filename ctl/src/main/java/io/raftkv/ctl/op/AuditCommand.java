@@ -8,6 +8,7 @@ import io.raftkv.ctl.cli.CommandAudit.CommandEntry;
 import io.raftkv.ctl.cli.CommandAudit.UserTrail;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
+import io.raftkv.ctl.cli.GivenValue;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.cluster.ClusterStatus;
@@ -27,11 +28,9 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine.ArgGroup;
@@ -96,7 +95,8 @@ public final class AuditCommand extends GroupCommand {
             if (limit < 1 || limit > LIMIT_MAX) {
                 throw new CtlException(ExitCode.USAGE, "--limit must be between 1 and " + LIMIT_MAX);
             }
-            Instant from = since();
+            Instant from =
+                    GivenValue.parse("--since", () -> HumanTime.parse(since, Instant.now(), ZoneId.systemDefault()));
             List<AuditRow> local = where != null && where.cluster || nodes != null
                     ? List.of()
                     : AuditRow.ofCommands(UserTrail.of(invocation.environment()).since(from));
@@ -111,14 +111,6 @@ public final class AuditCommand extends GroupCommand {
                 invocation.say("there are older events; to see more: --limit " + 2 * limit);
             }
             return missing.isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
-        }
-
-        private Instant since() {
-            try {
-                return HumanTime.parse(since, Instant.now(), ZoneId.systemDefault());
-            } catch (IllegalArgumentException e) {
-                throw new CtlException(ExitCode.USAGE, "--since: " + e.getMessage(), null, e);
-            }
         }
 
         private List<AuditEntry> agents(Invocation invocation, Instant from, List<String> missing) {
@@ -312,14 +304,12 @@ public final class AuditCommand extends GroupCommand {
 
         /** A request that a node forwarded appears once, as the leader's row if the leader has one. */
         public static List<AuditRow> ofAgents(List<AuditEntry> entries) {
-            Map<String, Boolean> carriedOut = new HashMap<>();
-            for (AuditEntry entry : entries) {
-                if (entry.forwarded() == null && entry.requestId() != null) {
-                    carriedOut.put(entry.requestId(), true);
-                }
-            }
+            Set<String> carriedOut = entries.stream()
+                    .filter(entry -> entry.forwarded() == null && entry.requestId() != null)
+                    .map(AuditEntry::requestId)
+                    .collect(Collectors.toCollection(HashSet::new));
             return entries.stream()
-                    .filter(entry -> entry.forwarded() == null || !carriedOut.containsKey(entry.requestId()))
+                    .filter(entry -> entry.forwarded() == null || !carriedOut.contains(entry.requestId()))
                     .map(AuditRow::of)
                     .toList();
         }

@@ -40,6 +40,15 @@ import picocli.CommandLine.Parameters;
         },
         subcommands = {OpListCommand.class, OpShowCommand.class, OpResumeCommand.class, OpAbortCommand.class})
 public final class OpCommand extends GroupCommand {
+    /** A command that is about one operation. */
+    abstract static class OneOperationCommand extends CtlCommand {
+        @Parameters(
+                paramLabel = "ID",
+                completionCandidates = OperationIds.class,
+                description = "Id of the operation, from raftkvctl op list.")
+        String id;
+    }
+
     /** {@code raftkvctl op abort}. */
     @Command(
             name = "abort",
@@ -48,13 +57,7 @@ public final class OpCommand extends GroupCommand {
                 "Exit 3 if something could not be rolled back, 4 if there is no such operation, 6 if it is already done, 9 if a"
                         + " process is still running it."
             })
-    static final class OpAbortCommand extends CtlCommand {
-        @Parameters(
-                paramLabel = "ID",
-                completionCandidates = OperationIds.class,
-                description = "Id of the operation, from raftkvctl op list.")
-        private String id;
-
+    static final class OpAbortCommand extends OneOperationCommand {
         @Option(
                 names = "--as-it-stands",
                 description =
@@ -140,13 +143,7 @@ public final class OpCommand extends GroupCommand {
                 "Exit 4 if there is no such operation, 6 if it was aborted, 9 if a process is still running it. Otherwise the exit"
                         + " code is that of the operation's own command."
             })
-    static final class OpResumeCommand extends CtlCommand {
-        @Parameters(
-                paramLabel = "ID",
-                completionCandidates = OperationIds.class,
-                description = "Id of the operation, from raftkvctl op list.")
-        private String id;
-
+    static final class OpResumeCommand extends OneOperationCommand {
         @Mixin
         private ChangeOptions change;
 
@@ -182,13 +179,7 @@ public final class OpCommand extends GroupCommand {
     @Command(
             name = "show",
             description = "Show one operation: who started it, the state of each step, and how to continue.")
-    static final class OpShowCommand extends CtlCommand {
-        @Parameters(
-                paramLabel = "ID",
-                completionCandidates = OperationIds.class,
-                description = "Id of the operation, from raftkvctl op list.")
-        private String id;
-
+    static final class OpShowCommand extends OneOperationCommand {
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             StoredOperation stored = new Operations(invocation).store().read(id);

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 
 /** Operations as {@code op} prints them. */
 final class OperationReport {
@@ -118,42 +119,30 @@ final class OperationReport {
         return report;
     }
 
+    /** Of a damaged journal, little more than its id is known. */
     private static Item item(StoredOperation stored) {
-        if (stored.operation().isEmpty()) {
-            return new Item(
-                    stored.id(),
-                    null,
-                    null,
-                    stored.state(),
-                    null,
-                    null,
-                    null,
-                    stored.pid().orElse(null),
-                    null,
-                    null,
-                    null,
-                    null,
-                    stored.problem().orElse(null));
-        }
-        Operation operation = stored.operation().get();
-        Begun begun = operation.begun();
-        long done = operation.steps().stream()
-                .filter(step -> step.progress() == StepState.Progress.DONE)
-                .count();
+        Optional<Operation> operation = stored.operation();
+        Optional<Begun> begun = operation.map(Operation::begun);
         return new Item(
                 stored.id(),
-                begun.kind(),
-                begun.title(),
+                begun.map(Begun::kind).orElse(null),
+                begun.map(Begun::title).orElse(null),
                 stored.state(),
-                begun.context(),
-                begun.clusterId(),
-                begun.operator(),
+                begun.map(Begun::context).orElse(null),
+                begun.map(Begun::clusterId).orElse(null),
+                begun.map(Begun::operator).orElse(null),
                 stored.pid().orElse(null),
-                begun.atMillis(),
-                operation.lastMillis(),
-                (int) done,
-                operation.steps().size(),
-                null);
+                begun.map(Begun::atMillis).orElse(null),
+                operation.map(Operation::lastMillis).orElse(null),
+                operation.map(OperationReport::stepsDone).orElse(null),
+                operation.map(known -> known.steps().size()).orElse(null),
+                stored.problem().orElse(null));
+    }
+
+    private static int stepsDone(Operation operation) {
+        return (int) operation.steps().stream()
+                .filter(step -> step.progress() == StepState.Progress.DONE)
+                .count();
     }
 
     private static StepItem step(StepState step) {

@@ -6,7 +6,6 @@ import io.raftkv.api.Quorum;
 import io.raftkv.ctl.cli.InventoryStep;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
-import io.raftkv.ctl.cli.NodeArgument.StoppedNode;
 import io.raftkv.ctl.cli.OperationKind;
 import io.raftkv.ctl.cli.OperationKind.LeaseCover;
 import io.raftkv.ctl.context.NodeEntry;
@@ -18,7 +17,6 @@ import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.restore.RecoveryParameters.Point;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** {@code recover quorum}: a cluster that goes on from one member. */
 public final class RecoverKind implements OperationKind {
@@ -38,27 +36,26 @@ public final class RecoverKind implements OperationKind {
 
     @Override
     public Procedure rebuild(Operation operation) {
-        return procedure(RecoveryParameters.of(operation.begun().parameters()), operation.id());
+        return procedure(operation.parameters(RecoveryParameters.class), operation.id());
     }
 
     Procedure procedure(RecoveryParameters parameters, String id) {
         NodeGroup nodes = NodeGroup.of(invocation, parameters.places());
         NodeEntry first =
                 NodeArgument.entry(invocation.context(), parameters.chosen().node());
-        StoppedMember chosen =
-                new StoppedMember(first.id(), StoppedNode.agent(invocation, first), first.dataDirectory());
+        StoppedMember chosen = new StoppedMember(invocation, first);
         List<Step> steps = new ArrayList<>(RecoverySteps.of(parameters, id, nodes, chosen));
         if (!parameters.lost().isEmpty()) {
             String gone = "take " + String.join(", ", parameters.lost()) + " out of context " + parameters.cluster();
             steps.add(new InventoryStep(gone, invocation, parameters.cluster(), List.of(), parameters.lost()));
         }
-        return new Procedure(
+        return Procedure.ofContext(
                 name(),
                 "Recover " + parameters.cluster() + " from " + first.id()
                         + (parameters.lost().isEmpty() ? "" : ", without " + String.join(", ", parameters.lost())),
-                "context " + parameters.cluster(),
-                Optional.ofNullable(parameters.clusterId()),
-                parameters.toJson(),
+                parameters.cluster(),
+                parameters.clusterId(),
+                parameters,
                 steps,
                 consequences(parameters));
     }
@@ -85,8 +82,7 @@ public final class RecoverKind implements OperationKind {
     @Override
     public void requireWayBack(Operation operation) {
         if (operation.steps().get(RecoverySteps.SERVE - 1).mayHaveActed()) {
-            RecoveryParameters parameters =
-                    RecoveryParameters.of(operation.begun().parameters());
+            RecoveryParameters parameters = operation.parameters(RecoveryParameters.class);
             throw new CtlException(
                     ExitCode.REFUSED,
                     parameters.chosen().node() + " was started in the new epoch: a rollback would lose what clients"
@@ -126,7 +122,7 @@ public final class RecoverKind implements OperationKind {
 
     @Override
     public Report report(Operation done) {
-        RecoveryParameters parameters = RecoveryParameters.of(done.begun().parameters());
+        RecoveryParameters parameters = done.parameters(RecoveryParameters.class);
         List<String> aside = parameters.joiners().stream()
                 .map(place -> place.node() + ":" + place.aside())
                 .toList();

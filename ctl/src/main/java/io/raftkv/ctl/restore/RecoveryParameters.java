@@ -1,8 +1,5 @@
 package io.raftkv.ctl.restore;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.api.Json;
-import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.restore.RestoreParameters.Place;
 import java.util.List;
 
@@ -50,13 +47,5 @@ record RecoveryParameters(
 
     public List<String> nodes() {
         return places.stream().map(Place::node).toList();
-    }
-
-    public JsonNode toJson() {
-        return Json.mapper().valueToTree(this);
-    }
-
-    public static RecoveryParameters of(JsonNode json) {
-        return Procedure.readParameters(json, RecoveryParameters.class);
     }
 }

@@ -5,7 +5,6 @@ import io.raftkv.check.ProblemWords;
 import io.raftkv.ctl.backup.RepositoryOption;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cluster.Node;
-import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.repository.BackupChains;
@@ -29,25 +28,10 @@ import java.util.stream.Collectors;
 
 /**
  * Plans a recovery from what was found: which member to continue from, who joins in which order, and better options.
+ *
+ * @param use the member to go on from, where the operator chose one
  */
-final class RecoveryPlanner {
-    private final Invocation invocation;
-    private final Context context;
-    private final Optional<String> use;
-    private final RepositoryOption repository;
-
-    RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOption repository) {
-        this.invocation = invocation;
-        this.context = invocation.context();
-        this.use = use;
-        this.repository = repository;
-    }
-
-    /** The member to go on from, where the operator chose one. */
-    Optional<String> use() {
-        return use;
-    }
-
+record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOption repository) {
     /** @param ran those that ran until they were stopped to be read */
     RecoveryParameters parameters(Seen seen, List<String> ran) throws IOException {
         SurvivorChoice choice = SurvivorChoice.among(seen.survivors(), use);
@@ -67,7 +51,7 @@ final class RecoveryPlanner {
                 extent.keyCount(),
                 extent.committed() < extent.index() ? extent.committed() + 1 : null);
         return new RecoveryParameters(
-                context.name(),
+                invocation.context().name(),
                 clusterId(seen),
                 chosen.epoch(),
                 point,
@@ -86,7 +70,7 @@ final class RecoveryPlanner {
     }
 
     private NodeEntry entry(String node) {
-        return context.node(node).orElseThrow();
+        return invocation.context().node(node).orElseThrow();
     }
 
     private Place place(String node, boolean joins, Seen seen, List<String> ran) throws IOException {
@@ -106,7 +90,7 @@ final class RecoveryPlanner {
                 .map(node -> StartInstructions.of(invocation, entry(node)).joiner())
                 .toList();
         Set<String> lost = seen.loss().missing().stream()
-                .flatMap(node -> context.node(node).stream())
+                .flatMap(node -> invocation.context().node(node).stream())
                 .map(StartInstructions::url)
                 .collect(Collectors.toSet());
         return JoinOrder.of(StartInstructions.url(entry(chosen.node())), joiners, lost);

@@ -101,7 +101,6 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
      */
     record ReplacedState(
             String clusterId, Long epoch, long lastIndex, OptionalLong operations, boolean holdsKeys, String words) {
-
         /**
          * A cluster that answers, or else the data that reaches furthest of its nodes on this machine.
          *
@@ -162,9 +161,8 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
             try {
                 return StoredLog.read(directory, after, upTo);
             } catch (IOException | RuntimeException unreadable) {
-                // This user may not read it, or it is damaged. The plan then says what it can; that must not prevent
-                // the
-                // restore.
+                // This user may not read it, or it is damaged. The plan then says what it can; that must not
+                // prevent the restore.
                 return Optional.empty();
             }
         }
@@ -232,7 +230,6 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
             boolean isWhole,
             OptionalLong operations,
             boolean holdsKeys) {
-
         /**
          * @param after operations up to this entry do not count
          * @param upTo what an agent that runs there says it has applied; {@code Long.MAX_VALUE} for a stopped one

@@ -21,7 +21,6 @@ import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.repository.Repository;
-import io.raftkv.ctl.repository.RepositoryLock;
 import io.raftkv.ctl.restore.JoinOrder.FounderChoice;
 import io.raftkv.ctl.restore.JoinOrder.FounderChoice.Candidate;
 import io.raftkv.ctl.restore.RestoreCommand.NodeSelection;
@@ -41,33 +40,20 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
-/** A restore that has been checked and can be carried out: of one data directory, or of a whole cluster. */
-final class Restore implements Closeable {
-    private final RestoreSelection selection;
-    private final Operations operations;
-    private final RestoreKind kind;
-    private final Procedure procedure;
-    private final String id;
-    private final Optional<String> otherCluster;
-    private final Optional<RepositoryLock> lock;
-
-    private Restore(
-            RestoreSelection selection,
-            Operations operations,
-            RestoreKind kind,
-            Procedure procedure,
-            String id,
-            Optional<String> otherCluster,
-            Optional<RepositoryLock> lock) {
-        this.selection = selection;
-        this.operations = operations;
-        this.kind = kind;
-        this.procedure = procedure;
-        this.id = id;
-        this.otherCluster = otherCluster;
-        this.lock = lock;
-    }
-
+/**
+ * A restore that has been checked and can be carried out: of one data directory, or of a whole cluster.
+ *
+ * @param otherCluster that is there, when the backup is of another one and clients would lose all they have in it
+ */
+record Restore(
+        RestoreSelection selection,
+        Operations operations,
+        RestoreKind kind,
+        Procedure procedure,
+        String id,
+        Optional<String> otherCluster,
+        Closeable lock)
+        implements Closeable {
     /**
      * Finds out what the archives hold and where they would go. Changes nothing, but locks the repository against
      * deletions until {@link #close}.
@@ -85,12 +71,12 @@ final class Restore implements Closeable {
         ClusterStatus now = invocation.survey().take();
         RestoreSelection selection =
                 RestoreSelection.of(invocation, options.point(), Optional.ofNullable(now.clusterId()));
-        Optional<RepositoryLock> lock = lock(invocation, selection);
+        Closeable lock = lock(invocation, selection);
         try {
             RestoreSubject subject = subject(invocation, selection, verify);
             return prepare(invocation, options, nodes, now, selection, subject, lock);
         } catch (IOException | RuntimeException e) {
-            release(lock);
+            lock.close();
             throw e;
         }
     }
@@ -102,7 +88,7 @@ final class Restore implements Closeable {
             ClusterStatus now,
             RestoreSelection selection,
             RestoreSubject subject,
-            Optional<RepositoryLock> lock)
+            Closeable lock)
             throws IOException {
         List<String> archives = subject.archives().stream().map(Path::toString).toList();
         RestoreParameters parameters = new RestoreParameters(
@@ -170,31 +156,25 @@ final class Restore implements Closeable {
      * If this machine cannot write to the repository, it cannot prune it either; after a disaster it may be read-only.
      * Archives of a remote repository are copied here before anything is stopped.
      */
-    private static Optional<RepositoryLock> lock(Invocation invocation, RestoreSelection selection) throws IOException {
+    private static Closeable lock(Invocation invocation, RestoreSelection selection) throws IOException {
         Optional<Repository> repository = selection
                 .repository()
                 .filter(each -> each.directory().map(Files::isWritable).orElse(false));
         if (repository.isEmpty()) {
-            return Optional.empty();
+            return () -> {};
         }
         try {
-            return Optional.of(repository.get().lockShared("restore", invocation.output()::remark));
+            return repository.get().lockShared("restore", invocation.output()::remark)::close;
         } catch (IOException e) {
             invocation.warn("cannot lock " + repository.get().location() + " (" + ProblemWords.of(e)
                     + "): make sure that nobody prunes it before this restore ends");
-            return Optional.empty();
-        }
-    }
-
-    private static void release(Optional<RepositoryLock> lock) throws IOException {
-        if (lock.isPresent()) {
-            lock.get().close();
+            return () -> {};
         }
     }
 
     @Override
     public void close() throws IOException {
-        release(lock);
+        lock.close();
     }
 
     private static List<Place> places(NodeGroup nodes) throws IOException {
@@ -238,11 +218,6 @@ final class Restore implements Closeable {
 
     Plan plan() {
         return Plan.of(procedure);
-    }
-
-    /** The cluster that is there, when the backup is of another one and clients would lose all they have in it. */
-    Optional<String> otherCluster() {
-        return otherCluster;
     }
 
     Report run() throws IOException {

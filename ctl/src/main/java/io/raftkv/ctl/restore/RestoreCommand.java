@@ -9,6 +9,7 @@ import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
+import io.raftkv.ctl.cli.GivenValue;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.context.HomePath;
 import io.raftkv.ctl.output.CtlException;
@@ -141,16 +142,12 @@ public final class RestoreCommand extends GroupCommand {
             if ((toIndex == null ? 0 : 1) + (toTime == null ? 0 : 1) + (latest ? 1 : 0) > 1) {
                 throw new CtlException(ExitCode.USAGE, "give only one of --to-index, --to-time and --latest");
             }
-            try {
-                if (toIndex != null) {
-                    return Optional.of(new RestoreTarget.AtIndex(toIndex));
-                }
-                if (toTime != null) {
-                    return Optional.of(
-                            new RestoreTarget.AtTime(HumanTime.parse(toTime, begun, ZoneId.systemDefault())));
-                }
-            } catch (IllegalArgumentException e) {
-                throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
+            if (toIndex != null) {
+                return Optional.of(GivenValue.parse(() -> new RestoreTarget.AtIndex(toIndex)));
+            }
+            if (toTime != null) {
+                Instant time = GivenValue.parse(() -> HumanTime.parse(toTime, begun, ZoneId.systemDefault()));
+                return Optional.of(new RestoreTarget.AtTime(time));
             }
             return latest ? Optional.of(RestoreTarget.LATEST) : Optional.empty();
         }

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.restore;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.Json;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.ctl.backup.RepositoryOption;
@@ -52,7 +53,7 @@ public final class RestoreKind implements OperationKind {
     @Override
     public Procedure rebuild(Operation operation) throws IOException {
         invocation.speakToAnyCluster();
-        RestoreParameters parameters = RestoreParameters.of(operation.begun().parameters());
+        RestoreParameters parameters = operation.parameters(RestoreParameters.class);
         return procedure(parameters, operation.id(), Optional.empty(), List.of());
     }
 
@@ -83,7 +84,7 @@ public final class RestoreKind implements OperationKind {
                 "Restore " + what + " from " + archives(parameters),
                 whole ? "context " + what : "data directory " + what,
                 Optional.of(parameters.point().clusterId()),
-                parameters.toJson(),
+                Json.mapper().valueToTree(parameters),
                 steps,
                 consequences(parameters, notes));
     }
@@ -153,7 +154,7 @@ public final class RestoreKind implements OperationKind {
      */
     @Override
     public LeaseCover lease(JsonNode parameters) {
-        RestoreParameters known = RestoreParameters.of(parameters);
+        RestoreParameters known = Procedure.readParameters(parameters, RestoreParameters.class);
         if (known.cluster() == null) {
             return LeaseCover.NONE;
         }
@@ -163,14 +164,14 @@ public final class RestoreKind implements OperationKind {
     /** Until the founder serves, nobody can have written anything: putting the old data back loses nothing. */
     @Override
     public boolean isTakenBackAfter(Operation found, int step) {
-        RestoreParameters known = RestoreParameters.of(found.begun().parameters());
+        RestoreParameters known = found.parameters(RestoreParameters.class);
         return known.cluster() == null
                 || step <= known.foundingStep() && !inPlace(known, found).isBegun();
     }
 
     @Override
     public boolean hasStopped(Operation now) {
-        RestoreParameters known = RestoreParameters.of(now.begun().parameters());
+        RestoreParameters known = now.parameters(RestoreParameters.class);
         return known.cluster() != null && now.steps().get(RestoreSteps.STOP - 1).mayHaveActed();
     }
 
@@ -181,7 +182,7 @@ public final class RestoreKind implements OperationKind {
 
     @Override
     public List<String> lossOfAbort(Operation operation) {
-        RestoreParameters known = RestoreParameters.of(operation.begun().parameters());
+        RestoreParameters known = operation.parameters(RestoreParameters.class);
         if (known.cluster() == null || !inPlace(known, operation).isBegun()) {
             return List.of();
         }
@@ -246,7 +247,7 @@ public final class RestoreKind implements OperationKind {
 
     @Override
     public void tidy(Operation ended) throws IOException {
-        RestoreParameters parameters = RestoreParameters.of(ended.begun().parameters());
+        RestoreParameters parameters = ended.parameters(RestoreParameters.class);
         NodeFiles files = parameters.cluster() == null
                 ? NodeFiles.HERE
                 : NodeGroup.of(invocation, parameters.places()).founder().files();
@@ -255,7 +256,7 @@ public final class RestoreKind implements OperationKind {
 
     @Override
     public Report report(Operation done) {
-        RestoreParameters parameters = RestoreParameters.of(done.begun().parameters());
+        RestoreParameters parameters = done.parameters(RestoreParameters.class);
         Point point = parameters.point();
         List<String> restored = parameters.places().stream()
                 .map(place -> place.node() == null ? place.data() : place.node())

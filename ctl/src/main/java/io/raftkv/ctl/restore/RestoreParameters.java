@@ -1,13 +1,10 @@
 package io.raftkv.ctl.restore;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.Json;
 import io.raftkv.backup.BackupManifest;
 import io.raftkv.backup.BackupManifest.ArchivedState;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.backup.RestoreTarget;
-import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.repository.BackupChain;
 import io.raftkv.ctl.repository.CatalogueEntry;
@@ -176,14 +173,6 @@ record RestoreParameters(
     /** Ids of the nodes of a cluster, the founder first. */
     public List<String> nodes() {
         return places.stream().map(Place::node).toList();
-    }
-
-    public JsonNode toJson() {
-        return Json.mapper().valueToTree(this);
-    }
-
-    public static RestoreParameters of(JsonNode json) {
-        return Procedure.readParameters(json, RestoreParameters.class);
     }
 
     /** @throws CtlException when these are other archives than those that the restore began with */

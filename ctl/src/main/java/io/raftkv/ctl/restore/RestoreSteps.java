@@ -18,7 +18,6 @@ import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanSize;
 import io.raftkv.ctl.restore.NewEpoch.StartStep;
 import io.raftkv.ctl.restore.RestoreParameters.Point;
-import io.raftkv.ctl.restore.Unpacker.Unpacking;
 import io.raftkv.move.DataPlace;
 import io.raftkv.move.FileView;
 import io.raftkv.move.MovedData;
@@ -36,24 +35,12 @@ import java.util.Optional;
  * <p>Of a cluster: unpack beside the founder's data while everything still serves, stop, swap, start the founder, which
  * founds a new epoch from the archive, then the others with empty directories; seeding all of them would make as many
  * clusters.
+ *
+ * @param prover the agent's program, where there is one, for the {@link StateProof}
  */
-final class RestoreSteps {
+record RestoreSteps(RestoreParameters parameters, String operation, Unpacker unpacker, Optional<OfflineAgent> prover) {
     /** Number of the step that stops a cluster. */
     public static final int STOP = 2;
-
-    private final RestoreParameters parameters;
-    private final String operation;
-    private final Unpacker unpacker;
-    private final Optional<OfflineAgent> prover;
-
-    /** @param prover the agent's program, where there is one, for the {@link StateProof} */
-    public RestoreSteps(
-            RestoreParameters parameters, String operation, Unpacker unpacker, Optional<OfflineAgent> prover) {
-        this.parameters = parameters;
-        this.operation = operation;
-        this.unpacker = unpacker;
-        this.prover = prover;
-    }
 
     /** Of one data directory on this machine, whose agent an operator has stopped and will start. */
     public List<Step> ofDirectory() {
@@ -136,18 +123,16 @@ final class RestoreSteps {
     }
 
     /** Of the archives that this restore began with; every byte is verified. */
-    Unpacking unpacking(ProgressListener listener) {
-        return directory -> {
-            if (prover.isEmpty()) {
-                unpacker.unpack(parameters, directory, listener);
-                return;
-            }
-            try (StateProof proof = new StateProof(prover.get(), parameters.point(), directory)) {
-                unpacker.unpack(parameters, directory, listener);
-                listener.note("hashing every key");
-                proof.require();
-            }
-        };
+    private void unpack(Path directory, ProgressListener listener) throws IOException {
+        if (prover.isEmpty()) {
+            unpacker.unpack(parameters, directory, listener);
+            return;
+        }
+        try (StateProof proof = new StateProof(prover.get(), parameters.point(), directory)) {
+            unpacker.unpack(parameters, directory, listener);
+            listener.note("hashing every key");
+            proof.require();
+        }
     }
 
     private DataPlace place(int index) {
@@ -209,7 +194,7 @@ final class RestoreSteps {
         public void act(ProgressListener listener) throws IOException {
             data.move(Move.BEGIN_UNPACKING);
             try {
-                restore.unpacking(listener).into(data.place().unpacking());
+                restore.unpack(data.place().unpacking(), listener);
                 data.move(Move.END_UNPACKING);
             } catch (IOException | RuntimeException e) {
                 data.move(Move.DISCARD);

@@ -4,6 +4,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument.StoppedNode;
+import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.HostException;
 import io.raftkv.ctl.hosts.OfflineAgent;
 import io.raftkv.ctl.output.CtlException;
@@ -11,7 +14,6 @@ import io.raftkv.ctl.restore.SurvivorChoice.Survivor;
 import io.raftkv.ctl.restore.SurvivorChoice.Survivor.Extent;
 import io.raftkv.ctl.restore.SurvivorChoice.Survivor.Health;
 import io.raftkv.ctl.restore.SurvivorChoice.Survivor.Member;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,11 +24,11 @@ final class StoppedMember {
     private final OfflineAgent agent;
     private final String directory;
 
-    /** @param agent on the machine where the directory lies */
-    public StoppedMember(String node, OfflineAgent agent, Path directory) {
-        this.node = node;
-        this.agent = agent.asOwnerOf(directory.toString());
-        this.directory = directory.toString();
+    /** On the machine of this node. */
+    StoppedMember(Invocation invocation, NodeEntry entry) {
+        this.node = entry.id();
+        this.directory = entry.dataDirectory().toString();
+        this.agent = StoppedNode.agent(invocation, entry).asOwnerOf(directory);
     }
 
     private record Answer(ExitCode exitCode, JsonNode json) {}

@@ -5,7 +5,6 @@ import io.raftkv.api.NodeApi.HealthResponse;
 import io.raftkv.api.NodeApi.StatsResponse;
 import io.raftkv.api.Problem;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument.StoppedNode;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.Deadline;
 import io.raftkv.ctl.client.EarlierAgents;
@@ -76,7 +75,7 @@ final class SurvivorSurvey {
     }
 
     /** What may pass by itself within seconds. */
-    private static class NotSettled extends CtlException {
+    private static final class NotSettled extends CtlException {
         private static final long serialVersionUID = 1L;
 
         NotSettled(ExitCode code, String problem, String remedy) {
@@ -87,15 +86,11 @@ final class SurvivorSurvey {
     /**
      * A leader that this machine cannot reach may still reach the others: if they keep following it, it has a majority.
      */
-    private static final class LeaderFollowed extends NotSettled {
-        private static final long serialVersionUID = 1L;
-
-        LeaderFollowed(String who, String leader) {
-            super(
-                    ExitCode.REFUSED,
-                    who + " " + leader + ", which does not answer here. They may still reach it; then nothing is lost",
-                    "if that leader is really gone, they soon stop following it: then run this again");
-        }
+    private static NotSettled leaderFollowed(String who, String leader) {
+        return new NotSettled(
+                ExitCode.REFUSED,
+                who + " " + leader + ", which does not answer here. They may still reach it; then nothing is lost",
+                "if that leader is really gone, they soon stop following it: then run this again");
     }
 
     /**
@@ -140,7 +135,7 @@ final class SurvivorSurvey {
                     "raftkvctl status; to take a dead node out: raftkvctl remove ID");
         }
         if (!clusterStatus.leader().isEmpty()) {
-            throw new LeaderFollowed("the agents of " + context.name() + " follow", clusterStatus.leader());
+            throw leaderFollowed("the agents of " + context.name() + " follow", clusterStatus.leader());
         }
         List<Glance> glances = AtOnce.each(context.nodes(), node -> glance(node, clusterStatus, patient));
         List<Survivor> survivors = new ArrayList<>();
@@ -178,8 +173,7 @@ final class SurvivorSurvey {
 
     /** If no agent reports them, the inventory is used until files are read. */
     private List<Member> membersOf(ClusterStatus clusterStatus) {
-        List<Member> told = clusterStatus.nodes().stream()
-                .filter(node -> node.suffrage() != null)
+        List<Member> told = clusterStatus.members().stream()
                 .map(node -> new Member(node.id(), node.isVoter()))
                 .toList();
         return told.isEmpty()
@@ -210,7 +204,7 @@ final class SurvivorSurvey {
             ServiceStatus status = service.status();
             starting = status.state() == ServiceStatus.State.STARTING;
             if (status.isDown() || status.isBetweenStarts()) {
-                return member(node)
+                return new StoppedMember(invocation, node)
                         .read()
                         .map(survivor -> new Glance(Optional.of(survivor), !status.isDown(), null))
                         .orElseGet(() -> Glance.gone("there is no data in " + node.dataDirectory()));
@@ -262,7 +256,7 @@ final class SurvivorSurvey {
             // It counts as one that holds nothing, until its files are read.
         }
         if (leader != null && !leader.isEmpty()) {
-            throw new LeaderFollowed(node.id() + " follows", leader);
+            throw leaderFollowed(node.id() + " follows", leader);
         }
         Health health = fence.isEmpty() ? Health.WHOLE : Health.UNUSABLE;
         return new Survivor(node.id(), cluster, epoch, extent, health, 0, fence.orElse(null), members);
@@ -293,9 +287,5 @@ final class SurvivorSurvey {
                 survivor.supersededBy(),
                 survivor.problem(),
                 survivor.members());
-    }
-
-    private StoppedMember member(NodeEntry node) {
-        return new StoppedMember(node.id(), StoppedNode.agent(invocation, node), node.dataDirectory());
     }
 }

@@ -37,25 +37,13 @@ interface Unpacker {
      * On the host of a node: the archive is copied there, and the agent's own program unpacks it. An encrypted one is
      * decrypted on the way, so that its key never leaves this machine. The copy lies in the staging directory, and goes
      * with it whatever happens.
+     *
+     * @param verified what the archives were found to hold already, if they were read before
+     * @param key of encrypted archives
      */
-    public final class HostUnpacker implements Unpacker {
+    public record HostUnpacker(Host host, OfflineAgent agent, Optional<RestorePoint> verified, Optional<BackupKey> key)
+            implements Unpacker {
         private static final String COPIES = "archives";
-
-        private final Host host;
-        private final OfflineAgent agent;
-        private final Optional<RestorePoint> verified;
-        private final Optional<BackupKey> key;
-
-        /**
-         * @param verified what the archives were found to hold already, if they were read before
-         * @param key of encrypted archives
-         */
-        public HostUnpacker(Host host, OfflineAgent agent, Optional<RestorePoint> verified, Optional<BackupKey> key) {
-            this.host = host;
-            this.agent = agent;
-            this.verified = verified;
-            this.key = key;
-        }
 
         @Override
         public void unpack(RestoreParameters parameters, Path directory, ProgressListener listener) throws IOException {
@@ -65,8 +53,7 @@ interface Unpacker {
             List<Path> archives =
                     point.archives().stream().map(VerifiedBackup::archive).toList();
             Room.require(host.node(), new HostFiles(host), directory.getParent(), sizeOf(archives) + point.sizeBytes());
-            host.require(HostCommand.of("mkdir", "-m", "0700", "--", copies.toString())
-                    .asRoot(host.usesSudo()));
+            host.require(host.privileged("mkdir", "-m", "0700", "--", copies.toString()));
             List<String> command = new ArrayList<>(List.of(
                     "unpack",
                     "-o",
@@ -91,9 +78,7 @@ interface Unpacker {
             // It ends when this process does: else it would go on in a directory that is taken back, or unpacked into
             // anew.
             agent.throwaway().run(command, line -> {});
-            host.require(HostCommand.of("rm", "-r", "--", copies.toString())
-                    .asRoot(host.usesSudo())
-                    .within(HostCommand.NO_LIMIT));
+            host.require(host.privileged("rm", "-r", "--", copies.toString()).within(HostCommand.NO_LIMIT));
         }
 
         private RestorePoint read(RestoreParameters parameters, ProgressListener listener) throws IOException {
@@ -144,15 +129,5 @@ interface Unpacker {
                         listener::bytes));
             }
         }
-    }
-
-    /** Writes what a backup holds into a new directory, verified, on the machine where the data directory lies. */
-    @FunctionalInterface
-    public interface Unpacking {
-        /**
-         * @param directory does not exist; forced with all that is in it when this returns. What a failure leaves of it
-         *     is removed by who called
-         */
-        void into(Path directory) throws IOException;
     }
 }

@@ -78,7 +78,10 @@ final class JournalGoldenTest {
         Operation operation = Operation.of(content.records());
         assertThat(operation.ended().orElseThrow().as()).isEqualTo(Ending.ABORTED);
         assertThat(operation.notUndone()).extracting(StepState::number).containsExactly(1);
-        assertThat(operation.remarks()).containsExactly("kept in /data.aborted-9f2c");
+        assertThat(operation.steps())
+                .filteredOn(step -> step.progress() == Operation.StepState.Progress.UNDONE)
+                .flatMap(step -> step.note().stream().toList())
+                .containsExactly("kept in /data.aborted-9f2c");
     }
 
     @Test

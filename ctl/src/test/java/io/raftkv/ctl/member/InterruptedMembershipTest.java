@@ -2,7 +2,9 @@ package io.raftkv.ctl.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.api.Json;
 import io.raftkv.campaign.Campaign;
+import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.member.MemberChange.Installation;
 import io.raftkv.ctl.member.MemberChange.JoiningNode;
 import io.raftkv.ctl.member.MemberChange.LeavingNode;
@@ -85,12 +87,12 @@ final class InterruptedMembershipTest {
         return new OperationLife(
                 random,
                 cluster,
-                new MemberProcedure(
-                                MemberChange.of(change.toJson()),
+                new MemberSteps(
+                                Procedure.readParameters(Json.mapper().valueToTree(change), MemberChange.class),
                                 "9f2c",
                                 cluster,
                                 arrival -> new Setup(cluster, arrival.id(), configured))
-                        .steps());
+                        .ofChange());
     }
 
     private static void requireVoter(OperationLife life, String id) {

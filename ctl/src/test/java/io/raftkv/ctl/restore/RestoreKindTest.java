@@ -2,6 +2,7 @@ package io.raftkv.ctl.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.api.Json;
 import io.raftkv.ctl.journal.JournalRecord;
 import io.raftkv.ctl.journal.Operation;
 import io.raftkv.ctl.journal.OperationStore;
@@ -51,7 +52,13 @@ final class RestoreKindTest {
                 .<Step>map(NamedStep::new)
                 .toList();
         Procedure procedure = new Procedure(
-                "restore", "Restore prod", "prod", Optional.empty(), parameters.toJson(), steps, List.of());
+                "restore",
+                "Restore prod",
+                "prod",
+                Optional.empty(),
+                Json.mapper().valueToTree(parameters),
+                steps,
+                List.of());
         open = new OperationStore(new LocalDisk(), directory, Clock.systemUTC(), Retention.DEFAULT)
                 .begin(procedure, "9f2c", "prod", new Operator("eva", null, "ops1", null), "test");
     }

@@ -3,6 +3,7 @@ package io.raftkv.ctl.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.Json;
+import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.restore.RestoreParameters.Place;
 import io.raftkv.ctl.restore.RestoreParameters.Point;
 import java.nio.file.Path;
@@ -23,7 +24,8 @@ final class RestoreParametersTest {
                 + "'key_count':7,'log_entries':40,'warnings':[]},'cluster':null,"
                 + "'places':[{'node':null,'data':'/data','aside':null,'ran':false}]}";
 
-        RestoreParameters parameters = RestoreParameters.of(Json.mapper().readTree(journal.replace('\'', '"')));
+        RestoreParameters parameters =
+                Procedure.readParameters(Json.mapper().readTree(journal.replace('\'', '"')), RestoreParameters.class);
 
         assertThat(parameters.archives()).containsExactly(Path.of("/backup/a.tar.gz"));
         assertThat(parameters.newCluster()).isEmpty();
@@ -43,7 +45,8 @@ final class RestoreParametersTest {
                 4096,
                 "sftp://host/srv");
 
-        RestoreParameters read = RestoreParameters.of(parameters.toJson());
+        RestoreParameters read =
+                Procedure.readParameters(Json.mapper().valueToTree(parameters), RestoreParameters.class);
 
         assertThat(read).isEqualTo(parameters);
         assertThat(read.shownArchive()).isEqualTo("sftp://host/srv/c");
