@@ -1,5 +1,6 @@
 package io.raftkv.ctl.playground;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.hosts.ProcessIdentity;
 import io.raftkv.ctl.output.CtlException;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** A cluster of agents on this machine, in one directory. Calls may come from any thread; they exclude each other. */
@@ -96,7 +98,12 @@ final class Playground {
         for (PlaygroundNode node : plan.nodes()) {
             NodeDirectory files = filesOf(node);
             views.add(new NodeView(
-                    node.id(), stateOf(node), node.url(), new AgentProcess(files).pid(), files.data(), files.log()));
+                    node.id(),
+                    stateOf(node),
+                    node.url(),
+                    processOf(node).pid().orElse(null),
+                    files.data().toString(),
+                    files.log().toString()));
         }
         return views;
     }
@@ -106,16 +113,6 @@ final class Playground {
                 .state()
                 .map(state -> state == ProcessIdentity.State.RUNNING ? NodeState.RUNNING : NodeState.PAUSED)
                 .orElse(NodeState.DOWN);
-    }
-
-    /** Starts the process of a node that is down, and does not wait for it; does nothing for one that runs. */
-    public void startNode(String id) throws IOException {
-        start(node(id));
-    }
-
-    /** Stops a node gracefully and returns when its process has ended; does nothing for one that is down. */
-    public void stopNode(String id) throws IOException, InterruptedException {
-        stop(List.of(node(id)));
     }
 
     /** Starts the process of a node that is down; does nothing for one that runs. */
@@ -203,27 +200,22 @@ final class Playground {
 
     /** What the operating system says of a node's process. */
     public enum NodeState {
-        RUNNING("running"),
-        PAUSED("paused"),
-        DOWN("down");
+        RUNNING,
+        PAUSED,
+        DOWN;
 
-        private final String word;
-
-        NodeState(String word) {
-            this.word = word;
-        }
-
+        @JsonValue
         public String word() {
-            return word;
+            return name().toLowerCase(Locale.ROOT);
         }
     }
 
     /**
      * What a playground knows of one of its nodes without asking it.
      *
-     * @param pid empty when it does not run
+     * @param pid {@code null} when it does not run
      */
-    public record NodeView(String id, NodeState state, String url, Optional<Long> pid, Path dataDir, Path log) {}
+    public record NodeView(String id, NodeState state, String url, Long pid, String dataDir, String log) {}
 
     /** The playground cannot do what was asked; the message says why and what to do about it. */
     public static final class PlaygroundException extends CtlException {

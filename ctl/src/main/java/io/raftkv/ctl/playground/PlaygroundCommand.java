@@ -114,12 +114,8 @@ public final class PlaygroundCommand extends GroupCommand {
     @Command(name = "kill", description = "Kill nodes at once (SIGKILL), as a power cut would.")
     static final class PlaygroundKillCommand extends NodeSignalCommand {
         @Override
-        void signal(Playground playground, PlaygroundNode node) throws IOException, InterruptedException {
+        String signal(Playground playground, PlaygroundNode node) throws IOException, InterruptedException {
             playground.kill(node);
-        }
-
-        @Override
-        String done() {
             return "was killed";
         }
     }
@@ -127,12 +123,8 @@ public final class PlaygroundCommand extends GroupCommand {
     @Command(name = "pause", description = "Freeze nodes (SIGSTOP): they keep their connections, but do not answer.")
     static final class PlaygroundPauseCommand extends NodeSignalCommand {
         @Override
-        void signal(Playground playground, PlaygroundNode node) throws IOException, InterruptedException {
+        String signal(Playground playground, PlaygroundNode node) throws IOException, InterruptedException {
             playground.pause(node);
-        }
-
-        @Override
-        String done() {
             return "was paused";
         }
     }
@@ -140,12 +132,8 @@ public final class PlaygroundCommand extends GroupCommand {
     @Command(name = "resume", description = "Resume paused nodes.")
     static final class PlaygroundResumeCommand extends NodeSignalCommand {
         @Override
-        void signal(Playground playground, PlaygroundNode node) throws IOException, InterruptedException {
+        String signal(Playground playground, PlaygroundNode node) throws IOException, InterruptedException {
             playground.resume(node);
-        }
-
-        @Override
-        String done() {
             return "was resumed";
         }
     }
@@ -170,41 +158,27 @@ public final class PlaygroundCommand extends GroupCommand {
                             "raftkvctl playground start " + node.id() + " --name " + playground.name());
                 }
                 try {
-                    signal(playground, node);
+                    invocation.done(node.id() + " " + signal(playground, node));
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                     throw new CtlException(ExitCode.INTERRUPTED, "interrupted before " + node.id() + " had ended");
                 }
-                invocation.done(node.id() + " " + done());
             }
             return ExitCode.OK;
         }
 
-        abstract void signal(Playground playground, PlaygroundNode node) throws IOException, InterruptedException;
-
-        /** @return what to say of a node afterwards */
-        abstract String done();
+        /** @return what was done to it, in words */
+        abstract String signal(Playground playground, PlaygroundNode node) throws IOException, InterruptedException;
     }
 
     /** What there is of a playground, for people and programs. */
     static final class PlaygroundReport {
         private PlaygroundReport() {}
 
-        private record Data(String name, String directory, List<Node> nodes) {}
-
-        private record Node(String id, String state, String url, Long pid, String dataDir, String log) {}
+        private record Data(String name, String directory, List<NodeView> nodes) {}
 
         static Report of(Playground playground) throws IOException {
             List<NodeView> views = playground.view();
-            List<Node> nodes = views.stream()
-                    .map(view -> new Node(
-                            view.id(),
-                            view.state().word(),
-                            view.url(),
-                            view.pid().orElse(null),
-                            view.dataDir().toString(),
-                            view.log().toString()))
-                    .toList();
             Table table = Table.of(
                     Column.left("NODE"),
                     Column.left("STATE"),
@@ -217,13 +191,13 @@ public final class PlaygroundCommand extends GroupCommand {
                         view.id(),
                         Cell.of(view.state().word(), styleOf(view.state())),
                         view.url(),
-                        view.pid().orElse(null),
+                        view.pid(),
                         view.dataDir(),
                         view.log());
             }
             return Report.of(
                             "Playground",
-                            new Data(playground.name(), playground.directory().toString(), nodes))
+                            new Data(playground.name(), playground.directory().toString(), views))
                     .table(table)
                     .names(views.stream().map(NodeView::id).toList());
         }

@@ -61,9 +61,7 @@ final class PlaygroundLocation {
         }
         Path link = registered(environment);
         Files.createDirectories(link.getParent());
-        if (Files.isSymbolicLink(link) && Playground.find(link).isEmpty()) {
-            Files.delete(link);
-        }
+        unregister(environment);
         if (Files.exists(link)) {
             throw new CtlException(
                     ExitCode.REFUSED,

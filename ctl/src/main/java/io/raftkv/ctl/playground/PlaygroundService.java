@@ -2,8 +2,8 @@ package io.raftkv.ctl.playground;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.hosts.Host;
 import io.raftkv.ctl.hosts.HostCommand;
-import io.raftkv.ctl.hosts.Hosts;
 import io.raftkv.ctl.hosts.NodeFiles;
 import io.raftkv.ctl.hosts.Service;
 import io.raftkv.ctl.hosts.Service.LogQuery;
@@ -20,7 +20,6 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -65,7 +64,7 @@ public final class PlaygroundService implements Service {
     @Override
     public void stop(Duration timeout) {
         try {
-            playground.stopNode(node.id());
+            playground.stop(List.of(node));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
@@ -108,15 +107,7 @@ public final class PlaygroundService implements Service {
     }
 
     /** The log file that an agent of a playground writes to. */
-    static final class AgentLog {
-        private final NodeEntry node;
-        private final Path file;
-
-        AgentLog(String nodeId, Path file) {
-            this.node = NodeEntry.local(nodeId, "http://localhost", file);
-            this.file = file;
-        }
-
+    record AgentLog(String nodeId, Path file) {
         /** What has no time of its own, a line of a stack trace, belongs to the line before it. */
         void read(LogQuery query, Consumer<String> lines) {
             Optional<Instant> oldest = query.since().map(age -> Instant.now().minus(age));
@@ -127,14 +118,12 @@ public final class PlaygroundService implements Service {
             }
             arguments.addAll(List.of("--", file.toString()));
             HostCommand command = HostCommand.of(arguments.toArray(new String[0]));
-            try (Hosts here = new Hosts(Map.of(), entry -> Optional.empty())) {
-                here.host(node).read(query.follow() ? command.within(HostCommand.NO_LIMIT) : command, line -> {
-                    recent[0] = recent[0] || isNotBefore(line, oldest.orElseThrow());
-                    if (recent[0]) {
-                        lines.accept(line);
-                    }
-                });
-            }
+            Host.here(nodeId).read(query.follow() ? command.within(HostCommand.NO_LIMIT) : command, line -> {
+                recent[0] = recent[0] || isNotBefore(line, oldest.orElseThrow());
+                if (recent[0]) {
+                    lines.accept(line);
+                }
+            });
         }
 
         private static boolean isNotBefore(String line, Instant oldest) {

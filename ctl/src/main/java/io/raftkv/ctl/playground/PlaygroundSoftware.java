@@ -1,8 +1,8 @@
 package io.raftkv.ctl.playground;
 
 import io.raftkv.ctl.hosts.AgentPackage;
+import io.raftkv.ctl.hosts.Host;
 import io.raftkv.ctl.hosts.HostCommand;
-import io.raftkv.ctl.hosts.Hosts;
 import io.raftkv.ctl.hosts.Software;
 import io.raftkv.ctl.hosts.Software.ProgramReport;
 import io.raftkv.ctl.playground.Playground.PlaygroundException;
@@ -12,7 +12,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** The program of one node of a playground. It runs where it lies on this machine, so its path is its mark. */
@@ -85,11 +84,9 @@ final class PlaygroundSoftware implements Software {
     }
 
     private static List<String> run(String script, String program, String configuration) {
-        try (Hosts here = new Hosts(Map.of(), entry -> Optional.empty())) {
-            return here.thisMachine()
-                    .run(HostCommand.of("sh", "-c", script, "examine", program, configuration))
-                    .lines();
-        }
+        return Host.here(Host.THIS_MACHINE)
+                .run(HostCommand.of("sh", "-c", script, "examine", program, configuration))
+                .lines();
     }
 
     @Override

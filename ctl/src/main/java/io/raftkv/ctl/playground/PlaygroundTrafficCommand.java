@@ -2,8 +2,10 @@ package io.raftkv.ctl.playground;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.GivenValue;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.AgentClient;
+import io.raftkv.ctl.client.Deadline;
 import io.raftkv.ctl.client.KeyQuery.WriteCondition;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.output.CtlException;
@@ -99,11 +101,7 @@ final class PlaygroundTrafficCommand extends CtlCommand {
     }
 
     private Duration parsedDuration() {
-        try {
-            return HumanDuration.parse(duration);
-        } catch (IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, "--duration: " + e.getMessage(), null, e);
-        }
+        return GivenValue.parse("--duration", () -> HumanDuration.parse(duration));
     }
 
     private static void acknowledged(String key, Invocation invocation) {
@@ -115,7 +113,7 @@ final class PlaygroundTrafficCommand extends CtlCommand {
      * One client that writes numbered keys, each until it is acknowledged, whatever happens to the cluster meanwhile.
      */
     static final class Traffic implements AutoCloseable {
-        private static final long PAUSE_AFTER_FAILURE_MILLIS = 20;
+        private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(20);
         private static final Duration LONGER_MAX = Duration.ofMinutes(2);
 
         private final List<AgentClient> agents;
@@ -154,20 +152,20 @@ final class PlaygroundTrafficCommand extends CtlCommand {
          *     failover may take longer than the duration, and its end is what the caller wants to see
          */
         Result write(String prefix, Duration duration, BooleanSupplier enough, Consumer<String> onAcknowledged) {
-            long startNanos = System.nanoTime();
-            long lastNanos = startNanos;
+            Deadline end = Deadline.in(duration);
+            Deadline latestEnd = Deadline.in(duration.plus(LONGER_MAX));
+            long lastNanos = System.nanoTime();
             long longestNanos = 0;
             long count = 0;
             int agent = 0;
-            while (isBefore(startNanos, duration)
-                    || (!enough.getAsBoolean() && isBefore(startNanos, duration.plus(LONGER_MAX)))) {
+            while (!end.isOver() || (!enough.getAsBoolean() && !latestEnd.isOver())) {
                 String key = String.format("%s%08d", prefix, count + 1);
                 byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
                 try {
                     agents.get(agent).put(bytes, bytes, WriteCondition.ALWAYS);
                 } catch (CtlException tryTheNext) {
                     agent = (agent + 1) % agents.size();
-                    pause();
+                    latestEnd.pause(PAUSE_AFTER_FAILURE);
                     continue;
                 }
                 long now = System.nanoTime();
@@ -178,18 +176,6 @@ final class PlaygroundTrafficCommand extends CtlCommand {
                 acknowledged = count;
             }
             return new Result(count, Duration.ofNanos(longestNanos));
-        }
-
-        private static boolean isBefore(long startNanos, Duration end) {
-            return System.nanoTime() - startNanos < end.toNanos();
-        }
-
-        private static void pause() {
-            try {
-                Thread.sleep(PAUSE_AFTER_FAILURE_MILLIS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.raftkv.ctl.playground;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.client.AgentClient;
+import io.raftkv.ctl.client.Deadline;
 import io.raftkv.ctl.client.EarlierAgents;
 import io.raftkv.ctl.client.Readmission;
 import io.raftkv.ctl.context.Context;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Waits until agents answer on {@code /ready} that they serve. */
@@ -21,13 +23,13 @@ final class Readiness {
 
     private final Playground playground;
     private final Duration atMost;
-    private final long deadlineNanos;
+    private final Deadline deadline;
 
     /** @param atMost from now on, for all nodes together */
     Readiness(Playground playground, Duration atMost) {
         this.playground = playground;
         this.atMost = atMost;
-        this.deadlineNanos = System.nanoTime() + atMost.toNanos();
+        this.deadline = Deadline.in(atMost);
     }
 
     /** @throws CtlException when the agent ended, or is not ready in time; with the end of its log */
@@ -66,7 +68,7 @@ final class Readiness {
                         node.id() + " runs, but the cluster went on without it: " + fence.get(),
                         Readmission.of(node.id()));
             }
-            if (System.nanoTime() > deadlineNanos) {
+            if (deadline.isOver()) {
                 throw new CtlException(
                         ExitCode.TIMEOUT,
                         node.id() + " is not ready after " + atMost.toSeconds() + "s" + endOfLog(node));
@@ -79,45 +81,37 @@ final class Readiness {
         return "; its log ends with\n" + playground.filesOf(node).endOfLog();
     }
 
-    static boolean isReady(PlaygroundNode node) {
+    /** @return empty as long as it does not answer */
+    private static <T> Optional<T> ask(PlaygroundNode node, Function<AgentClient, T> question) {
         Context itself = Context.of(node.id(), List.of(node.url()));
         try (AgentClient agent = AgentClient.of(itself, Optional.empty(), ANSWER_MAX)) {
-            return agent.isReady();
-        }
-    }
-
-    /** Why it will never be ready, however long anybody waits. */
-    private static Optional<String> fence(PlaygroundNode node) {
-        Context itself = Context.of(node.id(), List.of(node.url()));
-        try (AgentClient agent = AgentClient.of(itself, Optional.empty(), ANSWER_MAX)) {
-            return EarlierAgents.problems(agent.health()).stream()
-                    .filter(Readmission::isNeeded)
-                    .map(Readmission::fact)
-                    .findFirst();
+            return Optional.of(question.apply(agent));
         } catch (CtlException notYet) {
             return Optional.empty();
         }
     }
 
+    static boolean isReady(PlaygroundNode node) {
+        return ask(node, AgentClient::isReady).orElse(false);
+    }
+
+    /** Why it will never be ready, however long anybody waits. */
+    private static Optional<String> fence(PlaygroundNode node) {
+        return ask(node, AgentClient::health).map(EarlierAgents::problems).orElse(List.of()).stream()
+                .filter(Readmission::isNeeded)
+                .map(Readmission::fact)
+                .findFirst();
+    }
+
     private static boolean answers(PlaygroundNode node) {
-        Context itself = Context.of(node.id(), List.of(node.url()));
-        try (AgentClient agent = AgentClient.of(itself, Optional.empty(), ANSWER_MAX)) {
-            return node.id().equals(agent.health().nodeId());
-        } catch (CtlException notYet) {
-            return false;
-        }
+        return ask(node, agent -> node.id().equals(agent.health().nodeId())).orElse(false);
     }
 
     private boolean saysThatAllVote(PlaygroundNode node) {
-        Context itself = Context.of(node.id(), List.of(node.url()));
-        try (AgentClient agent = AgentClient.of(itself, Optional.empty(), ANSWER_MAX)) {
-            long voting = agent.nodes().nodes().stream()
-                    .filter(member -> "Voter".equals(member.suffrage()))
-                    .count();
-            return voting == playground.nodes().size();
-        } catch (CtlException notNow) {
-            return false;
-        }
+        long voting = ask(node, agent -> agent.nodes().nodes()).orElse(List.of()).stream()
+                .filter(member -> "Voter".equals(member.suffrage()))
+                .count();
+        return voting == playground.nodes().size();
     }
 
     private static void pause() {

@@ -50,7 +50,8 @@ final class PlaygroundTest {
 
         assertThat(playground.view()).extracting(NodeView::state).containsOnly(NodeState.RUNNING);
         assertThat(playground.view())
-                .extracting(view -> view.pid().orElseThrow())
+                .extracting(NodeView::pid)
+                .doesNotContainNull()
                 .doesNotHaveDuplicates();
     }
 
@@ -65,12 +66,12 @@ final class PlaygroundTest {
 
     @Test
     void shouldBeFoundByTheDataDirectoryOfANode() throws Exception {
-        Path data = playground.view().get(1).dataDir();
+        Path data = Path.of(playground.view().get(1).dataDir());
 
         Playground found = Playground.owning(data).orElseThrow();
-        found.startNode("node2");
+        found.start(found.node("node2"));
         assertThat(playground.view().get(1).state()).isEqualTo(NodeState.RUNNING);
-        found.stopNode("node2");
+        found.stop(List.of(found.node("node2")));
         assertThat(playground.view().get(1).state()).isEqualTo(NodeState.DOWN);
 
         assertThat(Playground.owning(temporary)).isEmpty();
@@ -128,8 +129,7 @@ final class PlaygroundTest {
     @Test
     void shouldLeaveNothingBehind() throws Exception {
         startAll();
-        List<Long> pids =
-                playground.view().stream().map(view -> view.pid().orElseThrow()).toList();
+        List<Long> pids = playground.view().stream().map(NodeView::pid).toList();
 
         playground.remove();
 
@@ -231,8 +231,7 @@ final class PlaygroundTest {
                 .filter(view -> view.id().equals(id))
                 .findFirst()
                 .orElseThrow()
-                .pid()
-                .orElseThrow();
+                .pid();
     }
 
     private void awaitState(String id, NodeState expected) throws Exception {
