@@ -21,6 +21,7 @@ final class CsvRows {
     private int delimiter;
     private long line;
     private long rowLine;
+    private long paddedLine;
 
     /** @param line the number of the first line */
     CsvRows(BufferedReader text, long line) {
@@ -46,6 +47,24 @@ final class CsvRows {
         return rowLine;
     }
 
+    /** The first line in which a cell without quotation marks has blanks around its text; 0 if there is none. */
+    long paddedLine() {
+        return paddedLine;
+    }
+
+    /** After the heading, where blanks mean nothing. */
+    void forgetPadding() {
+        paddedLine = 0;
+    }
+
+    private String finished(StringBuilder cell, boolean quoted) {
+        String text = cell.toString();
+        if (paddedLine == 0 && !quoted && !text.isBlank() && !text.equals(text.strip())) {
+            paddedLine = rowLine;
+        }
+        return text;
+    }
+
     private List<String> row() throws IOException {
         rowLine = line;
         int each = read();
@@ -57,7 +76,7 @@ final class CsvRows {
         boolean closed = false;
         while (each != END && each != '\n' && each != '\r') {
             if (isDelimiter(each)) {
-                cells.add(cell.toString());
+                cells.add(finished(cell, closed));
                 cell.setLength(0);
                 closed = false;
             } else if (each == '"' && cell.toString().isBlank() && !closed) {
@@ -74,7 +93,7 @@ final class CsvRows {
             read();
         }
         line++;
-        cells.add(cell.toString());
+        cells.add(finished(cell, closed));
         return cells;
     }
 

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -18,6 +19,9 @@ public record KeyRecord(byte[] key, byte[] value, long revision) {
 
     /** @throws IllegalArgumentException if it is not such an object */
     public static KeyRecord parse(JsonNode node) {
+        JsonNode value = node.path("value");
+        Check.argument(
+                !value.isNumber() && !value.isBoolean(), "the value %s is no string: put it in quotation marks", value);
         if (!node.isObject()
                 || !node.path("key").isTextual()
                 || !node.path("value").isTextual()) {
@@ -39,8 +43,8 @@ public record KeyRecord(byte[] key, byte[] value, long revision) {
     }
 
     private static byte[] decode(String text, String encoding) {
-        return switch (encoding) {
-            case "", "utf8" -> Utf8.encode(text);
+        return switch (encoding.strip().toLowerCase(Locale.ROOT)) {
+            case "", "utf8", "utf-8" -> Utf8.encode(text);
             case "base64" -> base64(text);
             default -> throw new IllegalArgumentException("unknown encoding '" + encoding + "'; use utf8 or base64");
         };

@@ -69,6 +69,13 @@ final class KvImportCommand extends CtlCommand {
             if (source instanceof CheckedFile checked) {
                 checked.losses().forEach(invocation::warn);
             }
+            if (change.dryRun()) {
+                source.skipped().forEach(reason -> invocation.warn("skipped " + reason));
+            }
+            if (count(source) == 0) {
+                invocation.warn(
+                        include == null ? name() + " has no keys" : "no file in " + name() + " matches " + include);
+            }
             Plan plan = new Plan(
                     "Import into " + invocation.context().name(),
                     List.of("write what is in " + name() + contents(source)),
@@ -115,11 +122,13 @@ final class KvImportCommand extends CtlCommand {
         return directory != null ? directory.toString() : file == null || file.equals("-") ? "stdin" : file;
     }
 
+    private static long count(RecordSource source) {
+        return source instanceof DirectorySource tree ? tree.fileCount() : ((CheckedFile) source).count();
+    }
+
     private static String contents(RecordSource source) {
-        String count = source instanceof DirectorySource tree
-                ? tree.fileCount() + " files, "
-                : source instanceof CheckedFile checked ? checked.count() + " keys, " : "";
-        return ": " + count + HumanSize.of(source.totalBytes());
+        return ": " + count(source) + (source instanceof DirectorySource ? " files, " : " keys, ")
+                + HumanSize.of(source.totalBytes());
     }
 
     private static ExitCode conclude(Invocation invocation, ImportSummary summary, CtlException stopped) {

@@ -37,7 +37,7 @@ interface RecordReader {
      */
     TransferRecord next() throws IOException;
 
-    /** What is in the text but cannot be imported; complete once {@link #next} returned {@code null}. */
+    /** What is in the text but cannot be imported, or may not be meant; complete once {@link #next} returned {@code null}. */
     default List<String> losses() {
         return List.of();
     }
@@ -163,12 +163,11 @@ interface RecordReader {
 
         /** Consul's HTTP interface and PowerShell begin the names of fields with a capital. */
         private static ObjectNode plain(ObjectNode fields) {
-            if (fields.has("key") || !fields.has("Key")) {
-                return fields;
-            }
             ObjectNode plain = Json.mapper().createObjectNode();
-            fields.fields()
-                    .forEachRemaining(field -> plain.set(field.getKey().toLowerCase(Locale.ROOT), field.getValue()));
+            fields.fields().forEachRemaining(field -> {
+                String name = field.getKey().toLowerCase(Locale.ROOT);
+                plain.set(name, fields.has(name) ? fields.get(name) : field.getValue());
+            });
             return plain;
         }
 
@@ -209,12 +208,14 @@ interface RecordReader {
             List<String> first = heading(row());
             // Excel writes the separator into a line of its own, and reads it there.
             this.heading = first.equals(List.of("sep=")) ? heading(row()) : first;
+            rows.forgetPadding();
             Optional<String> unknown =
                     heading.stream().filter(cell -> !COLUMNS.contains(cell)).findFirst();
             if (unknown.isPresent() && heading.containsAll(List.of("key", "value"))) {
                 throw fault(
                         name + ":" + rows.line(),
-                        "the column '" + unknown.get() + "' is none of " + String.join(", ", new TreeSet<>(COLUMNS)),
+                        "the column '" + unknown.get() + "' is none of " + String.join(", ", new TreeSet<>(COLUMNS))
+                                + "; delete it",
                         null);
             }
             if (new HashSet<>(heading).size() < heading.size() || !heading.containsAll(List.of("key", "value"))) {
@@ -256,6 +257,15 @@ interface RecordReader {
             } catch (IllegalArgumentException e) {
                 throw fault(origin, e.getMessage(), e);
             }
+        }
+
+        @Override
+        public List<String> losses() {
+            return rows.paddedLine() == 0
+                    ? List.of()
+                    : List.of(
+                            "blanks around a key or a value are part of it, first in " + name + ":" + rows.paddedLine()
+                                    + "; remove them, or put the cell in quotation marks if they are meant");
         }
 
         private List<String> row() throws IOException {

@@ -41,7 +41,7 @@ interface RecordSource extends Closeable {
         private static final long VALUE_BYTES_MAX = 64L << 20;
 
         private static final Pattern LEFT_BEHIND =
-                Pattern.compile("\\.DS_Store|Thumbs\\.db|desktop\\.ini|\\.~lock\\..*#|\\..+\\.sw[a-p]");
+                Pattern.compile("\\.DS_Store|Thumbs\\.db|desktop\\.ini|\\.~lock\\..*#|\\..+\\.sw[a-p]|.+~|#.+#|\\._.+");
 
         private record Found(Path file, String key) {}
 

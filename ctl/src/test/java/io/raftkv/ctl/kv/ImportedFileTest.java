@@ -64,6 +64,8 @@ final class ImportedFileTest {
             sep=;\\r\\nkey;value\\r\\na;1\\r\\n                                         | 1
             key, value\\na, "1"\\n                                                     | 1
             key,value\\na,1\\n,\\n ,\\n                                                 | 1
+            [{"key": "a", "value": "MQ==", "Encoding": "base64"}]                     | 1
+            [{"key": "a", "value": "1", "encoding": "UTF-8"}]                         | 1
             [{"Key": "a", "Value": "1"}]                                              | 1
             [{"Key": "a", "Value": "MQ==", "Encoding": "base64"}]                     | 1
             [{"key": "a", "value": "MQ\\\\n==\\\\n", "encoding": "base64"}]                 | 1
@@ -83,6 +85,29 @@ final class ImportedFileTest {
         assertThat(given("key,value,note\na,1,x\n", "kv", "import").err()).contains("the column 'note' is none of");
         assertThat(given("key,value\nport,1\nb,2\nport,3\n", "kv", "import").err())
                 .contains("the key port is there twice: stdin:2 and stdin:4");
+    }
+
+    @Test
+    void shouldSayWhatMayNotBeMeant() {
+        assertThat(given("key, value\na,1\nb, 2\n", "kv", "import").err()).contains("blanks around", "stdin:3");
+        assertThat(cluster.value("b")).isEqualTo(" 2");
+        assertThat(given("key,value\n", "kv", "import").err()).contains("stdin has no keys");
+    }
+
+    @Test
+    void shouldNameLeftoversOfEditorsAlreadyInThePlan() throws Exception {
+        Path tree = Files.createDirectory(home.resolve("tree"));
+        for (String name : List.of("a", "a~", "#a#", "._a", ".DS_Store")) {
+            Files.writeString(tree.resolve(name), "1");
+        }
+
+        CtlRun plan = run("kv", "import", "--dir", tree.toString(), "--dry-run");
+
+        assertThat(plan.out()).contains("1 files");
+        assertThat(plan.err()).contains("skipped a~", "skipped #a#", "skipped ._a", "skipped .DS_Store");
+        assertThat(run("kv", "import", "--dir", tree.toString(), "--include", "*.POM")
+                        .err())
+                .contains("matches *.POM");
     }
 
     /** The file is what etcdctl 3.4 printed. */
@@ -204,7 +229,7 @@ final class ImportedFileTest {
         CtlRun run = run("kv", "import", input("02-bad-last-line.ndjson"));
 
         assertThat(run.code()).isEqualTo(ExitCode.USAGE);
-        assertThat(run.err()).contains("02-bad-last-line.ndjson:1002: not an object with the strings key and value");
+        assertThat(run.err()).contains("02-bad-last-line.ndjson:1002: the value 1 is no string");
         assertThat(cluster.keyCount()).isZero();
     }
 
