@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
  */
 public final class Values {
     private static final Pattern SIZE = Pattern.compile("(\\d{1,18}(?:\\.\\d{1,9})?)\\s*([A-Za-z]*)");
-    private static final Pattern GROUPED_SIZE = Pattern.compile("([1-9]\\d{0,2}\\.\\d{3})\\s*([A-Za-z]*)");
+    private static final Pattern GROUPED_SIZE = Pattern.compile("([1-9]\\d{0,2}[.,]\\d{3})\\s*([A-Za-z]*)");
     private static final Pattern DURATION_PART = Pattern.compile("\\s*(\\d{1,12})\\s*([A-Za-z]+)");
     private static final Pattern NODE_ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
     private static final BigDecimal LONG_MAX = BigDecimal.valueOf(Long.MAX_VALUE);
@@ -131,7 +131,7 @@ public final class Values {
         if (!matcher.matches()) {
             return Optional.empty();
         }
-        String number = matcher.group(1);
+        String number = matcher.group(1).replace(',', '.');
         String fraction = number.endsWith("0")
                 ? new BigDecimal(number).stripTrailingZeros().toPlainString()
                 : number + "0";

@@ -14,9 +14,13 @@ public final class HumanSize {
      * {@code 20MiB} and {@code 20M} are in powers of 1024, {@code 20MB} in powers of 1000.
      *
      * @return bytes
-     * @throws IllegalArgumentException if the text is not a number with a unit up to TiB
+     * @throws IllegalArgumentException if the text is not a number with a unit up to TiB, or is one like {@code 1.000 MB}
      */
     public static long parse(String text) {
+        Check.argument(
+                !text.strip().matches("[1-9]\\d{0,2}[.,]\\d{3}\\D*"),
+                "'%s' can mean two things; write it without a separator of thousands, or in a smaller unit",
+                text);
         try {
             Check.argument(!text.strip().matches("\\d*"), "a number without a unit");
             return Values.sizeBytes(text);

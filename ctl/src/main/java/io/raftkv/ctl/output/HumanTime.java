@@ -20,7 +20,12 @@ public final class HumanTime {
 
     private static final Pattern DAY =
             Pattern.compile("(?:(?i:(today|yesterday)) +)?((?:[01]?\\d|2[0-3]):[0-5]\\d(?::[0-5]\\d)?)");
-    private static final Pattern DOTTED = Pattern.compile("^(\\d\\d)\\.(\\d\\d)\\.(\\d{4}) +(\\d\\d:)");
+    private static final Pattern DOTTED = Pattern.compile("^(\\d\\d)\\.(\\d\\d)\\.(\\d{4}),? +(\\d\\d:)");
+
+    /** A day, a month or an hour of one digit. */
+    private static final Pattern SHORT =
+            Pattern.compile("(?<![\\d:+-])\\d(?=\\.\\d\\d?\\.\\d{4}|\\.\\d{4},? |:\\d\\d)");
+
     private static final Pattern DATE_AND_TIME = Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)(?:[Tt]| +)(\\d\\d:[\\d:.]+)"
             + " *((?i:|z|utc|gmt)|[+-]\\d\\d(?::?\\d\\d(?::\\d\\d)?)?)");
 
@@ -37,7 +42,7 @@ public final class HumanTime {
         if (age.matches()) {
             return before(now, age.group(1));
         }
-        String iso = iso(dated(given, LocalDateTime.ofInstant(now, zone)));
+        String iso = iso(dated(SHORT.matcher(given).replaceAll("0$0"), LocalDateTime.ofInstant(now, zone)));
         try {
             return OffsetDateTime.parse(iso).toInstant();
         } catch (DateTimeException withoutZone) {
@@ -49,7 +54,7 @@ public final class HumanTime {
     private static String dated(String given, LocalDateTime now) {
         Matcher day = DAY.matcher(given);
         if (day.matches()) {
-            LocalTime time = LocalTime.parse(day.group(2).indexOf(':') == 1 ? '0' + day.group(2) : day.group(2));
+            LocalTime time = LocalTime.parse(day.group(2));
             boolean yesterday = "yesterday".equalsIgnoreCase(day.group(1))
                     || day.group(1) == null && time.isAfter(now.toLocalTime());
             return now.toLocalDate().minusDays(yesterday ? 1 : 0) + "T" + time;

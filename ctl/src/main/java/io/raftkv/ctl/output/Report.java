@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -114,7 +116,9 @@ public final class Report {
 
     /** @param columns of the terminal, asked at most once */
     List<String> text(boolean wide, Palette palette, IntSupplier columns) {
-        boolean breaks = parts.stream().anyMatch(Prose.class::isInstance);
+        boolean breaks = parts.stream()
+                .anyMatch(part -> part instanceof Prose
+                        || part instanceof Rows rows && !rows.table().spare.isEmpty());
         Page page = new Page(wide, palette, breaks ? columns.getAsInt() : Integer.MAX_VALUE);
         List<String> lines = new ArrayList<>();
         for (Part part : parts) {
@@ -167,7 +171,7 @@ public final class Report {
         @Override
         public void addTo(List<String> lines, Page page) {
             boolean nothing = table.isEmpty() && !ofNothing.isEmpty();
-            lines.addAll(nothing ? List.of(ofNothing) : table.lines(page.wide(), page.palette()));
+            lines.addAll(nothing ? List.of(ofNothing) : table.lines(page));
         }
     }
 
@@ -196,6 +200,8 @@ public final class Report {
 
         private final List<Column> columns;
         private final List<List<Cell>> rows = new ArrayList<>();
+
+        private List<String> spare = List.of();
 
         private Table(List<Column> columns) {
             this.columns = List.copyOf(columns);
@@ -246,6 +252,12 @@ public final class Report {
             return this;
         }
 
+        /** Columns that are left out, in this order, until the table fits into a terminal. The wide form has them. */
+        public Table sparing(String... headings) {
+            spare = List.of(headings);
+            return this;
+        }
+
         private boolean isRemark(List<Cell> row) {
             return row.size() < columns.size();
         }
@@ -256,6 +268,11 @@ public final class Report {
 
         /** The lines without trailing blanks; only the headings when there are no rows. */
         public List<String> lines(boolean wide, Palette palette) {
+            return lines(new Page(wide, palette, Integer.MAX_VALUE));
+        }
+
+        private List<String> lines(Page page) {
+            Palette palette = page.palette();
             int[] widths = new int[columns.size()];
             for (int i = 0; i < widths.length; i++) {
                 widths[i] = DisplayWidth.of(columns.get(i).heading());
@@ -266,28 +283,39 @@ public final class Report {
                     }
                 }
             }
+            List<Integer> shown = shown(widths, page);
             List<String> lines = new ArrayList<>(rows.size() + 1);
             List<Cell> headings = columns.stream()
                     .map(column -> new Cell(column.heading(), Style.STRONG))
                     .toList();
-            lines.add(line(headings, widths, wide, palette));
+            lines.add(line(headings, widths, shown, palette));
             for (List<Cell> row : rows) {
                 lines.add(
                         isRemark(row)
                                 ? palette.paint(row.get(0).text(), row.get(0).style())
-                                : line(row, widths, wide, palette));
+                                : line(row, widths, shown, palette));
             }
             return lines;
         }
 
-        private String line(List<Cell> cells, int[] widths, boolean wide, Palette palette) {
+        private List<Integer> shown(int[] widths, Page page) {
+            List<Integer> shown = IntStream.range(0, widths.length)
+                    .filter(i -> page.wide() || !columns.get(i).wideOnly())
+                    .boxed()
+                    .collect(Collectors.toCollection(ArrayList::new));
+            for (String heading : page.wide() ? List.<String>of() : spare) {
+                if (shown.stream().mapToInt(i -> widths[i] + GAP.length()).sum() - GAP.length() > page.columns()) {
+                    shown.removeIf(i -> columns.get(i).heading().equals(heading));
+                }
+            }
+            return shown;
+        }
+
+        private String line(List<Cell> cells, int[] widths, List<Integer> shown, Palette palette) {
             StringBuilder line = new StringBuilder();
             int pending = 0; // blanks are written only when something follows them
             boolean first = true;
-            for (int i = 0; i < cells.size(); i++) {
-                if (columns.get(i).wideOnly() && !wide) {
-                    continue;
-                }
+            for (int i : shown) {
                 if (!first) {
                     pending += GAP.length();
                 }

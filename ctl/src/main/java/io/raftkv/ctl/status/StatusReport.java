@@ -22,7 +22,8 @@ final class StatusReport {
     /** The one screen: headline, one row per node, what is wrong. */
     static Report status(ClusterStatus status) {
         Report report = Report.of("ClusterStatus", status)
-                .line(
+                .sentence(
+                        "CLUSTER ".length(),
                         Cell.of("CLUSTER ", Style.STRONG),
                         Cell.of(status.name(), Style.STRONG),
                         status.clusterId() == null ? "" : " (" + shortId(status.clusterId()) + ")",
@@ -121,7 +122,7 @@ final class StatusReport {
                     node.address(),
                     node.http());
         }
-        return table;
+        return table.sparing("WAL", "APPLIED", "UPTIME", "VERSION", "DISK", "LAG");
     }
 
     private static Style style(Verdict verdict) {

@@ -274,6 +274,6 @@ public final class TopCommand extends CtlCommand {
                 .mapToDouble(Double::doubleValue)
                 .sum();
         return report.line(Cell.of(paces.cluster(), Style.STRONG), "  " + Math.round(all) + " operations/s")
-                .table(table);
+                .table(table.sparing("LOG", "HITS", "ROLE", "LAG", "ERR/S", "P99"));
     }
 }

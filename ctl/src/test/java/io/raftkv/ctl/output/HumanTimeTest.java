@@ -37,6 +37,8 @@ final class HumanTimeTest {
         "14:30, 2026-12-16T13:30:00Z",
         "today 03:00, 2026-12-17T02:00:00Z",
         "yesterday 14:30:05, 2026-12-16T13:30:05Z",
+        "1.2.2026 9:30, 2026-02-01T08:30:00Z",
+        "2026-12-01 9:30:05.5, 2026-12-01T08:30:05.500Z",
         "21.12.2026 14:30, 2026-12-21T13:30:00Z",
     })
     void shouldReadWhatPeopleWrite(String text, Instant expected) {

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.ctl.output.Console.Screen;
 import io.raftkv.ctl.output.Output.OutputFormat;
@@ -16,6 +17,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -160,5 +162,26 @@ final class OutputTest {
         assertThat(text(out)).isEqualTo("bad\n");
         assertThat(text(err)).isEqualTo("warning: bad\n");
         assertThat(progress.isMoving()).isFalse();
+    }
+
+    @Test
+    void shouldLeaveOutSpareColumnsUntilATableFits() {
+        Report.Table table = Report.Table.withHeadings("NODE", "WAL", "STATE", "DISK")
+                .row("kv-1.frankfurt.example", "1.2GiB", "up", "41%")
+                .sparing("WAL", "DISK");
+
+        output(OutputFormat.TABLE, false, 35).print(Report.of("Nodes", "none").table(table));
+        output(OutputFormat.WIDE, false, 35).print(Report.of("Nodes", "none").table(table));
+
+        assertThat(text(out)).contains("kv-1.frankfurt.example  up     41%", "1.2GiB");
+    }
+
+    @Test
+    void shouldRefuseASizeThatCanMeanTwoThings() {
+        for (String size : List.of("1.000 MB", "1,000MB", "20.480KiB")) {
+            assertThatThrownBy(() -> HumanSize.parse(size)).hasMessageContaining("can mean two things");
+        }
+        assertThat(HumanSize.parse("1.5MB")).isEqualTo(1_500_000);
+        assertThat(HumanSize.parse("0.125MB")).isEqualTo(125_000);
     }
 }
