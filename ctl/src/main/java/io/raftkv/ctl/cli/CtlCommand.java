@@ -1,6 +1,7 @@
 package io.raftkv.ctl.cli;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.context.HomePath;
 import io.raftkv.ctl.hosts.Host.Redaction;
 import java.io.IOException;
 import java.lang.annotation.ElementType;
@@ -31,7 +32,11 @@ public abstract class CtlCommand implements Callable<Integer> {
             if (CommandWords.change(spec)) {
                 root.audit(invocation.audit(CommandWords.of(spec)), invocation);
             }
-            return run(invocation).value();
+            try {
+                return run(invocation).value();
+            } finally {
+                HomePath.warn(invocation::warn);
+            }
         }
     }
 

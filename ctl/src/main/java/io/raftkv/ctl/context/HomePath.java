@@ -2,12 +2,18 @@ package io.raftkv.ctl.context;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /**
  * A path as people write it. A shell puts the home directory in the place of {@code ~} only at the beginning of a word, so
  * it arrives here in {@code --to=~/x}, in variables and in files.
  */
 public final class HomePath {
+    /** Paths are read in many places that cannot speak to the user. */
+    private static final Set<String> WARNINGS = ConcurrentHashMap.newKeySet();
+
     private HomePath() {}
 
     public static Path of(String text) {
@@ -19,8 +25,26 @@ public final class HomePath {
      * directory: what lies there is found.
      */
     public static String text(String text) {
-        boolean meansHome = text.equals("~") || text.startsWith("~/");
-        return meansHome && !Files.exists(Path.of(text)) ? home() + text.substring(1) : text;
+        return text(text, Path.of("").toAbsolutePath());
+    }
+
+    static String text(String text, Path workingDirectory) {
+        if (!text.equals("~") && !text.startsWith("~/")) {
+            return text;
+        }
+        String meant = home() + text.substring(1);
+        Path literal = workingDirectory.resolve(text);
+        if (!Files.exists(literal)) {
+            return meant;
+        }
+        WARNINGS.add(text + " was taken for " + literal + ", which exists, and not for " + meant
+                + "; move it there, and always write that directory as ./~, because ~ alone is your home directory");
+        return text;
+    }
+
+    /** Tells, once each, which paths were found in a directory called {@code ~}. */
+    public static void warn(Consumer<String> user) {
+        WARNINGS.stream().filter(WARNINGS::remove).forEach(user);
     }
 
     private static String home() {
