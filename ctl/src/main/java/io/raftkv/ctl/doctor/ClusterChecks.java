@@ -392,7 +392,9 @@ final class ClusterChecks {
                     null,
                     "the repository " + location.name() + " cannot be read: " + ProblemWords.of(e),
                     "nobody knows whether its backups are there",
-                    "raftkvctl repo check --repo " + location.name(),
+                    // What cannot be opened cannot be checked either.
+                    (e instanceof CtlException known ? known.remedy() : Optional.<String>empty())
+                            .orElse("raftkvctl repo check --repo " + location.name()),
                     "repository"));
         }
         return true;

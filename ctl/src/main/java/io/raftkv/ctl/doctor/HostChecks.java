@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
 
 /** What the machines say, also that of a node which does not start. */
 final class HostChecks {
@@ -32,6 +34,11 @@ final class HostChecks {
     private static final Duration CHOWN_MAX = Duration.ofMinutes(5);
     private static final Duration START_MAX = Duration.ofMinutes(5);
     private static final Pattern LISTENER = Pattern.compile("(\\d+) (\\d+) (.+)");
+    private static final Pattern OLD = Pattern.compile("(-?\\d{1,15}) (\\d{1,15}) (.+)");
+
+    /** The agent begins with the file or the variable that is wrong. */
+    private static final Pattern OF_CONFIGURATION = Pattern.compile("(\\S+\\.ya?ml|\\S+:\\d+|RAFTKV_\\w+): .*");
+
     /** Disks that can tell how they are; volumes made of them cannot. */
     private static final Pattern DEVICE = Pattern.compile("\\bdev(?:ice)? ((?:sd|hd|nvme)[a-z0-9]+)");
 
@@ -87,6 +94,17 @@ final class HostChecks {
             return;
         }
         NodeEntry entry = entry();
+        Optional<String> first = obstacle(entry);
+        if (first.isPresent()) {
+            complaints.add(Complaint.failure(
+                    "SERVICE_DOWN",
+                    id,
+                    evidence,
+                    "a start alone will not help",
+                    first.get() + "; then: raftkvctl node start " + id,
+                    "ServiceDown"));
+            return;
+        }
         complaints.add(Complaint.failure(
                         "SERVICE_DOWN",
                         id,
@@ -99,6 +117,19 @@ final class HostChecks {
                         () -> invocation.hosts().service(entry).start(START_MAX)));
     }
 
+    /** What a person has to do before the service can be started. */
+    private Optional<String> obstacle(NodeEntry entry) {
+        return node.host()
+                .filter(host -> host.fact("LoadState").filter("masked"::equals).isPresent())
+                .map(host ->
+                        "somebody has masked it: " + host.byHand().apply("systemctl unmask " + entry.serviceName()))
+                .or(() -> node.lastWords()
+                        .filter(words -> words.remedy().isEmpty())
+                        .map(words -> OF_CONFIGURATION.matcher(words.cause()))
+                        .filter(Matcher::matches)
+                        .map(wrong -> "correct " + wrong.group(1) + " on its machine"));
+    }
+
     /** Whether no other member has its data. */
     private boolean isAlone() {
         return invocation.context().nodes().size() < 2;
@@ -109,18 +140,7 @@ final class HostChecks {
     }
 
     private void machine(HostFacts host) {
-        host.number("old_kib")
-                .ifPresent(kib -> complaints.add(Complaint.warning(
-                        "OLD_DATA",
-                        id,
-                        "its disk fills up, and " + HumanSize.of(kib << 10) + " of that is data that was set aside",
-                        "procedures keep what a node had before, and nobody deletes it",
-                        host.byHand()
-                                        .apply("rm -r"
-                                                + host.fact("old_paths")
-                                                        .map(paths -> ' ' + paths)
-                                                        .orElse("")) + "   # if nobody needs it any more",
-                        "DataDiskFillsIn4Hours")));
+        oldData(host);
         host.fact("disk_error").ifPresent(line -> diskError(host, line));
         host.number("inodes")
                 .filter(percent -> percent >= INODES_PERCENT)
@@ -139,6 +159,33 @@ final class HostChecks {
                         "InstanceRestarting"))));
         owner(host);
         memory(host);
+    }
+
+    private void oldData(HostFacts host) {
+        List<Matcher> found = IntStream.iterate(1, number -> number + 1)
+                .mapToObj(number -> OLD.matcher(host.fact("old" + number).orElse("")))
+                .takeWhile(Matcher::matches)
+                .toList();
+        if (found.isEmpty()) {
+            return;
+        }
+        String oldest = found.get(0).group(3);
+        String each = found.stream()
+                .map(old -> old.group(3) + " (" + HumanSize.of(Long.parseLong(old.group(2)) << 10) + ", "
+                        + HumanDuration.of(Duration.ofSeconds(Math.max(0, Long.parseLong(old.group(1))))) + " old)")
+                .collect(Collectors.joining(", "));
+        complaints.add(Complaint.warning(
+                "OLD_DATA",
+                id,
+                "its disk fills up, and has data that was set aside: " + each,
+                "procedures keep what a node had before, and nobody deletes it",
+                host.byHand()
+                                .apply("rm -r "
+                                        + (oldest.matches("[\\w./:-]+")
+                                                ? oldest
+                                                : "'" + oldest.replace("'", "'\\''") + "'"))
+                        + "   # the oldest, if nobody needs it any more",
+                "DataDiskFillsIn4Hours"));
     }
 
     private void diskError(HostFacts host, String line) {

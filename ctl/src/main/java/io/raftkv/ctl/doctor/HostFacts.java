@@ -36,18 +36,19 @@ record HostFacts(
             uptime=$(cut -d . -f 1 /proc/uptime)
             echo "uptime=$uptime"
             awk -v processors="$(nproc)" '{ printf "load=%d\\nload15=%d\\n", $1 / processors, $3 / processors }' /proc/loadavg
-            systemctl show --property=User,MemoryMax,NRestarts,ActiveEnterTimestampMonotonic "$unit" 2>/dev/null
+            systemctl show --property=User,LoadState,MemoryMax,NRestarts,ActiveEnterTimestampMonotonic "$unit" 2>/dev/null
             for port in "$@"; do
                 ss -Hltnp "sport = :$port" 2>/dev/null |
                     sed -n "s/.*users:((\\"\\([^\\"]*\\)\\",pid=\\([0-9]*\\).*/listener=$port \\2 \\1/p"
             done | head -n 1
             [ -e "$data" ] || exit 0
             df --output=ipcent,target "$data" | sed -n 's/^ *\\([0-9]*\\)% */inodes=\\1\\nmount=/p'
-            # What procedures set aside beside the data, and nobody deletes; of interest once the disk fills up.
+            # What procedures set aside, with seconds and KiB, the oldest first; of interest once the disk fills up.
             [ "$(df --output=pcent "$data" | tr -dc 0-9)" -lt 80 ] ||
-                du -sk "$data".backup.* "$data".removed.* "$data".aborted-* 2>/dev/null | sort -rn | awk '
-                    { kib += $1; sub(/^[0-9]+\\t/, ""); paths = paths " " $0 }
-                    END { if (kib) printf "old_kib=%d\\nold_paths=%s\\n", kib, paths }'
+                for old in "$data".backup.* "$data".removed.* "$data".aborted-* \\
+                    "$data"/set-aside/*.backup.* "$data"/set-aside/*.removed.* "$data"/set-aside/*.aborted-*; do
+                    [ ! -d "$old" ] || echo "$(($(date +%s) - $(stat -c %Z "$old"))) $(du -sk "$old" | cut -f 1) $old"
+                done | sort -rn | awk '{ print "old" NR "=" $0 }'
             disk=$(df --output=source "$data" | tail -n 1)
             disks=$(echo $(basename "$disk"; lsblk -nrso NAME "$disk" 2>/dev/null) | tr ' ' '|')
             dmesg 2>/dev/null | awk -v now="$uptime" -v disks="[ (]($disks)[,) ]" -F '[][]' '

@@ -241,10 +241,8 @@ final class ChecksTest {
                 .isEmpty();
 
         Map<String, String> troubled = Map.of(
-                "old_kib",
-                "3000000",
-                "old_paths",
-                "/var/lib/raftkv.backup.1",
+                "old1",
+                "86400 3000000 /var/lib/raftkv.backup.1",
                 "inodes",
                 "95",
                 "NRestarts",
@@ -271,16 +269,53 @@ final class ChecksTest {
         assertThat(complaints.get(0).evidence()).contains("8080", "nginx");
     }
 
-    @Test
-    void shouldGiveDataToItsOwnerBeforeTheServiceIsStarted(@TempDir Path directory) throws IOException {
+    private static Invocation invocation(Path directory) throws IOException {
         Path contexts = Files.writeString(directory.resolve("contexts.yaml"), """
                 current_context: lab
                 contexts:
                 - name: lab
                   nodes: [{id: node1, http: "http://node1:8080"}]
                 """);
-        Invocation invocation =
-                new Invocation(null, new GlobalOptions(), Map.of("RAFTKVCTL_CONFIG", contexts.toString()), null);
+        return new Invocation(null, new GlobalOptions(), Map.of("RAFTKVCTL_CONFIG", contexts.toString()), null);
+    }
+
+    @Test
+    void shouldNameEachOldDirectoryAndDeleteOne() {
+        Map<String, String> host =
+                Map.of("old1", "864000 2048 /srv/my data.backup.1", "old2", "7200 1024 /srv/my data.removed.2");
+
+        Complaint old = HostChecks.of(null, node(true, HEALTHY, host, ServiceStatus.State.RUNNING))
+                .get(0);
+
+        assertThat(old.evidence()).contains(".backup.1 (2.0MiB, 10d old)", ".removed.2 (1.0MiB, 2h old)");
+        assertThat(old.remedy()).startsWith("ssh node1 rm -r '/srv/my data.backup.1'   #");
+    }
+
+    @Test
+    void shouldOfferNoStartThatCannotWork(@TempDir Path directory) throws IOException {
+        NodeFacts masked = node(false, HEALTHY, Map.of("LoadState", "masked"), ServiceStatus.State.STOPPED);
+        ExitReason words = new ExitReason("/etc/raftkv/config.yaml:14: storage_x: unknown key", Optional.empty());
+        NodeFacts misconfigured = new NodeFacts(
+                masked.status(),
+                masked.figures(),
+                masked.recent(),
+                masked.config(),
+                masked.service(),
+                Optional.of(words),
+                Optional.empty());
+
+        Complaint first = HostChecks.of(invocation(directory), masked).get(0);
+        Complaint second = HostChecks.of(invocation(directory), misconfigured).get(0);
+
+        assertThat(first.remedy()).contains("ssh node1 systemctl unmask raftkv; then: raftkvctl node start node1");
+        assertThat(second.remedy()).startsWith("correct /etc/raftkv/config.yaml:14");
+        assertThat(List.of(first, second))
+                .allMatch(complaint -> complaint.cure().isEmpty());
+    }
+
+    @Test
+    void shouldGiveDataToItsOwnerBeforeTheServiceIsStarted(@TempDir Path directory) throws IOException {
+        Invocation invocation = invocation(directory);
         Map<String, String> host = Map.of("User", "raftkv", "owner", "root", "foreign", "/var/lib/raftkv/1.wal");
 
         List<Complaint> complaints = HostChecks.of(invocation, node(false, HEALTHY, host, ServiceStatus.State.FAILED));
