@@ -1,7 +1,9 @@
 package io.raftkv.ctl.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
 import io.raftkv.ctl.client.Requests.ClusterGuard;
 import io.raftkv.ctl.client.SocketTransport.HttpCall;
 import io.raftkv.ctl.client.SocketTransport.HttpReply;
@@ -9,6 +11,7 @@ import io.raftkv.ctl.context.Context.TlsFiles;
 import io.raftkv.ctl.context.RepositoryAddress;
 import io.raftkv.ctl.output.CtlException;
 import java.io.Closeable;
+import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -36,6 +39,11 @@ public final class PrometheusClient implements Closeable {
 
     /** @param url as a browser takes it, also with a path and with {@code user:password@}; or only a host or a port */
     public PrometheusClient(String url, TlsFiles tls, Duration timeout) {
+        this(url, Optional.empty(), tls, timeout);
+    }
+
+    /** @param login {@code user:password}, in place of that in the URL */
+    public PrometheusClient(String url, Optional<String> login, TlsFiles tls, Duration timeout) {
         Matcher parts = URL.matcher(url.strip().replaceFirst("^:?(\\d{1,5})$", "localhost:$1"));
         if (!parts.matches()) {
             // Without the text, which may hold a password.
@@ -47,17 +55,19 @@ public final class PrometheusClient implements Closeable {
                 : parts.group(1) == null ? "9090" : scheme.equalsIgnoreCase("https") ? "443" : "80";
         this.endpoint = Endpoint.parse(scheme + "://" + parts.group(3) + ":" + port);
         this.path = parts.group(5) == null ? "" : parts.group(5).replaceAll("/+$", "");
-        this.headers = parts.group(2) == null ? Map.of() : login(parts.group(2));
+        this.headers = login.or(() -> Optional.ofNullable(parts.group(2)).map(PrometheusClient::decoded))
+                .map(text -> Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8)))
+                .map(text -> Map.of("Authorization", "Basic " + text))
+                .orElse(Map.of());
         this.transport = new SocketTransport(new TlsSockets(tls));
         this.requests =
                 new Requests(List.of(endpoint), transport, new ClusterGuard(Optional.empty()), Optional.empty());
         this.timeout = timeout;
     }
 
-    private static Map<String, String> login(String text) {
+    private static String decoded(String text) {
         try {
-            byte[] plain = RepositoryAddress.decoded(text).getBytes(StandardCharsets.UTF_8);
-            return Map.of("Authorization", "Basic " + Base64.getEncoder().encodeToString(plain));
+            return RepositoryAddress.decoded(text);
         } catch (IllegalArgumentException e) {
             throw new CtlException(ExitCode.USAGE, "a percent sign in a URL is written as %25", EXAMPLE, e);
         }
@@ -87,13 +97,34 @@ public final class PrometheusClient implements Closeable {
     }
 
     private JsonNode data(String target) {
-        HttpReply reply = requests.send(new HttpCall("GET", path + target, headers, new byte[0]), timeout);
-        JsonNode answer = requests.json(reply, JsonNode.class);
+        JsonNode answer;
+        try {
+            HttpReply reply = requests.send(new HttpCall("GET", path + target, headers, new byte[0]), timeout);
+            answer = Json.mapper().readTree(reply.body());
+        } catch (IOException notJson) {
+            answer = MissingNode.getInstance();
+        } catch (CtlException e) {
+            throw Requests.isMistrust(e) ? e : ofPrometheus(e);
+        }
         if (!"success".equals(answer.path("status").asText())) {
-            throw new CtlException(
-                    ExitCode.FAILURE, url() + " does not answer like a Prometheus server", "--prometheus URL");
+            throw new CtlException(ExitCode.FAILURE, url() + " does not answer like a Prometheus server", EXAMPLE);
         }
         return answer.path("data");
+    }
+
+    /** The remedies that come with it are about agents. */
+    private CtlException ofPrometheus(CtlException e) {
+        return e.exitCode() == ExitCode.ACCESS_DENIED
+                ? new CtlException(
+                        e.exitCode(),
+                        url() + (headers.isEmpty() ? " wants a login" : " refuses this login"),
+                        "--login-file FILE, with USER:PASSWORD in it",
+                        e)
+                : new CtlException(
+                        e.exitCode(),
+                        "Prometheus at " + url() + ": " + e.getMessage(),
+                        "is it running there, below that path? " + EXAMPLE,
+                        e);
     }
 
     private static List<JsonNode> items(JsonNode array) {

@@ -15,6 +15,7 @@ import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.output.Report.Cell;
+import io.raftkv.disk.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,16 +90,26 @@ public final class MonitorCommand extends GroupCommand {
                 description = "The Prometheus server (default: ${DEFAULT-VALUE}).")
         private String prometheus = "http://localhost:9090";
 
+        @Option(
+                names = "--login-file",
+                paramLabel = "FILE",
+                description = "File with USER:PASSWORD, if Prometheus wants a login.")
+        private Path loginFile;
+
         private record Check(String prometheus, int members, int alerts, List<String> problems) {}
 
         @Override
-        protected ExitCode run(Invocation invocation) {
+        protected ExitCode run(Invocation invocation) throws IOException {
+            if (prometheus.matches("(?:\\w+://)?+[^/]*:.*@.*")) {
+                invocation.warn("other users can read the password in the list of processes: use --login-file");
+            }
+            Optional<String> login = login();
             ClusterStatus status = invocation.survey().take();
             List<String> problems = new ArrayList<>();
             List<String> alerts = MonitoringFiles.alerts();
             String url;
             try (PrometheusClient client =
-                    new PrometheusClient(prometheus, invocation.context().tls(), invocation.timeout())) {
+                    new PrometheusClient(prometheus, login, invocation.context().tls(), invocation.timeout())) {
                 url = client.url();
                 List<JsonNode> rules = client.alertingRules();
                 compareTargets(status, client.targets(), rules, problems);
@@ -107,6 +118,9 @@ public final class MonitorCommand extends GroupCommand {
             int members = (int) status.nodes().stream()
                     .filter(node -> node.suffrage() != null)
                     .count();
+            if (members == 0) {
+                problems.add("no node says who the members are, so no target was checked: raftkvctl status");
+            }
             Report report = Report.of("MonitoringCheck", new Check(url, members, alerts.size(), problems))
                     .line(
                             problems.isEmpty() ? Cell.of("complete", Style.GOOD) : Cell.of("incomplete", Style.BAD),
@@ -114,6 +128,17 @@ public final class MonitorCommand extends GroupCommand {
             problems.forEach(problem -> report.line("  - ", problem));
             invocation.print(report);
             return problems.isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY;
+        }
+
+        private Optional<String> login() throws IOException {
+            if (loginFile == null) {
+                return Optional.empty();
+            }
+            String login = TextFile.read(loginFile).strip();
+            if (!login.matches("[^:\\n]+:.*")) {
+                throw new CtlException(ExitCode.USAGE, loginFile + " has to hold one line: USER:PASSWORD");
+            }
+            return Optional.of(login);
         }
 
         private static void compareTargets(
