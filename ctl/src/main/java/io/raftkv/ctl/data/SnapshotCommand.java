@@ -8,6 +8,7 @@ import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.Plan;
+import io.raftkv.ctl.cluster.AtOnce;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.SourceNode;
 import io.raftkv.ctl.context.NodeEntry;
@@ -16,6 +17,8 @@ import io.raftkv.ctl.data.SnapshotCommand.SnapshotCreateCommand;
 import io.raftkv.ctl.data.SnapshotCommand.SnapshotDiffCommand;
 import io.raftkv.ctl.data.SnapshotCommand.SnapshotInspectCommand;
 import io.raftkv.ctl.data.SnapshotCommand.SnapshotListCommand;
+import io.raftkv.ctl.hosts.Host;
+import io.raftkv.ctl.hosts.HostCommand;
 import io.raftkv.ctl.hosts.OfflineAgent;
 import io.raftkv.ctl.hosts.OfflineAgent.AgentProgram;
 import io.raftkv.ctl.output.CtlException;
@@ -29,16 +32,22 @@ import io.raftkv.ctl.output.Report.Table;
 import io.raftkv.ctl.output.Report.Table.Column;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.snapshot.FoundSnapshot;
+import io.raftkv.snapshot.ManifestFile;
+import io.raftkv.snapshot.PublishedSnapshot;
+import io.raftkv.snapshot.SnapshotInvalidException;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.snapshot.SnapshotStore;
 import io.raftkv.snapshot.SnapshotVerification;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -209,17 +218,30 @@ public final class SnapshotCommand extends GroupCommand {
     @Command(
             name = "list",
             description = {
-                "List the snapshots in the data directories of this machine.",
-                "This covers every local node of the context, or one data directory. The agents need not be running."
+                "List the snapshots of the nodes, on this machine and over ssh.",
+                "This covers every node of the context, or one data directory here. The agents need not be running."
             })
     static final class SnapshotListCommand extends CtlCommand {
+        /** Of each snapshot: its path, its files with their sizes, and its manifest, each ended by a NUL. */
+        private static final String LIST = """
+                [ ! -e "$1" ] || ls -- "$1" >/dev/null || exit
+                for snapshot in "$1"/snapshots/snapshot-*; do
+                    [ -d "$snapshot" ] || continue
+                    printf '%s\\0' "$snapshot"
+                    find "$snapshot" -type f -printf '%P %s\\n'
+                    printf '\\0'
+                    cat -- "$snapshot/$2" | tr -d '\\0'
+                    printf '\\0'
+                done
+                """;
+
         @Option(
                 names = "--data-dir",
                 paramLabel = "DIR",
                 description = "List only the snapshots in this data directory.")
         private Path dataDirectory;
 
-        private record Item(
+        record Item(
                 String node,
                 String path,
                 Long index,
@@ -237,11 +259,36 @@ public final class SnapshotCommand extends GroupCommand {
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             List<Item> items = new ArrayList<>();
-            for (Place place : places(invocation)) {
+            List<NodeEntry> remote = dataDirectory != null
+                    ? List.of()
+                    : invocation.context().nodes().stream()
+                            .filter(node -> node.ssh().isPresent())
+                            .toList();
+            List<Place> places = places(invocation);
+            if (places.isEmpty() && remote.isEmpty()) {
+                throw new CtlException(
+                        ExitCode.NOT_FOUND,
+                        "the context names no data directory on this machine, and no host for ssh",
+                        "--data-dir DIR");
+            }
+            for (Place place : places) {
                 for (FoundSnapshot found : new SnapshotStore(new LocalDisk(), place.directory()).found()) {
-                    items.add(item(place.node(), found));
+                    items.add(item(
+                            place.node(),
+                            found.directory().toString(),
+                            found.snapshot().map(PublishedSnapshot::manifest),
+                            found.problem()));
                 }
             }
+            List<Optional<List<Item>>> answers = AtOnce.each(remote, node -> {
+                try {
+                    return Optional.of(on(invocation.hosts().host(node), node.dataDirectory()));
+                } catch (CtlException e) {
+                    invocation.warn("the snapshots of " + node.id() + " are not listed: " + e.getMessage());
+                    return Optional.empty();
+                }
+            });
+            answers.forEach(answer -> answer.ifPresent(items::addAll));
             Table table = Table.of(
                     Column.left("NODE"),
                     Column.right("INDEX"),
@@ -256,7 +303,40 @@ public final class SnapshotCommand extends GroupCommand {
             invocation.print(Report.of("SnapshotList", new Items(items))
                     .table(table)
                     .names(items.stream().map(Item::path).toList()));
-            return items.stream().allMatch(item -> item.problem() == null) ? ExitCode.OK : ExitCode.DAMAGED;
+            if (items.stream().anyMatch(item -> item.problem() != null)) {
+                return ExitCode.DAMAGED;
+            }
+            return places.isEmpty() && answers.contains(Optional.empty()) ? ExitCode.PARTIAL : ExitCode.OK;
+        }
+
+        /** With the tools of the host, so that the version of its agent does not matter. */
+        static List<Item> on(Host host, Path data) {
+            String[] parts = host.require(HostCommand.of(
+                                    "sh", "-c", LIST, "list snapshots", data.toString(), SnapshotManifest.FILE_NAME)
+                            .asRoot(host.usesSudo()))
+                    .text()
+                    .split("\0", -1);
+            List<Item> items = new ArrayList<>();
+            for (int i = 0; i + 2 < parts.length; i += 3) {
+                try {
+                    SnapshotManifest manifest =
+                            ManifestFile.decode(Path.of(parts[i]), parts[i + 2].getBytes(StandardCharsets.UTF_8));
+                    List<String> files = parts[i + 1].lines().toList();
+                    Optional<String> problem = manifest.files().stream()
+                            .filter(file -> !files.contains(file.name() + " " + file.sizeBytes()))
+                            .map(file -> "file " + file.name() + " is missing or has another size")
+                            .findFirst();
+                    items.add(item(
+                            host.node(),
+                            parts[i],
+                            problem.isEmpty() ? Optional.of(manifest) : Optional.empty(),
+                            problem.orElse(null)));
+                } catch (SnapshotInvalidException e) {
+                    items.add(item(host.node(), parts[i], Optional.empty(), e.reason()));
+                }
+            }
+            items.sort(Comparator.comparing(Item::index, Comparator.nullsLast(Comparator.reverseOrder())));
+            return items;
         }
 
         private List<Place> places(Invocation invocation) {
@@ -269,19 +349,14 @@ public final class SnapshotCommand extends GroupCommand {
                         .filter(directory -> node.isLocal() && Files.isDirectory(directory))
                         .ifPresent(directory -> places.add(new Place(node.id(), directory)));
             }
-            if (places.isEmpty()) {
-                throw new CtlException(
-                        ExitCode.NOT_FOUND, "the context names no data directory on this machine", "--data-dir DIR");
-            }
             return places;
         }
 
-        private static Item item(String node, FoundSnapshot found) {
-            String path = found.directory().toString();
-            if (found.snapshot().isEmpty()) {
-                return new Item(node, path, null, null, null, null, null, null, found.problem());
+        private static Item item(String node, String path, Optional<SnapshotManifest> usable, String problem) {
+            if (usable.isEmpty()) {
+                return new Item(node, path, null, null, null, null, null, null, problem);
             }
-            SnapshotManifest manifest = found.snapshot().get().manifest();
+            SnapshotManifest manifest = usable.get();
             return new Item(
                     node,
                     path,
