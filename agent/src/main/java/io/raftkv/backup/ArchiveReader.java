@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.ClosedChannelException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -22,9 +23,11 @@ import java.util.concurrent.BlockingQueue;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
-/** Reads a {@code tar.gz} from front to back, whoever made it. Every entry is checked before its content is read. */
+/** Reads a {@code tar.gz} or a {@code tar} from front to back, whoever made it. Every entry is checked before its content is read. */
 public final class ArchiveReader {
     private static final int BUFFER_BYTES = 256 << 10;
+    private static final int TAR_MAGIC_OFFSET = 257;
+
     /** A data directory has thousands of files; the names are kept in memory. */
     private static final int ENTRIES_MAX = 200_000;
 
@@ -95,7 +98,7 @@ public final class ArchiveReader {
         Optional<EncryptionHeader> header = EncryptionHeader.of(archive);
         try (ArchiveInput counted = ArchiveInput.open(archive);
                 InputStream stored = decrypted(new BufferedInputStream(counted, BUFFER_BYTES), header);
-                WholeGzip unpacked = new WholeGzip(stored);
+                InputStream unpacked = header.isEmpty() && isBareTar(stored) ? stored : new WholeGzip(stored);
                 InputStream input = new ReadAhead(unpacked)) {
             TarReader tar = new TarReader(archive, input);
             for (TarEntry entry = tar.next(); entry != null; entry = tar.next()) {
@@ -113,7 +116,7 @@ public final class ArchiveReader {
                     }
                 }
             }
-            if (header.isPresent() && stored.read() >= 0 || unpacked.isFollowed()) {
+            if (header.isPresent() && stored.read() >= 0 || unpacked instanceof WholeGzip gzip && gzip.isFollowed()) {
                 throw new BackupInvalidException(archive, "there is extra data after the end of its compressed data");
             }
             progress.progress(totalBytes, totalBytes);
@@ -132,6 +135,14 @@ public final class ArchiveReader {
                     "it contains an entry of type '1' named " + path
                             + "; a link is accepted only to an earlier file, in an archive of plain tar");
         }
+    }
+
+    /** Some browsers unpack what they download. */
+    private static boolean isBareTar(InputStream buffered) throws IOException {
+        buffered.mark(TarHeader.BLOCK_BYTES);
+        String start = new String(buffered.readNBytes(TarHeader.BLOCK_BYTES), StandardCharsets.ISO_8859_1);
+        buffered.reset();
+        return start.startsWith("ustar", TAR_MAGIC_OFFSET) && !start.startsWith("\037\213");
     }
 
     private InputStream decrypted(InputStream bytes, Optional<EncryptionHeader> header) throws IOException {
