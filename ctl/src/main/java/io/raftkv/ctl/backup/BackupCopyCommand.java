@@ -34,6 +34,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,6 +117,7 @@ final class BackupCopyCommand extends CtlCommand {
         List<CatalogueEntry> wanted = wanted(from, invocation.pinnedCluster());
         try (RepositoryLock adding = into.lockToAdd("backup copy", Optional.empty(), output::remark);
                 StepProgress progress = new StepProgress(output)) {
+            into.renewMarker(output::warn);
             into.sweep(adding);
             Set<String> known =
                     into.present().stream().map(CatalogueEntry::sha256).collect(Collectors.toSet());
@@ -225,7 +227,10 @@ final class BackupCopyCommand extends CtlCommand {
             throws IOException {
         try (IncomingBackup incoming = into.beginCopy(lock, entry)) {
             Path target = incoming.file();
-            try (FileChannel out = FileChannel.open(target, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            try (FileChannel out = FileChannel.open(
+                    target,
+                    Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
                 BackupProgress done = progress.step("copy " + entry.id());
                 long copied = 0;
                 byte[] buffer = new byte[BUFFER_BYTES];

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.backup;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.check.Check;
 import io.raftkv.check.ProblemWords;
 import io.raftkv.ctl.backup.BackupDestination.Continuing;
 import io.raftkv.ctl.backup.BackupDestination.PathDestination;
@@ -155,6 +156,14 @@ final class BackupCreateCommand extends CtlCommand {
                 invocation.output(),
                 into -> destination.measure(
                         into, invocation.context().name(), incremental.isGiven(), code, tookMillis));
+        try {
+            if (metrics.directory == null) {
+                destination.tellSchedules(
+                        invocation.environment(), invocation.context().name());
+            }
+        } catch (IOException | RuntimeException e) {
+            invocation.warn("monitoring learns of this backup only with the next scheduled one: " + ProblemWords.of(e));
+        }
     }
 
     private ExitCode make(Invocation invocation, BackupDestination destination) throws IOException {
@@ -229,7 +238,8 @@ final class BackupCreateCommand extends CtlCommand {
             throw new CtlException(ExitCode.USAGE, "--no-overlap works only with a repository", "--repo DIR or NAME");
         }
         if (given != null) {
-            return PathDestination.of(file(invocation, given), keyFile.key(invocation, Optional.empty()));
+            return PathDestination.of(
+                    file(invocation, given), keyFile.key(invocation, Optional.empty()), invocation.output());
         }
         NamedRepository location = repository.location(invocation);
         return new RepositoryDestination(
@@ -244,12 +254,20 @@ final class BackupCreateCommand extends CtlCommand {
     /** @throws CtlException if it means something else than a file, or than a directory that exists */
     private static Path file(Invocation invocation, String given) {
         Path path = HomePath.of(given);
-        boolean repository = given.contains("://")
-                || !Files.exists(path)
-                        && invocation.contextStore().repositories().stream()
-                                .anyMatch(known -> known.name().equals(given));
+        boolean repository =
+                RepositoryOption.isElsewhere(given) && !Files.exists(Path.of(given.replaceFirst("/.*", "")))
+                        || !Files.exists(path)
+                                && invocation.contextStore().repositories().stream()
+                                        .anyMatch(known -> known.name().equals(given));
         if (repository) {
-            throw new CtlException(ExitCode.USAGE, "'" + given + "' is a repository, not a file", "--repo " + given);
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "'" + given + "' is a repository, not a file",
+                    "--repo " + given + (given.contains("/") ? "" : "; or ./" + given + " for a file of that name"));
+        }
+        if (given.equals("-")) {
+            throw new CtlException(
+                    ExitCode.USAGE, "a backup cannot go to stdout, because it is read back", "give a file");
         }
         if (given.endsWith("/") && !Files.isDirectory(path)) {
             throw new CtlException(ExitCode.USAGE, "there is no directory " + path, "mkdir " + path);
@@ -506,6 +524,7 @@ final class BackupCreateCommand extends CtlCommand {
             }
             long kibibytes;
             try {
+                Check.argument(!rate.strip().matches(".*[KMG]b/s"), "'%s' means bits; write bytes, as in 20MB/s", rate);
                 kibibytes = HumanSize.parse(rate.strip().replaceFirst("(?i)/s$", "")) / KIBIBYTE;
             } catch (IllegalArgumentException e) {
                 throw new CtlException(ExitCode.USAGE, "--rate: " + e.getMessage(), null, e);

@@ -14,10 +14,12 @@ import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.repository.BackupChain.ChainLimit;
 import io.raftkv.ctl.repository.BackupChains.ParentChoice;
 import io.raftkv.ctl.repository.CatalogueEntry;
+import io.raftkv.ctl.repository.DirectoryStorage;
 import io.raftkv.ctl.repository.FileOwner;
 import io.raftkv.ctl.repository.FreshnessFile;
 import io.raftkv.ctl.repository.FreshnessFile.Kind;
 import io.raftkv.ctl.repository.IncomingBackup;
+import io.raftkv.ctl.repository.OpenArchive;
 import io.raftkv.ctl.repository.Repository;
 import io.raftkv.ctl.repository.Repository.LastRun;
 import io.raftkv.ctl.repository.RepositoryLock;
@@ -27,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -72,6 +75,9 @@ interface BackupDestination {
     default void measure(Path directory, String cluster, boolean incremental, ExitCode code, long tookMillis)
             throws IOException {}
 
+    /** A backup that was made by hand counts in the figures that a schedule of this machine leaves. */
+    default void tellSchedules(Map<String, String> environment, String cluster) throws IOException {}
+
     /** @throws CtlException {@link ExitCode#NOT_WRITABLE} */
     static void requireWritable(Path directory) {
         if (!Files.isWritable(directory)) {
@@ -83,19 +89,20 @@ interface BackupDestination {
     }
 
     /** One file, outside any repository. */
-    record PathDestination(Path archive, Optional<BackupKey> key) implements BackupDestination {
+    record PathDestination(Path archive, Optional<BackupKey> key, Output output) implements BackupDestination {
 
         /** @param given a file, or a directory to put one into */
-        static PathDestination of(Path given, Optional<BackupKey> key) {
+        static PathDestination of(Path given, Optional<BackupKey> key, Output output) {
             Path path = given.toAbsolutePath().normalize();
             if (Files.isDirectory(path)) {
                 String name = BackupWriter.topName(Clock.systemUTC().instant());
-                return new PathDestination(path.resolve(name + (key.isPresent() ? ".tar.gz.enc" : ".tar.gz")), key);
+                return new PathDestination(
+                        path.resolve(name + (key.isPresent() ? ".tar.gz.enc" : ".tar.gz")), key, output);
             }
             if (!Files.isDirectory(path.getParent())) {
                 throw new CtlException(ExitCode.USAGE, "there is no directory " + path.getParent());
             }
-            return new PathDestination(path, key);
+            return new PathDestination(path, key, output);
         }
 
         @Override
@@ -109,8 +116,21 @@ interface BackupDestination {
         }
 
         @Override
-        public void requireReady() {
-            BackupDestination.requireWritable(archive.getParent());
+        public void requireReady() throws IOException {
+            Path directory = archive.getParent();
+            BackupDestination.requireWritable(directory);
+            DirectoryStorage around = DirectoryStorage.of(directory, output::warn);
+            if (!Repository.isIn(around)) {
+                return;
+            }
+            if (key.isEmpty() && Repository.open(around).marker().keyId() != null) {
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        directory + " is an encrypted repository, and this file would not be encrypted",
+                        "--repo " + directory);
+            }
+            output.warn(directory + " is a repository, but this file will not be in its catalogue: it is never listed,"
+                    + " continued or pruned; for that, write --repo " + directory);
         }
 
         @Override
@@ -122,6 +142,9 @@ interface BackupDestination {
             try (UnfinishedArchive unfinished = UnfinishedArchive.of(disk, archive)) {
                 BackupProcedure.Result result = procedure.run(origin, unfinished.file(), progress::step);
                 unfinished.publish();
+                if (key.isEmpty() && OpenArchive.is(archive, archive.getParent())) {
+                    output.warn(OpenArchive.warning(archive.toString()));
+                }
                 return BackupReport.created(archive, result, node.get());
             }
         }
@@ -230,6 +253,19 @@ interface BackupDestination {
         }
 
         @Override
+        public void tellSchedules(Map<String, String> environment, String cluster) throws IOException {
+            if (made.isEmpty()) {
+                return;
+            }
+            for (InstalledSchedules installed : InstalledSchedules.ofThisMachine(environment)) {
+                for (Path directory : installed.metricsOf(owner)) {
+                    FreshnessFile.ofBackups(new LocalDisk(), directory, cluster, owner)
+                            .madeByHand(repository.ofCluster(made.get().clusterId()));
+                }
+            }
+        }
+
+        @Override
         public ParentChoice parent(Continuing continuing) throws IOException {
             return ParentChoice.of(
                     repository.present(),
@@ -267,6 +303,7 @@ interface BackupDestination {
                 throws IOException {
             Clock clock = Clock.systemUTC();
             try (RepositoryLock lock = repository.lockToAdd("backup create", schedule, output::remark)) {
+                repository.renewMarker(output::warn);
                 repository
                         .sweep(lock)
                         .forEach(id -> output.remark(id + " was left unfinished by a dead process: removed"));

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.backup;
 
 import io.raftkv.check.Check;
+import io.raftkv.config.Values;
 import io.raftkv.ctl.context.RepositoryAddress;
 import io.raftkv.ctl.repository.FileOwner;
 import io.raftkv.disk.Disk;
@@ -68,7 +69,7 @@ record BackupSchedule(
     /** The first option of a command that says whose backups these are. */
     private static final Pattern CLUSTER = Pattern.compile(" --(context|endpoints) \\S+");
 
-    private static final Pattern METRICS = Pattern.compile(" --metrics-dir (\\S+)");
+    private static final Pattern METRICS = Pattern.compile(" --metrics-dir (\"[^\"]+\"|'[^']+'|\\S+)");
 
     private static final Pattern REPOSITORY = Pattern.compile(" --repo (\\S+)");
 
@@ -140,7 +141,7 @@ record BackupSchedule(
     static Optional<Path> metricsIn(String file) {
         return METRICS.matcher(file)
                 .results()
-                .map(given -> Path.of(given.group(1)))
+                .map(given -> Path.of(Values.bare(given.group(1))))
                 .findFirst();
     }
 

@@ -86,20 +86,6 @@ final class BackupScheduleCommand extends GroupCommand {
 
         private record Removed(List<String> files) {}
 
-        /** Without runs, the figures that they left would grow old, and an alarm would ring for ever. */
-        private static List<String> metrics(FileOwner owner, Path directory, List<String> names) throws IOException {
-            List<String> removed = new ArrayList<>();
-            for (String name : names) {
-                Path file = directory.resolve(name);
-                Optional<Path> metrics =
-                        Files.exists(file) ? BackupSchedule.metricsIn(Files.readString(file)) : Optional.empty();
-                if (metrics.isPresent()) {
-                    removed.addAll(FreshnessFile.remove(new LocalDisk(), metrics.get(), owner));
-                }
-            }
-            return removed;
-        }
-
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             FileOwner owner = schedule.owner(invocation);
@@ -130,7 +116,11 @@ final class BackupScheduleCommand extends GroupCommand {
                     BackupScheduleInstallCommand.systemctl(invocation, "disable", "--now", each.timer());
                 }
             }
-            List<String> removed = new ArrayList<>(metrics(owner, directory, names));
+            List<String> removed = new ArrayList<>();
+            // Without runs, the figures that they left would grow old, and an alarm would ring for ever.
+            for (Path metrics : schedule.installed().metricsOf(owner)) {
+                removed.addAll(FreshnessFile.remove(new LocalDisk(), metrics, owner));
+            }
             removed.addAll(ScheduleFiles.remove(new LocalDisk(), directory, names));
             if (schedule.tellsSystemd()) {
                 BackupScheduleInstallCommand.systemctl(invocation, "daemon-reload");

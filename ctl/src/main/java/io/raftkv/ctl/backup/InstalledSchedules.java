@@ -53,6 +53,18 @@ record InstalledSchedules(Path directory, boolean cron) {
         return copies;
     }
 
+    /** Where its runs leave their figures. */
+    Set<Path> metricsOf(FileOwner repository) throws IOException {
+        Set<Path> directories = new LinkedHashSet<>();
+        for (BackupSchedule schedule : of(repository)) {
+            Path file = directory.resolve(cron ? schedule.crontab() : schedule.service());
+            if (Files.isReadable(file)) {
+                BackupSchedule.metricsIn(Files.readString(file)).ifPresent(directories::add);
+            }
+        }
+        return directories;
+    }
+
     /** The names of the files that it has here. */
     List<String> files(BackupSchedule schedule) {
         return cron ? List.of(schedule.crontab()) : List.copyOf(schedule.units().keySet());

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.backup;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.config.Values;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.context.ContextFile.NamedRepository;
 import io.raftkv.ctl.context.ContextStore;
@@ -33,10 +34,13 @@ public final class RepositoryOption {
     private static final Pattern OF_OTHER_TOOLS =
             Pattern.compile("(?i)(?:s3|b2|gs|gcs|azure|rclone|rest|arn):(?!//).*|[a-z]:[\\\\/].*|\\\\.*");
 
+    /** A remote of rclone, a host of scp, or a variable that no shell has replaced. */
+    private static final Pattern NO_PATH = Pattern.compile("[A-Za-z][A-Za-z0-9._]*:(?!//).*|\\$\\{?[A-Z_].*");
+
     private static final Pattern IN_S3 =
-            Pattern.compile("(?i)(?:s3:(?:(https?://[^/]+)/)?|arn:aws[a-z-]*:s3:::)([^:]+)");
-    private static final Pattern AS_FOR_SCP =
-            Pattern.compile("(?:s(?:ftp|cp|sh):(?!//))?([^/:@]+@[^/:@]+(?=:)|[^/:@]+(?=:/(?!/))):(.*)");
+            Pattern.compile("(?i)(?:s3:(?:(https?://[^/]+)/|/)?|arn:aws[a-z-]*:s3:::)([^:]+)");
+    private static final Pattern AS_FOR_SCP = Pattern.compile(
+            "(?:s(?:ftp|cp|sh):(?!//))?([^/:@]+@[^/:@]+(?=:)|(?!s(?:ftp|cp|sh):)[^/:@]+(?=:/(?!/))):(.*)");
 
     @Option(
             names = "--repo",
@@ -69,7 +73,7 @@ public final class RepositoryOption {
     }
 
     static NamedRepository named(String typed, List<NamedRepository> known) {
-        String given = HomePath.text(typed.strip());
+        String given = HomePath.text(Values.bare(typed));
         Optional<NamedRepository> byName =
                 known.stream().filter(each -> each.name().equals(given)).findFirst();
         if (byName.isPresent()) {
@@ -101,7 +105,7 @@ public final class RepositoryOption {
 
     /** What an operator typed; a path may be relative to the working directory. */
     static RepositoryAddress address(String typed) {
-        String given = HomePath.text(typed.strip());
+        String given = HomePath.text(Values.bare(typed));
         if (OF_OTHER_TOOLS.matcher(given).matches() && !Files.exists(Path.of(given))) {
             throw new CtlException(
                     ExitCode.USAGE, "'" + given + "' is not the address of a repository", ourForm(given));
@@ -114,11 +118,22 @@ public final class RepositoryOption {
                     "'" + given + "' names a file on another machine as scp does; a repository needs a URL",
                     SftpPlace.SCHEME + "://" + remote.group(1) + (path.startsWith("/") ? path : "/~/" + path));
         }
+        if (NO_PATH.matcher(given).matches() && !Files.exists(Path.of(given))) {
+            throw new CtlException(
+                    ExitCode.USAGE, "'" + given + "' is not the address of a repository", ourForm(given));
+        }
         try {
             return new RepositoryAddress(given).absolute();
         } catch (IllegalArgumentException e) {
             throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
         }
+    }
+
+    /** Whether it names a place that is not on this machine, in whichever way. */
+    static boolean isElsewhere(String given) {
+        return given.contains("://")
+                || OF_OTHER_TOOLS.matcher(given).matches()
+                || AS_FOR_SCP.matcher(given).matches();
     }
 
     /** As restic, rclone, the console of AWS and Windows write it: each would also be the name of a directory here. */
@@ -171,7 +186,7 @@ public final class RepositoryOption {
     /** @throws CtlException if there is no such kind of place */
     static RepositoryStorage storage(Invocation invocation, RepositoryAddress address) {
         return switch (address.scheme().orElse("")) {
-            case "" -> DirectoryStorage.of(address.directory().orElseThrow());
+            case "" -> DirectoryStorage.of(address.directory().orElseThrow(), invocation::warn);
             case SftpPlace.SCHEME -> {
                 SftpPlace place = SftpPlace.of(address, invocation.environment());
                 yield new SftpStorage(

@@ -317,6 +317,9 @@ public final class BackupChains {
                 return "if " + index.wanted() + " is the revision of a key, raftkvctl kv history KEY says when it was"
                         + " written; use that time with --to-time";
             }
+            if (target instanceof RestoreTarget.AtTime time && time.wanted().isAfter(Instant.now())) {
+                return "that time is in the future: check its date and its zone, or take the newest point: " + nearest;
+            }
             return "if a node still runs, back up what is missing, then repeat this command: raftkvctl backup create"
                     + " --incremental --repo " + where + "; otherwise, go back further: " + nearest;
         }

@@ -57,6 +57,10 @@ public record BackupId(String value) implements Comparable<BackupId> {
         return matcher.matches() ? Optional.of(new BackupId(matcher.group(1))) : Optional.empty();
     }
 
+    public static boolean isEncrypted(String archive) {
+        return archive.endsWith(".enc");
+    }
+
     String archive(boolean encrypted) {
         return value + ".tar.gz" + (encrypted ? ".enc" : "");
     }

@@ -2,6 +2,7 @@ package io.raftkv.ctl.repository;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.output.PlaceException;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.Disk.DiskFile;
 import io.raftkv.disk.LocalDisk;
@@ -16,11 +17,14 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /**
  * A directory of this machine, on its own disk or mounted. Only its owner may read it: archives hold every value. What
@@ -33,18 +37,39 @@ public final class DirectoryStorage implements RepositoryStorage {
     /** Catalogue entries, locks and markers have less than two kilobytes. */
     private static final int SMALL_BYTES_MAX = 1 << 20;
 
+    private static final Set<PosixFilePermission> PRIVATE_DIRECTORY = PosixFilePermissions.fromString("rwx------");
+
     private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
 
     private final Disk disk;
     private final Path directory;
 
+    private final Modes modes;
+    private final Consumer<String> warnings;
+
+    /** What {@code chmod} does. Shares refuse it, or only pretend. */
+    interface Modes {
+        void set(Path path, Set<PosixFilePermission> mode) throws IOException;
+    }
+
     public DirectoryStorage(Disk disk, Path directory) {
+        this(disk, directory, Files::setPosixFilePermissions, warning -> {});
+    }
+
+    DirectoryStorage(Disk disk, Path directory, Modes modes, Consumer<String> warnings) {
+        this.modes = modes;
+        this.warnings = warnings;
         this.disk = disk;
         this.directory = directory.toAbsolutePath().normalize();
     }
 
     public static DirectoryStorage of(Path directory) {
         return new DirectoryStorage(new LocalDisk(), directory);
+    }
+
+    /** @param warnings hears of each archive that others can read */
+    public static DirectoryStorage of(Path directory, Consumer<String> warnings) {
+        return new DirectoryStorage(new LocalDisk(), directory, Files::setPosixFilePermissions, warnings);
     }
 
     @Override
@@ -199,8 +224,19 @@ public final class DirectoryStorage implements RepositoryStorage {
             throw new FileAlreadyExistsException(target.toString());
         }
         Path staged = stage(archive);
-        restrict(staged);
+        boolean refused = !restrict(staged);
+        boolean open = !BackupId.isEncrypted(archive) && OpenArchive.is(staged, directory);
+        if (open && refused) {
+            throw new PlaceException(
+                    ExitCode.REFUSED,
+                    directory + ": other users could read the backup, because its file system refuses to set modes",
+                    OpenArchive.REMEDY,
+                    null);
+        }
         disk.rename(staged, target);
+        if (open) {
+            warnings.accept(OpenArchive.warning(target.toString()));
+        }
         disk.syncDirectory(directory);
         disk.syncDirectory(staged.getParent());
     }
@@ -227,19 +263,24 @@ public final class DirectoryStorage implements RepositoryStorage {
 
     private void makePrivate(Path path) throws IOException {
         if (!disk.isDirectory(path)) {
-            disk.createDirectories(path);
+            disk.createDirectories(path.getParent());
+            // With its mode from the start: some shares take one only then.
+            Files.createDirectories(path, PosixFilePermissions.asFileAttribute(PRIVATE_DIRECTORY));
+            disk.syncDirectory(path.getParent());
             restrict(path);
         }
     }
 
-    private void restrict(Path path) throws IOException {
+    /** @return false if the file system refuses; only archives hold values, and {@link #publish} looks at each */
+    private boolean restrict(Path path) throws IOException {
+        boolean set = true;
         try {
-            Files.setPosixFilePermissions(
-                    path, PosixFilePermissions.fromString(Files.isDirectory(path) ? "rwx------" : "rw-------"));
-            giveToOwner(path);
-        } catch (UnsupportedOperationException noModesHere) {
-            // A mount without POSIX modes takes them from its mount options.
+            modes.set(path, Files.isDirectory(path) ? PRIVATE_DIRECTORY : PosixFilePermissions.fromString("rw-------"));
+        } catch (UnsupportedOperationException | FileSystemException noModesHere) {
+            set = false;
         }
+        giveToOwner(path);
+        return set;
     }
 
     private void giveToOwner(Path path) throws IOException {

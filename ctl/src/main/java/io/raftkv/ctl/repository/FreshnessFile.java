@@ -132,6 +132,19 @@ public final class FreshnessFile {
 
     /** @param asked what the run was to make; it may have made a full backup where an incremental one could not be */
     public void succeeded(Kind asked, List<CatalogueEntry> oldestFirst, long tookMillis) throws IOException {
+        Map<Series, String> values = withBackups(oldestFirst);
+        endedWell(values, asked, tookMillis);
+        write(values);
+    }
+
+    /** How the schedule's last run ended stays. No file is begun, because nobody would keep it fresh. */
+    public void madeByHand(List<CatalogueEntry> oldestFirst) throws IOException {
+        if (disk.exists(file)) {
+            write(withBackups(oldestFirst));
+        }
+    }
+
+    private Map<Series, String> withBackups(List<CatalogueEntry> oldestFirst) throws IOException {
         Map<Series, String> values = read();
         for (Kind kind : List.of(Kind.FULL, Kind.INCREMENTAL)) {
             List<CatalogueEntry> entries =
@@ -152,8 +165,7 @@ public final class FreshnessFile {
             values.put(new Series(PREFIX + "size_bytes", kind), String.valueOf(newest.sizeBytes()));
         }
         drills(values, oldestFirst);
-        endedWell(values, asked, tookMillis);
-        write(values);
+        return values;
     }
 
     /** After a good drill; the rest stays as it is. */

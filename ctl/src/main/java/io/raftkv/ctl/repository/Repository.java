@@ -38,9 +38,12 @@ public final class Repository {
     static final String LAST_DRILLS = "last-drills.json";
     static final String SUFFIX = ".json";
 
+    /** Rules and scripts that delete old files must never find the marker old. */
+    private static final Duration MARKER_AGE_MAX = Duration.ofDays(1);
+
     private final RepositoryStorage storage;
     private final LockTimes times;
-    private final RepositoryMarker marker;
+    private RepositoryMarker marker;
 
     private Repository(RepositoryStorage storage, LockTimes times, RepositoryMarker marker) {
         this.storage = storage;
@@ -140,7 +143,7 @@ public final class Repository {
      */
     public static Repository openOrRepair(RepositoryStorage storage, Consumer<String> repaired) throws IOException {
         List<RepositoryStorage.Item> there = storage.list("");
-        if (storage.read(RepositoryMarker.FILE_NAME).isPresent() || !holdsBackups(there)) {
+        if (isIn(storage) || !holdsBackups(there)) {
             return open(storage);
         }
         BackupId newest = there.stream()
@@ -169,6 +172,10 @@ public final class Repository {
         repaired.accept("the file that makes " + storage.location() + " a repository was gone, and is written again: "
                 + keyId.map(id -> "encrypted with key " + id).orElse("not encrypted"));
         return open(storage);
+    }
+
+    public static boolean isIn(RepositoryStorage storage) throws IOException {
+        return storage.read(RepositoryMarker.FILE_NAME).isPresent();
     }
 
     /** @throws CtlException when there is none */
@@ -349,6 +356,37 @@ public final class Repository {
         LockHolder holder = LockHolder.ofThisProcess(operation, false, Instant.now());
         return RepositoryLock.take(
                 storage, times, schedule.map(holder::ofSchedule).orElse(holder), takenOver);
+    }
+
+    /**
+     * Before a backup is added: writes the marker again if it is old, or was made to lock less. Whoever can write can
+     * replace it, but cannot remove the locked version behind it.
+     */
+    public void renewMarker(Consumer<String> repaired) throws IOException {
+        Optional<RepositoryStorage.Retention> retention = storage.retention();
+        for (byte[] bytes :
+                retention.isEmpty() ? List.<byte[]>of() : retention.get().replaced(RepositoryMarker.FILE_NAME)) {
+            RepositoryMarker kept;
+            try {
+                kept = RepositoryMarker.decode(storage, bytes);
+            } catch (CtlException noMarker) {
+                continue;
+            }
+            if (kept.lockFor().orElse(Duration.ZERO).compareTo(marker.lockFor().orElse(Duration.ZERO)) > 0) {
+                storage.put(RepositoryMarker.FILE_NAME, bytes);
+                marker = kept;
+                repaired.accept("somebody changed " + RepositoryMarker.FILE_NAME + " in " + location()
+                        + " to lock backups less; it is as before again. Find out who has the credentials");
+            }
+        }
+        Instant old = Instant.now().minus(MARKER_AGE_MAX);
+        if (storage.list("").stream()
+                .anyMatch(item -> item.name().equals(RepositoryMarker.FILE_NAME)
+                        && item.modified().isBefore(old))) {
+            storage.put(
+                    RepositoryMarker.FILE_NAME,
+                    storage.read(RepositoryMarker.FILE_NAME).orElseGet(marker::encode));
+        }
     }
 
     /**
@@ -559,8 +597,12 @@ public final class Repository {
                                         : "")
                                 + "; to make a new repository: raftkvctl repo init " + storage.location());
             }
+            return decode(storage, bytes.get());
+        }
+
+        private static RepositoryMarker decode(RepositoryStorage storage, byte[] bytes) throws IOException {
             try {
-                RepositoryMarker marker = Json.mapper().readValue(bytes.get(), RepositoryMarker.class);
+                RepositoryMarker marker = Json.mapper().readValue(bytes, RepositoryMarker.class);
                 if (marker.formatVersion() == FORMAT_VERSION && marker.repositoryId() != null) {
                     return marker;
                 }

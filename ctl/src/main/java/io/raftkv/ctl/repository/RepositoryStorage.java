@@ -47,6 +47,9 @@ public interface RepositoryStorage {
 
         /** Until when they are kept; without those that are not. */
         Map<String, Instant> until(Collection<String> names) throws IOException;
+
+        /** Other contents that a small file had, and that are still kept; none where this user may not see them. */
+        List<byte[]> replaced(String name) throws IOException;
     }
 
     /** For people, and for {@code --repo}: where it is. */

@@ -149,11 +149,15 @@ final class Bucket {
         if (past.isPresent() && version(key) == null && find(key).isEmpty()) {
             return Optional.empty();
         }
+        return read(key, version(key));
+    }
+
+    /** @param version {@code null} for the current one */
+    Optional<byte[]> read(String key, String version) throws IOException {
         Optional<byte[]> content = ask(Access.READ, () -> {
             try {
                 return Optional.of(client.getObject(
-                        get -> get.bucket(name).key(key).versionId(version(key)),
-                        (answer, body) -> content(key, body)));
+                        get -> get.bucket(name).key(key).versionId(version), (answer, body) -> content(key, body)));
             } catch (NoSuchKeyException e) {
                 return Optional.empty();
             }

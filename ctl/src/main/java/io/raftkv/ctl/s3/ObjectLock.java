@@ -6,12 +6,15 @@ import io.raftkv.ctl.s3.S3Problem.Access;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import software.amazon.awssdk.services.s3.model.ObjectLockRetentionMode;
+import software.amazon.awssdk.services.s3.model.ObjectVersion;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
@@ -62,7 +65,7 @@ final class ObjectLock implements Retention {
 
     private boolean isKept(String key, Instant until, PlaceException refused) {
         try {
-            return until(key).filter(known -> !known.isBefore(until)).isPresent();
+            return until(key, null).filter(known -> !known.isBefore(until)).isPresent();
         } catch (IOException e) {
             refused.addSuppressed(e);
             return false;
@@ -72,19 +75,50 @@ final class ObjectLock implements Retention {
     @Override
     public Map<String, Instant> until(Collection<String> names) throws IOException {
         Map<String, Instant> kept = new TreeMap<>();
-        var answers =
-                SmallObjects.manyAtOnce(names, name -> until(keys.apply(name))).iterator();
+        var answers = SmallObjects.manyAtOnce(names, name -> until(keys.apply(name), null))
+                .iterator();
         for (String name : names) {
             answers.next().ifPresent(until -> kept.put(name, until));
         }
         return kept;
     }
 
-    private Optional<Instant> until(String key) throws IOException {
+    @Override
+    public List<byte[]> replaced(String name) throws IOException {
+        String key = keys.apply(name);
+        List<byte[]> kept = new ArrayList<>();
+        try {
+            List<ObjectVersion> versions = bucket.ask(
+                    Access.LIST_VERSIONS,
+                    () -> bucket
+                            .client()
+                            .listObjectVersionsPaginator(
+                                    list -> list.bucket(bucket.name()).prefix(key))
+                            .versions()
+                            .stream()
+                            .filter(version -> version.key().equals(key))
+                            .toList());
+            for (ObjectVersion version : versions) { // the newest first
+                if (!version.eTag().equals(versions.get(0).eTag())
+                        && until(key, version.versionId())
+                                .filter(Instant.now()::isBefore)
+                                .isPresent()) {
+                    bucket.read(key, version.versionId()).ifPresent(kept::add);
+                }
+            }
+        } catch (PlaceException withoutVersionsOrLocks) {
+            // Most buckets, and the credentials for them. A store that is in trouble fails the next request, too.
+        }
+        return kept;
+    }
+
+    /** @param version {@code null} for the current one */
+    private Optional<Instant> until(String key, String version) throws IOException {
         return bucket.ask(Access.SEE_LOCKS, () -> {
             try {
                 return Optional.ofNullable(bucket.client()
-                        .getObjectRetention(get -> get.bucket(bucket.name()).key(key))
+                        .getObjectRetention(
+                                get -> get.bucket(bucket.name()).key(key).versionId(version))
                         .retention()
                         .retainUntilDate());
             } catch (S3Exception e) {

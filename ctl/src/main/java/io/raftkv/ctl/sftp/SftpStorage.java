@@ -9,8 +9,10 @@ import io.raftkv.ctl.output.HumanSize;
 import io.raftkv.ctl.output.Output;
 import io.raftkv.ctl.output.PlaceException;
 import io.raftkv.ctl.output.Progress;
+import io.raftkv.ctl.repository.BackupId;
 import io.raftkv.ctl.repository.DirectoryStorage;
 import io.raftkv.ctl.repository.LocalCopies;
+import io.raftkv.ctl.repository.OpenArchive;
 import io.raftkv.ctl.repository.RepositoryStorage;
 import io.raftkv.ctl.sftp.SftpFiles.Attributes;
 import io.raftkv.ctl.sftp.SftpFiles.SftpException;
@@ -484,11 +486,18 @@ public final class SftpStorage implements RepositoryStorage {
                 }
                 connected.forceDirectory(place.directory());
                 connected.forceDirectory(parent(from));
+                if (!BackupId.isEncrypted(archive) && OpenArchive.is(mode(connected, to), mode(connected, path(".")))) {
+                    output.warn(OpenArchive.warning(whereabouts(archive)));
+                }
                 return true;
             } catch (SftpException e) {
                 throw explained(connected, archive, e);
             }
         });
+    }
+
+    private static int mode(SftpFiles connected, String path) throws IOException {
+        return connected.attributes(path).map(Attributes::mode).orElse(0);
     }
 
     @Override

@@ -9,18 +9,23 @@ import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.DataDirectoryFixture;
 import io.raftkv.ctl.testing.FakeCluster;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -448,5 +453,82 @@ final class RepositoryCommandTest {
 
         assertThat(init.code()).isEqualTo(ExitCode.USAGE);
         assertThat(init.err()).isEqualTo("error: " + file + ": this is a file, not a directory\n");
+    }
+
+    @Test
+    void shouldReadABackupThatABrowserUnpacked() throws Exception {
+        Path packed = home.resolve("b.tar.gz");
+        Path bare = home.resolve("b.tar");
+        run("backup", "create", packed.toString());
+        try (InputStream in = new GZIPInputStream(Files.newInputStream(packed))) {
+            Files.copy(in, bare);
+        }
+
+        assertThat(run("backup", "verify", bare.toString()).out()).contains("every byte is correct");
+
+        Files.write(bare, Arrays.copyOf(Files.readAllBytes(bare), (int) Files.size(bare) / 2));
+        assertThat(run("backup", "verify", bare.toString()).code()).isEqualTo(ExitCode.DAMAGED);
+    }
+
+    @Test
+    void shouldPutNoPlainFileBesideEncryptedBackups() {
+        init("--encrypt", "--key-file", home.resolve("key").toString());
+        String plain = home.resolve("plain").toString();
+        run("repo", "init", plain);
+
+        CtlRun refused = run("backup", "create", repo.toString());
+        CtlRun warned = run("backup", "create", plain);
+
+        assertThat(refused.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(refused.err()).contains("--repo " + repo);
+        assertThat(warned.code()).isEqualTo(ExitCode.OK);
+        assertThat(warned.err()).contains("will not be in its catalogue", "--repo " + plain);
+    }
+
+    @Test
+    void shouldKeepItsMarkerYoungerThanARuleThatDeletesOldFiles() throws Exception {
+        init();
+        Path marker = repo.resolve("raftkv-repository.json");
+        String content = Files.readString(marker);
+        Instant yesterday = Instant.now().minus(Duration.ofHours(25));
+        Files.setLastModifiedTime(marker, FileTime.from(yesterday));
+
+        backUp();
+
+        assertThat(marker).hasContent(content);
+        assertThat(Files.getLastModifiedTime(marker).toInstant()).isAfter(yesterday.plus(Duration.ofDays(1)));
+    }
+
+    @Test
+    void shouldCountABackupByHandInTheFiguresOfTheSchedule() throws Exception {
+        init();
+        String units = home.resolve("units").toString();
+        Path metrics = Files.createDirectory(home.resolve("node exporter"));
+        run("backup", "schedule", "install", "--dir", units, "--metrics-dir", metrics.toString());
+        String labels = "{cluster=\"test\",repo=\"main\",kind=\"full\"} ";
+        Path file = Files.writeString(
+                metrics.resolve("raftkv_backup_test_main.prom"), "raftkv_backup_last_exit_code" + labels + "7\n");
+
+        CtlRun.with(home).environment("SYSTEMD_UNIT_PATH", units).run("backup", "create");
+
+        assertThat(Files.readString(file))
+                .contains("last_verified_timestamp_seconds" + labels, "last_exit_code" + labels + "7");
+    }
+
+    @Test
+    void shouldSayWhatIsWrongWithARateOrATime() {
+        init();
+        backUp();
+
+        assertThat(run("backup", "create", "--rate", "20Mb/s").err()).contains("means bits");
+        assertThat(run(
+                                "restore",
+                                "plan",
+                                "--to-time",
+                                "2999-01-01 00:00",
+                                "--data-dir",
+                                home.resolve("new").toString())
+                        .err())
+                .contains("in the future");
     }
 }

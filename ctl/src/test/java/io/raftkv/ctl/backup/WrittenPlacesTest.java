@@ -25,6 +25,10 @@ final class WrittenPlacesTest {
         "s3:bucket/x, s3://bucket/x",
         "s3:https://minio:9000/bucket/x, s3://bucket/x?endpoint=https://minio:9000",
         "arn:aws:s3:::bucket/x/, s3://bucket/x",
+        "s3:/bucket/x, s3://bucket/x",
+        "minio:bucket/x, s3://BUCKET/PREFIX",
+        "sftp:/host/x, sftp://USER@HOST/PATH",
+        "$HOME/backups, give a directory",
         "b2:bucket:x, s3://BUCKET/PREFIX",
         "C:\\backups, mount that share",
         "\\\\server\\backups, mount that share",
@@ -40,6 +44,7 @@ final class WrittenPlacesTest {
     @Test
     void shouldTakeBlanksAroundAnAddressForWhatTheyAre() {
         assertThat(RepositoryOption.address(" s3://bucket/x ").text()).isEqualTo("s3://bucket/x");
+        assertThat(RepositoryOption.address("\"/srv/x\"\r").text()).isEqualTo("/srv/x");
     }
 
     @Test
@@ -55,7 +60,7 @@ final class WrittenPlacesTest {
     void shouldNotWriteABackupToAFileThatIsMeantAsSomethingElse() throws Exception {
         CtlRun.with(home).run("repo", "init", home.resolve("repo").toString(), "--name", "main");
 
-        for (String target : new String[] {"main", "s3://bucket/x"}) {
+        for (String target : new String[] {"main", "s3://bucket/x", "s3:bucket/x", "ops@host:x.tar.gz"}) {
             CtlRun run = CtlRun.with(home).endpoints("http://127.0.0.1:1").run("backup", "create", "--to", target);
 
             assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.USAGE);

@@ -1,11 +1,17 @@
 package io.raftkv.ctl.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkv.ctl.output.PlaceException;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,5 +54,49 @@ final class DirectoryStorageTest extends RepositoryContract {
         Files.writeString(user().stage(archive), "half");
         Path partial = user().stage("." + archive + ".unverified.partial");
         Files.writeString(partial, "half");
+    }
+
+    /** A share that gives its files this mode, whatever they were created with. */
+    private DirectoryStorage share(String mode, boolean refuses, List<String> warnings) {
+        return new DirectoryStorage(
+                new LocalDisk(),
+                directory.resolve("repo"),
+                (path, wanted) -> {
+                    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(mode));
+                    if (refuses) {
+                        throw new FileSystemException(path.toString(), null, "Operation not supported");
+                    }
+                },
+                warnings::add);
+    }
+
+    private static void publish(DirectoryStorage share, String archive) throws IOException {
+        share.put("small.json", new byte[1]);
+        Files.writeString(share.stage(archive), "values");
+        share.publish(archive);
+    }
+
+    @Test
+    void shouldWorkOnAShareWithoutModesThatIsPrivate() throws IOException {
+        List<String> warnings = new ArrayList<>();
+
+        publish(share("rwx------", true, warnings), "a.tar.gz");
+
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void shouldLeaveNoBackupOpenToOthersWithoutAWord() throws IOException {
+        List<String> warnings = new ArrayList<>();
+
+        assertThatThrownBy(() -> publish(share("rwxr-xr-x", true, warnings), "refused.tar.gz"))
+                .isInstanceOfSatisfying(
+                        PlaceException.class,
+                        refusal -> assertThat(refusal.remedy().orElseThrow()).contains("file_mode=0600", "--encrypt"));
+        publish(share("rwxr-xr-x", true, warnings), "secret.tar.gz.enc");
+        publish(share("rwxr-xr-x", false, warnings), "pretended.tar.gz");
+
+        assertThat(directory.resolve("repo/refused.tar.gz")).doesNotExist();
+        assertThat(warnings).singleElement().asString().contains("pretended.tar.gz can be read by other users");
     }
 }

@@ -66,7 +66,8 @@ final class FakeS3 implements Closeable {
     }
 
     private void lock(HttpExchange exchange, Request request, byte[] body) throws IOException {
-        String id = current(request.key()).id();
+        String id =
+                request.query().getOrDefault("versionId", current(request.key()).id());
         if (request.method().equals("GET")) {
             String until = String.valueOf(locks.get(id));
             send(
@@ -100,7 +101,7 @@ final class FakeS3 implements Closeable {
         locks.replaceAll((version, until) -> Instant.now().minusSeconds(1));
     }
 
-    private void keep(String key, byte[] content) {
+    void keep(String key, byte[] content) {
         versions.add(0, new Version(key, "v" + written.incrementAndGet(), content, Instant.now()));
         if (content == null) {
             objects.remove(key);

@@ -8,6 +8,7 @@ import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.DataDirectoryFixture;
 import io.raftkv.ctl.testing.FakeCluster;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -153,5 +154,19 @@ final class ObjectLockTest {
                 .contains("only a bucket on S3 can");
         assertThat(disk).doesNotExist();
         assertThat(run("repo", "init", REPO, "--lock-for", "30000d").err()).contains("no mistake could be corrected");
+    }
+
+    @Test
+    void shouldGoOnLockingWhenSomebodyTakesTheSettingAway() throws Exception {
+        succeed("repo", "init", REPO, "--lock-for", "30d");
+        String key = "raftkv/raftkv-repository.json";
+        String marker = new String(store.objects().get(key), StandardCharsets.UTF_8);
+        store.keep(key, marker.replaceFirst(",\"lock_for_millis\":\\d+", "").getBytes(StandardCharsets.UTF_8));
+        String[] create = {"backup", "create", "--repo", REPO, "--endpoints", cluster.endpoints(), "--quiet"};
+
+        assertThat(succeed(create).err()).contains("to lock backups less");
+        assertThat(succeed(create).err()).isEmpty();
+
+        assertThat(succeed("repo", "check", "--repo", REPO).out()).contains("locked for 30d", "no problems");
     }
 }
