@@ -13,7 +13,7 @@ public final class Readmission {
     /** @param id of the node, or {@code ID} */
     public static String of(String id) {
         return "to let " + (id.equals("ID") ? "the node" : id) + " in again: raftkvctl replace " + id
-                + "; data that it has is kept (runbook page replace)";
+                + "; files that it still has are kept (runbook page replace)";
     }
 
     /** Whether the node is out for good, so that waiting for it is no use. */
