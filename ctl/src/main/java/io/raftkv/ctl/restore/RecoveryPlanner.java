@@ -105,7 +105,9 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
             if (repository.isGiven()) {
                 throw e;
             }
-            boolean none = e instanceof CtlException known && known.exitCode() == ExitCode.USAGE;
+            boolean none = e instanceof CtlException known
+                    && known.exitCode() == ExitCode.USAGE
+                    && invocation.contextStore().repositories().isEmpty();
             return none // that must not stop anybody
                     ? Optional.empty()
                     : Optional.of("NOT KNOWN: whether a backup has newer data, because " + ProblemWords.of(e));

@@ -142,6 +142,18 @@ final class RecoverCommandTest {
     }
 
     @Test
+    void shouldSayWhenItLookedIntoNoneOfSeveralRepositories() throws Exception {
+        survives(1, 4, 120, "");
+        isGone(2);
+        isGone(3);
+        for (String name : new String[] {"main", "second"}) {
+            run("repo", "init", home.resolve(name).toString(), "--name", name);
+        }
+
+        assertThat(run("recover", "quorum", "--dry-run").out()).contains("NOT KNOWN: whether a backup has newer data");
+    }
+
+    @Test
     void shouldRefuseWhileANodeLeads() {
         cluster.leader("node1");
 
