@@ -34,7 +34,7 @@ public final class ClusterCommand extends GroupCommand {
                     Column.right("LAG"),
                     Column.left("VERSION").wide(),
                     Column.right("MATCH").wide());
-            Report report = Report.of("NodeList", nodes).table(table);
+            Report report = Report.of("NodeList", nodes).table(table.sparing("HTTP", "ADDRESS"));
             for (NodeView node : nodes.nodes()) {
                 table.row(
                         node.id(),

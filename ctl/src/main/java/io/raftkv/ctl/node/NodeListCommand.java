@@ -49,7 +49,7 @@ final class NodeListCommand extends CtlCommand {
                 Column.left("HOST"),
                 Column.left("SERVICE"),
                 Column.left("HTTP"));
-        Report report = Report.of("NodeInventory", new Rows(rows)).table(table);
+        Report report = Report.of("NodeInventory", new Rows(rows)).table(table.sparing("SERVICE", "HTTP", "LAG"));
         for (Row row : rows) {
             table.row(
                     row.id(), row.role(), row.state(), row.version(), row.lag(), row.host(), row.service(), row.http());

@@ -41,7 +41,8 @@ final class StatusReport {
     /** The verdict, and the findings that led to it. */
     static Report health(ClusterStatus status) {
         Report report = Report.of("ClusterHealth", status)
-                .line(
+                .sentence(
+                        INDENT,
                         Cell.of(status.verdict(), style(status.verdict())),
                         "  ",
                         status.name(),
