@@ -7,6 +7,7 @@ public enum ErrorCode {
     FORBIDDEN(403, Effect.NONE),
     KEY_NOT_FOUND(404, Effect.NONE),
     NODE_NOT_FOUND(404, Effect.NONE),
+    TOKEN_NOT_FOUND(404, Effect.NONE),
     UNKNOWN_PATH(404, Effect.NONE),
     METHOD_NOT_ALLOWED(405, Effect.NONE),
     /**

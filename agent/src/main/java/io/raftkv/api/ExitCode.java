@@ -51,7 +51,7 @@ public enum ExitCode {
         return switch (code) {
             case BAD_REQUEST, TOO_LARGE, UNSUPPORTED_BODY -> USAGE;
             case UNAUTHENTICATED, FORBIDDEN -> ACCESS_DENIED;
-            case KEY_NOT_FOUND, NODE_NOT_FOUND -> NOT_FOUND;
+            case KEY_NOT_FOUND, NODE_NOT_FOUND, TOKEN_NOT_FOUND -> NOT_FOUND;
             case CONFLICT, QUORUM_AT_RISK, NO_CONTINUATION, CONDITION_FAILED, SUPERSEDED, NO_SPACE -> REFUSED;
             case LEASE_HELD, LEASE_LOST -> LOCKED;
             case NO_LEADER -> NO_LEADER;

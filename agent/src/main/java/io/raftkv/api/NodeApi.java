@@ -3,6 +3,7 @@ package io.raftkv.api;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** What one node answers about itself: its health, figures, version, configuration, snapshots and drains. */
 public final class NodeApi {
@@ -108,7 +109,14 @@ public final class NodeApi {
             String clusterId,
             long epoch,
             Map<String, Integer> formats,
-            Map<String, Integer> oldest) {}
+            Map<String, Integer> oldest) {
+        /** The same, of a node that also writes this format. */
+        public VersionResponse writing(String format, int formatVersion) {
+            Map<String, Integer> more = new TreeMap<>(formats);
+            more.put(format, formatVersion);
+            return new VersionResponse(version, revision, engine, java, nodeId, clusterId, epoch, more, oldest);
+        }
+    }
 
     /**
      * {@code raftkv-agent --formats}: what a program says of itself before it runs.

@@ -1,45 +1,54 @@
 package io.raftkv.auth;
 
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Role;
+import io.raftkv.api.TokenApi.Grant;
+import io.raftkv.api.TokenApi.SecretHash;
+import io.raftkv.api.TokenApi.Token;
+import io.raftkv.api.TokenSecret;
 import io.raftkv.auth.AuthException.AuthFailure;
-import io.raftkv.auth.Caller.Role;
+import io.raftkv.auth.Caller.Kind;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
- * Turns the {@code Authorization} header of a request into a {@link Caller}: a JWT, an API key, or the token that the
- * members of a cluster share. Safe for any thread.
+ * Turns the {@code Authorization} header of a request into a {@link Caller}: by a stored token, a JWT, or the token that the
+ * members of a cluster share. Never waits; safe for any thread.
  */
 public final class Authenticator {
     private static final String SCHEME = "Bearer ";
 
-    private final boolean enabled;
-    private final Jwts jwts;
+    private final Optional<Jwts> jwts;
     private final List<byte[]> clusterTokens;
-    private final ApiKeys apiKeys;
+    private final StoredAccess stored;
+    private final Clock clock;
 
-    private Authenticator(boolean enabled, Jwts jwts, List<String> clusterTokens, ApiKeys apiKeys) {
-        this.enabled = enabled;
+    private Authenticator(Optional<Jwts> jwts, List<String> clusterTokens, StoredAccess stored, Clock clock) {
         this.jwts = jwts;
         this.clusterTokens = clusterTokens.stream()
                 .map(token -> token.getBytes(StandardCharsets.UTF_8))
                 .toList();
-        this.apiKeys = apiKeys;
+        this.stored = stored;
+        this.clock = clock;
     }
 
-    /** Access control is off: everybody may do everything. */
-    public static Authenticator off() {
-        return new Authenticator(false, null, List.of(), ApiKeys.NONE);
+    /** Access control is off: everybody may do everything. @param clusterTokens see {@link #isMember} */
+    public static Authenticator off(List<String> clusterTokens) {
+        return new Authenticator(Optional.empty(), clusterTokens, StoredAccess.NONE, Clock.systemUTC());
     }
 
     /** @param clusterTokens shared by the members of a cluster: two while they change over to a new one */
-    public static Authenticator on(Jwts jwts, List<String> clusterTokens, ApiKeys apiKeys) {
-        return new Authenticator(true, jwts, clusterTokens, apiKeys);
+    public static Authenticator on(Jwts jwts, List<String> clusterTokens, StoredAccess stored, Clock clock) {
+        return new Authenticator(Optional.of(jwts), clusterTokens, stored, clock);
     }
 
     public boolean enabled() {
-        return enabled;
+        return jwts.isPresent();
     }
 
     /**
@@ -47,71 +56,102 @@ public final class Authenticator {
      *
      * @param authorization the header's value, {@code null} when there was none
      * @throws AuthException if there are credentials and they are not valid
+     * @throws ApiException NOT_READY if this node cannot know yet
      */
     public Caller authenticate(String authorization) throws AuthException {
-        if (!enabled) {
+        if (jwts.isEmpty()) {
             return Caller.UNRESTRICTED;
         }
         if (authorization == null || authorization.isBlank()) {
             return Caller.ANONYMOUS;
         }
-        if (!authorization.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
-            throw new AuthException(AuthFailure.BAD_TOKEN, "send the credentials as: Authorization: Bearer TOKEN");
-        }
-        String credential = authorization.substring(SCHEME.length()).trim();
+        String credential = credential(authorization)
+                .orElseThrow(() -> new AuthException(
+                        AuthFailure.BAD_TOKEN, "send the credentials as: Authorization: Bearer TOKEN"));
         if (isClusterToken(credential)) {
-            return new Caller("cluster", Role.PUBLIC, true);
+            return Caller.MEMBER;
         }
-        Optional<Caller> byKey = apiKeys.find(credential);
-        if (byKey.isPresent()) {
-            return byKey.get();
+        if (TokenSecret.looksLikeOne(credential)) {
+            return owner(TokenSecret.hash(credential));
         }
-        if (Jwts.looksLikeOne(credential)) {
-            return jwts.verify(credential);
+        Jwts.Verified jwt = jwts.get().verify(credential);
+        if (jwt.issuedMillis() <= stored.deniedBefore(jwt.caller().name())) {
+            throw AuthException.notValid();
         }
-        throw new AuthException(AuthFailure.BAD_TOKEN, "these credentials are not valid here");
+        return jwt.caller();
+    }
+
+    private Caller owner(String sha256) throws AuthException {
+        Optional<Token> found = stored.find(sha256);
+        if (found.isEmpty()) {
+            if (!stored.isCurrent()) {
+                throw new ApiException(
+                        ErrorCode.NOT_READY,
+                        "this node has not caught up since its start, and may not know this token yet. Without a leader, use: raftkvctl login --host");
+            }
+            throw AuthException.notValid();
+        }
+        Token token = found.get();
+        long now = clock.millis();
+        SecretHash secret = token.secrets().get(token.secrets().get(0).sha256().equals(sha256) ? 0 : 1);
+        boolean superseded = secret.untilMs() != null;
+        if (superseded && now >= secret.untilMs()) {
+            throw AuthException.notValid();
+        }
+        if (token.expiresMs() != null && now >= token.expiresMs()) {
+            throw AuthException.expired();
+        }
+        stored.used(token.name(), now);
+        boolean endsFirst = superseded && (token.expiresMs() == null || secret.untilMs() < token.expiresMs());
+        return new Caller(
+                token.name(), Kind.TOKEN, token.grants(), endsFirst ? secret.untilMs() : token.expiresMs(), superseded);
+    }
+
+    /** While this stays the same, no credentials were revoked here. */
+    public long changes() {
+        return stored.changes();
+    }
+
+    /** Whether checking this would take twenty times as long as usual: only a JWT that was never seen does. */
+    public boolean isCostly(String authorization) {
+        return jwts.isPresent()
+                && credential(authorization).filter(jwts.get()::isNew).isPresent();
     }
 
     /**
-     * Checks whether the caller may use something.
-     *
-     * @param required the role that is needed
-     * @param membersToo whether the cluster token is enough
-     * @throws AuthException if not
+     * Whether the sender has the cluster token, or there is none to have. An address is sent that token only if somebody who
+     * has it named the address, whether or not access control is on.
      */
-    public void authorize(Caller caller, Role required, boolean membersToo) throws AuthException {
-        if (caller.role().includes(required) || (membersToo && caller.clusterMember())) {
-            return;
+    public boolean isMember(String authorization) {
+        return clusterTokens.isEmpty()
+                || credential(authorization).filter(this::isClusterToken).isPresent();
+    }
+
+    /** The refusal of a caller who lacks this role. */
+    public static AuthException lacking(Caller caller, Role required) {
+        if (caller.kind() == Kind.NONE) {
+            return new AuthException(AuthFailure.MISSING, "this request needs a token: Authorization: Bearer TOKEN");
         }
-        if (caller == Caller.ANONYMOUS) {
-            throw new AuthException(AuthFailure.MISSING, "this request needs a token: Authorization: Bearer TOKEN");
-        }
-        throw new AuthException(
+        String has = caller.kind() == Kind.CLUSTER_TOKEN
+                ? "cluster member"
+                : caller.grants().stream().map(Grant::words).collect(Collectors.joining(", "));
+        return new AuthException(
                 AuthFailure.FORBIDDEN,
-                "this request needs the role " + required.label() + ", but the token's role is "
-                        + (caller.clusterMember()
-                                ? "cluster member"
-                                : caller.role().label()));
+                "this request needs the role " + required.label() + ", but the token's role is " + has);
+    }
+
+    private static Optional<String> credential(String authorization) {
+        return authorization != null && authorization.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
+                ? Optional.of(authorization.substring(SCHEME.length()).trim())
+                : Optional.empty();
     }
 
     private boolean isClusterToken(String credential) {
-        // MessageDigest.isEqual takes the same time wherever the two differ.
         byte[] presented = credential.getBytes(StandardCharsets.UTF_8);
-        return clusterTokens.stream().anyMatch(token -> MessageDigest.isEqual(token, presented));
-    }
-
-    /** Looks up API keys. They are stored hashed, in a part of the state that no data request can name. */
-    @FunctionalInterface
-    public interface ApiKeys {
-        /** Knows no key. */
-        ApiKeys NONE = presented -> Optional.empty();
-
-        /**
-         * The owner of this key. Called on the thread that serves the request, so it must not wait.
-         *
-         * @param presented the key as sent, not hashed
-         * @return empty when no key matches, or it has expired or was revoked
-         */
-        Optional<Caller> find(String presented);
+        boolean found = false;
+        for (byte[] token : clusterTokens) {
+            found |= MessageDigest.isEqual(token, presented); // takes the same time wherever the two differ
+        }
+        return found;
     }
 }

@@ -1,55 +1,52 @@
 package io.raftkv.auth;
 
-import io.raftkv.auth.Caller.Role;
-import java.util.Optional;
-import java.util.stream.Stream;
+import io.raftkv.api.Role;
+import io.raftkv.api.TokenApi.Grant;
+import java.util.List;
 
 /**
- * Who sends a request, and what it may do.
+ * Who sends a request, and what it may do. What one grant allows is allowed; nothing forbids.
  *
- * @param name for the audit: the {@code sub} of a token, the name of an API key
- * @param clusterMember whether it proved to be a member by the cluster token
+ * @param name for the audit: that of a token, or the {@code sub} of a JWT
+ * @param expiresMillis {@code null} for never
+ * @param superseded whether it came with the older one of two secrets
  */
-public record Caller(String name, Role role, boolean clusterMember) {
-    /** Everybody, while access control is off. */
-    public static final Caller UNRESTRICTED = new Caller("anonymous", Role.ADMIN, true);
-
+public record Caller(String name, Kind kind, List<Grant> grants, Long expiresMillis, boolean superseded) {
     /** Somebody without credentials. */
-    public static final Caller ANONYMOUS = new Caller("anonymous", Role.PUBLIC, false);
+    public static final Caller ANONYMOUS = new Caller("anonymous", Kind.NONE, List.of(), null, false);
 
-    public Caller(String name, Role role) {
-        this(name, role, false);
+    /** Everybody, while access control is off. */
+    static final Caller UNRESTRICTED = new Caller("anonymous", Kind.NONE, List.of(Grant.of(Role.ADMIN)), null, false);
+
+    static final Caller MEMBER = new Caller("cluster", Kind.CLUSTER_TOKEN, List.of(), null, false);
+
+    /** How it proved who it is. */
+    public enum Kind {
+        NONE,
+        TOKEN,
+        JWT,
+        CLUSTER_TOKEN
     }
 
-    /** What a caller may do. Each role includes those before it. */
-    public enum Role {
-        /** Anybody, also without credentials. */
-        PUBLIC("public"),
-        READ("read"),
-        WRITE("write"),
-        ADMIN("admin");
+    public Caller {
+        grants = List.copyOf(grants);
+    }
 
-        private final String label;
-
-        Role(String label) {
-            this.label = label;
+    /** Whether it has this role for all keys. */
+    public boolean has(Role role) {
+        for (Grant grant : grants) {
+            if (grant.prefix().isEmpty() && grant.role().includes(role)) {
+                return true;
+            }
         }
+        return false;
+    }
 
-        /** As it stands in tokens and documents. */
-        public String label() {
-            return label;
-        }
-
-        /** The role that a token can have under this label; empty for any other text, and for {@code null}. */
-        public static Optional<Role> ofToken(String label) {
-            return Stream.of(READ, WRITE, ADMIN)
-                    .filter(role -> role.label.equals(label))
-                    .findFirst();
-        }
-
-        /** Whether a caller with this role may use what needs {@code required}. */
-        public boolean includes(Role required) {
-            return compareTo(required) >= 0;
-        }
+    /** The prefixes below which it has this role. */
+    public List<String> prefixesOf(Role role) {
+        return grants.stream()
+                .filter(grant -> grant.role().includes(role))
+                .map(Grant::prefix)
+                .toList();
     }
 }

@@ -12,12 +12,15 @@ import com.auth0.jwt.exceptions.TokenExpiredException;
 import com.auth0.jwt.interfaces.DecodedJWT;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.raftkv.api.Role;
+import io.raftkv.api.TokenApi.Grant;
 import io.raftkv.auth.AuthException.AuthFailure;
-import io.raftkv.auth.Caller.Role;
 import io.raftkv.check.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
+import java.time.DateTimeException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -51,7 +54,8 @@ public final class Jwts {
             .executor(Runnable::run)
             .build();
 
-    private record Verified(Caller caller, long expiresSeconds) {}
+    /** @param issuedMillis 0 for a token that does not say it */
+    record Verified(Caller caller, long issuedMillis) {}
 
     /**
      * @param secrets of at least 32 bytes: the first one signs, and all are accepted
@@ -84,61 +88,75 @@ public final class Jwts {
     }
 
     /** A token that every node with the first secret takes, from now on for this long. */
-    public String sign(Caller owner, Duration life) {
+    public String sign(String subject, Role role, Duration life) {
         JWTCreator.Builder token = JWT.create()
-                .withSubject(owner.name())
-                .withClaim(ROLE, owner.role().label())
+                .withSubject(subject)
+                .withClaim(ROLE, role.label())
                 .withIssuedAt(clock.instant())
                 .withExpiresAt(clock.instant().plus(life));
         audience.ifPresent(token::withAudience);
         return token.sign(algorithms.get(0));
     }
 
-    /** Whether {@code credential} has the shape of a token: three parts. */
-    static boolean looksLikeOne(String credential) {
+    /** Whether it has the shape of a token, three parts, and is not among those that were verified. */
+    boolean isNew(String credential) {
+        return hasThreeParts(credential) && verified.getIfPresent(hash(credential)) == null;
+    }
+
+    private static boolean hasThreeParts(String credential) {
         int first = credential.indexOf('.');
         return first > 0 && credential.indexOf('.', first + 1) > first;
     }
 
-    Caller verify(String token) throws AuthException {
-        if (token.length() > TOKEN_CHARS_MAX) {
-            throw new AuthException(AuthFailure.BAD_TOKEN, "the token is too long to be one of this cluster's");
-        }
-        String hash = Sha256.of(token.getBytes(StandardCharsets.UTF_8));
-        Verified known = verified.getIfPresent(hash);
-        if (known == null || clock.millis() / 1000 >= known.expiresSeconds()) {
-            DecodedJWT decoded = decoded(token);
-            known = new Verified(owner(decoded), decoded.getExpiresAtAsInstant().getEpochSecond());
-            verified.put(hash, known);
-        }
-        return known.caller();
+    private static String hash(String token) {
+        return Sha256.of(token.getBytes(StandardCharsets.UTF_8));
     }
 
-    private DecodedJWT decoded(String token) throws AuthException {
-        for (JWTVerifier verifier : verifiers) {
+    Verified verify(String token) throws AuthException {
+        if (token.length() > TOKEN_CHARS_MAX || !hasThreeParts(token)) {
+            throw AuthException.notValid();
+        }
+        String hash = hash(token);
+        Verified known = verified.getIfPresent(hash);
+        if (known == null || clock.millis() >= known.caller().expiresMillis()) {
+            known = verifyAnew(token);
+            verified.put(hash, known);
+        }
+        return known;
+    }
+
+    private Verified verifyAnew(String token) throws AuthException {
+        for (int secret = 0; secret < verifiers.size(); secret++) {
             try {
-                DecodedJWT decoded = verifier.verify(token);
-                if (decoded.getExpiresAtAsInstant() != null) {
-                    return decoded;
-                }
+                DecodedJWT decoded = verifiers.get(secret).verify(token);
+                Instant issued = decoded.getIssuedAtAsInstant();
+                return new Verified(owner(decoded, secret > 0), issued == null ? 0 : millis(issued));
             } catch (SignatureVerificationException ofAnotherSecret) {
                 continue;
             } catch (TokenExpiredException e) {
-                throw new AuthException(AuthFailure.EXPIRED, "the token has expired");
+                throw AuthException.expired();
             } catch (IncorrectClaimException e) {
                 // Only these two are compared with anything but the end.
                 throw new AuthException(
                         AuthFailure.BAD_TOKEN,
                         "the token is not valid yet: its iat or nbf is more than " + CLOCKS_APART_SECONDS_MAX
                                 + " s ahead of this node's clock; check both clocks");
-            } catch (JWTVerificationException | IllegalArgumentException malformed) {
+            } catch (JWTVerificationException | IllegalArgumentException | DateTimeException malformed) {
                 break;
             }
         }
-        throw new AuthException(AuthFailure.BAD_TOKEN, "the token is not valid");
+        throw AuthException.notValid();
     }
 
-    private Caller owner(DecodedJWT decoded) throws AuthException {
+    /** Some tokens end in a year that milliseconds cannot count to. */
+    private static long millis(Instant time) {
+        return Math.min(Math.max(0, time.getEpochSecond()), Long.MAX_VALUE / 1000) * 1000;
+    }
+
+    private Caller owner(DecodedJWT decoded, boolean superseded) throws AuthException {
+        if (decoded.getExpiresAtAsInstant() == null) {
+            throw AuthException.notValid();
+        }
         List<String> meantFor = Optional.ofNullable(decoded.getAudience()).orElse(List.of());
         if (audience.isPresent() && !meantFor.contains(audience.get())) {
             throw new AuthException(
@@ -149,9 +167,10 @@ public final class Jwts {
         if (subject == null || subject.isBlank()) {
             throw new AuthException(AuthFailure.BAD_TOKEN, "the token does not name its owner (claim sub)");
         }
-        Role role = Role.ofToken(decoded.getClaim(ROLE).asString())
+        Role role = Role.ofJwt(decoded.getClaim(ROLE).asString())
                 .orElseThrow(() -> new AuthException(
                         AuthFailure.FORBIDDEN, "the token's claim role must be admin, write or read"));
-        return new Caller(subject, role);
+        return new Caller(
+                subject, Caller.Kind.JWT, List.of(Grant.of(role)), millis(decoded.getExpiresAtAsInstant()), superseded);
     }
 }

@@ -20,8 +20,15 @@ public record AgentConfig(
         Log log,
         Audit audit) {
 
-    /** @param advertiseHttp base URL that other nodes and clients use, derived when not set */
-    public record Server(ListenAddress httpAddr, String advertiseHttp, Duration idleTimeout) {}
+    /**
+     * @param advertiseHttp base URL that other nodes and clients use, derived when not set
+     * @param names that it answers to, in small letters; empty for any
+     */
+    public record Server(ListenAddress httpAddr, String advertiseHttp, List<String> names, Duration idleTimeout) {
+        public Server {
+            names = List.copyOf(names);
+        }
+    }
 
     /** A host (empty for all interfaces) and a port. */
     public record ListenAddress(String host, int port) {}
@@ -99,7 +106,8 @@ public record AgentConfig(
             List<Secret> jwtSecrets,
             Optional<String> jwtAudience,
             List<Secret> clusterTokens,
-            boolean publicStats) {
+            boolean publicStats,
+            boolean publicMetrics) {
         public Auth {
             jwtSecrets = List.copyOf(jwtSecrets);
             clusterTokens = List.copyOf(clusterTokens);

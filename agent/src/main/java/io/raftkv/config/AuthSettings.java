@@ -11,9 +11,15 @@ import static io.raftkv.config.ConfigKeys.PUBLIC_STATS;
 import io.raftkv.check.Check.InvariantViolation;
 import io.raftkv.config.AgentConfig.Auth;
 import io.raftkv.config.AgentConfig.Secret;
+import io.raftkv.config.AgentConfig.Tls;
 import io.raftkv.config.ConfigKeys.ConfigKey;
+import io.raftkv.pem.PemFiles;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +47,8 @@ record AuthSettings(Settings settings, List<String> warnings) {
                 both(jwtSecret, jwtSecretAlso),
                 settings.optional(JWT_AUDIENCE).filter(audience -> !audience.isBlank()),
                 both(token, tokenAlso),
-                settings.value(PUBLIC_STATS));
+                settings.value(PUBLIC_STATS),
+                settings.value(ConfigKeys.PUBLIC_METRICS));
         if (auth.enabled() && !settings.isSet(JWT_SECRET)) {
             settings.problem(
                     AUTH_ENABLED,
@@ -53,6 +60,36 @@ record AuthSettings(Settings settings, List<String> warnings) {
                     "auth.enabled is false: anyone who can reach the HTTP port can read, write and change the cluster");
         }
         return auth;
+    }
+
+    /** The ways around access control that the other sections leave open. */
+    static List<String> gaps(AgentConfig config) {
+        List<String> gaps = new ArrayList<>();
+        Tls members = config.raft().tls();
+        if (config.auth().enabled() && config.raft().enabled() && !members.enabled()) {
+            gaps.add(
+                    "auth.enabled is true, but raft.tls.enabled is not: anyone who can reach the Raft port can read and"
+                            + " write without a token");
+        }
+        if (config.auth().enabled() && !config.tls().enabled()) {
+            gaps.add("auth.enabled is true, but tls.enabled is not: anyone on the network can read the tokens");
+        }
+        if (config.raft().enabled()
+                && members.enabled()
+                && config.tls().clientAuth()
+                && !Collections.disjoint(authorities(members), authorities(config.tls()))) {
+            gaps.add("raft.tls.ca has a CA that also signs clients (tls.ca): each of them can act as a member. Give the"
+                    + " members a CA of their own");
+        }
+        return gaps;
+    }
+
+    private static List<X509Certificate> authorities(Tls tls) {
+        try {
+            return tls.ca().isPresent() ? PemFiles.certificates(tls.ca().get()) : List.of();
+        } catch (IOException reportedWithItsKey) {
+            return List.of();
+        }
     }
 
     /** A second one without a first would be used, and is only to be accepted. */

@@ -55,7 +55,7 @@ public record ConfigFile(List<EffectiveSetting> settings, Set<String> notKnown, 
             Setting setting = known.get(key.name());
             try {
                 if (setting != null
-                        && key != ConfigKeys.JOIN_ADDR
+                        && !ConfigKeys.LISTS.contains(key.name())
                         && !setting.values().isEmpty()) {
                     SettingText.of(key, setting.values().get(0));
                 }

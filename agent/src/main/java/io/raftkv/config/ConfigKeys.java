@@ -39,6 +39,13 @@ final class ConfigKeys {
             text -> text,
             "URL at which other nodes and clients reach this node");
 
+    static final ConfigKey<String> NAMES = derived(
+            "server.names",
+            "any",
+            text -> text,
+            "names that the `Host` header of a request without a token may have, against DNS rebinding; `auto`: IP addresses,"
+                    + " names without a dot, and those of this cluster's nodes");
+
     static final ConfigKey<Duration> IDLE_TIMEOUT = key(
             "server.idle_timeout",
             "75s",
@@ -176,6 +183,9 @@ final class ConfigKeys {
     static final ConfigKey<Boolean> PUBLIC_STATS =
             key("auth.public_stats", "true", Values::bool, "`/stats` needs no token");
 
+    static final ConfigKey<Boolean> PUBLIC_METRICS =
+            key("auth.public_metrics", "true", Values::bool, "`/metrics` needs no token");
+
     static final ConfigKey<Boolean> TLS_ENABLED =
             key("tls.enabled", "false", Values::bool, "HTTPS instead of HTTP, TLS 1.2 or later");
     static final ConfigKey<Path> TLS_CERTIFICATE =
@@ -252,6 +262,9 @@ final class ConfigKeys {
     /** Files and directories of the machine. */
     static final Set<ConfigKey<Path>> PATHS = Set.of(
             DATA_DIR, AUDIT_DIR, TLS_CERTIFICATE, TLS_KEY, TLS_CA, RAFT_TLS_CERTIFICATE, RAFT_TLS_KEY, RAFT_TLS_CA);
+
+    /** They take one value or several. */
+    static final Set<String> LISTS = Set.of(JOIN_ADDR.name(), NAMES.name());
 
     /** Their bytes count, so nothing is taken off them. */
     private static final Set<String> SECRETS =

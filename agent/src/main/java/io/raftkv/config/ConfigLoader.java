@@ -87,6 +87,7 @@ public final class ConfigLoader {
         }
         doubts.forEach(doubt -> warnings.add(doubt + ". Until then it is taken as by versions 1.0 and 1.1"));
         refuseProblems();
+        warnings.addAll(AuthSettings.gaps(config));
         if (config.limits().rateLimitPerSecond() > 0
                 && config.raft().enabled()
                 && config.auth().clusterToken().isEmpty()) {
@@ -160,7 +161,7 @@ public final class ConfigLoader {
         String advertiseHttp = addresses.advertisedHttp(httpAddr, scheme);
         Storage storage = storage();
         return new AgentConfig(
-                new Server(httpAddr, advertiseHttp, settings.value(IDLE_TIMEOUT)),
+                new Server(httpAddr, advertiseHttp, names(), settings.value(IDLE_TIMEOUT)),
                 storage,
                 Wal.of(settings),
                 Cache.of(settings),
@@ -170,6 +171,18 @@ public final class ConfigLoader {
                 limits(),
                 Log.of(settings),
                 Audit.of(settings, storage.dataDir()));
+    }
+
+    private List<String> names() {
+        List<String> names = settings.elements(ConfigKeys.NAMES).stream()
+                .map(name -> name.toLowerCase(Locale.ROOT))
+                .toList();
+        names.stream()
+                .filter(name -> !name.matches("[a-z0-9._-]+|\\[[0-9a-f:]+]"))
+                .forEach(name -> settings.problem(
+                        ConfigKeys.NAMES,
+                        "'" + name + "' is no host name: write it without scheme, port and wildcards"));
+        return names;
     }
 
     private Storage storage() {

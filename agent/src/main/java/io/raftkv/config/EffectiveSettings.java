@@ -57,7 +57,7 @@ public final class EffectiveSettings {
     }
 
     private static Optional<String> written(ConfigKey<?> key, Setting setting) {
-        if (key == ConfigKeys.JOIN_ADDR) {
+        if (ConfigKeys.LISTS.contains(key.name())) {
             List<String> elements = setting.elements();
             return elements.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", elements));
         }

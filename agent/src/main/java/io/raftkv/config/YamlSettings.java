@@ -157,7 +157,7 @@ final class YamlSettings {
             return;
         }
         List<String> values = new ArrayList<>();
-        boolean listAllowed = key.equals(ConfigKeys.JOIN_ADDR.name());
+        boolean listAllowed = ConfigKeys.LISTS.contains(key);
         if (node instanceof SequenceNode sequence && listAllowed) {
             sequence.getValue().forEach(element -> addScalar(key, element, values));
         } else {

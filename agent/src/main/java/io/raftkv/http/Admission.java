@@ -207,6 +207,12 @@ final class Admission {
                     .take(now, perSecond);
         }
 
+        /** Whether {@link #admit} would say no. Remembers no address, and takes nothing. */
+        boolean isExhausted(InetSocketAddress client) {
+            Bucket bucket = buckets.getIfPresent(client.getAddress());
+            return bucket != null && bucket.isEmpty(nanoClock.getAsLong(), perSecond);
+        }
+
         private static final class Bucket {
             private long refilledNanos;
             private double tokens;
@@ -216,11 +222,15 @@ final class Admission {
                 this.tokens = tokens;
             }
 
-            synchronized boolean take(long now, int perSecond) {
+            synchronized boolean isEmpty(long now, int perSecond) {
                 long elapsed = Math.max(0, now - refilledNanos);
                 tokens = Math.min(perSecond, tokens + (double) elapsed * perSecond / SECOND_NANOS);
                 refilledNanos += elapsed;
-                if (tokens < 1) {
+                return tokens < 1;
+            }
+
+            synchronized boolean take(long now, int perSecond) {
+                if (isEmpty(now, perSecond)) {
                     return false;
                 }
                 tokens--;

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.AuditResponse.AuditEntry;
 import io.raftkv.api.Json;
 import io.raftkv.api.Problem;
+import io.raftkv.api.Role;
 import io.raftkv.audit.AuditFiles;
-import io.raftkv.auth.Caller.Role;
 import io.raftkv.check.ProblemWords;
 import io.raftkv.check.ServiceSandbox;
 import io.raftkv.config.AgentConfig;
@@ -44,11 +44,13 @@ final class AuditTrail {
     /** Who sends a request, according to the sender. */
     static final String OPERATOR = "X-Raftkv-Operator";
 
+    private static final int BUDGETS_MAX = 1000;
+
     private final AuditFiles files;
     private final String nodeId;
     private final ForwardingMark mark;
     private final LongSupplier nanoTime;
-    /** By error code, so that many errors of one kind do not push out the only one of another kind. */
+    /** By error code and address, so that one noisy client does not push out the only error of another. */
     private final Map<String, RefusalBudget> budgets = new ConcurrentHashMap<>();
 
     private final LongAdder written;
@@ -81,11 +83,19 @@ final class AuditTrail {
             return;
         }
         String code = code(content);
-        int suppressed = budgets.computeIfAbsent(String.valueOf(code), unseen -> new RefusalBudget(nanoTime))
-                .take();
+        int suppressed =
+                budget(String.valueOf(code), AccessLog.remote(exchange)).take();
         if (suppressed >= 0) {
             write(entry(exchange, status, code, suppressed));
         }
+    }
+
+    /** With too many addresses at a time, the further ones share one budget for each code. */
+    private RefusalBudget budget(String code, String address) {
+        String own = code + " " + address;
+        return budgets.computeIfAbsent(
+                budgets.size() < BUDGETS_MAX || budgets.containsKey(own) ? own : code,
+                unseen -> new RefusalBudget(nanoTime));
     }
 
     private AuditEntry entry(Exchange exchange, int status, String code, int suppressed) {
@@ -102,7 +112,7 @@ final class AuditTrail {
                 forwarder.address(),
                 exchange.trace().has(Part.FORWARD) ? Boolean.TRUE : null,
                 exchange.method() + " " + exchange.route().template(),
-                AuditTarget.of(exchange.body()),
+                AuditTarget.of(exchange),
                 lease(exchange),
                 header(exchange, OPERATION),
                 status,
@@ -149,6 +159,7 @@ final class AuditTrail {
 
     /** Called every second, so a power cut loses at most the lines of one second. */
     void force() {
+        budgets.values().removeIf(RefusalBudget::isAsNew);
         if (!unforced) {
             return;
         }
@@ -182,6 +193,7 @@ final class AuditTrail {
         private static final int BODY_BYTES_MAX = 64 << 10;
         private static final int TEXT_MAX = 200;
         private static final List<String> FIELDS = List.of(
+                "name",
                 "node_id",
                 "addr",
                 "http",
@@ -197,7 +209,15 @@ final class AuditTrail {
 
         private AuditTarget() {}
 
-        /** @return {@code null} when nothing is named */
+        /** @return {@code null} when nothing is named, and for requests about keys */
+        static Map<String, String> of(Exchange exchange) {
+            if (exchange.route().isData()) {
+                return null;
+            }
+            Optional<String> name = Optional.ofNullable(exchange.parameters()).flatMap(query -> query.text("name"));
+            return name.map(text -> Map.of("name", shortened(text))).orElseGet(() -> of(exchange.body()));
+        }
+
         static Map<String, String> of(byte[] body) {
             if (body.length == 0 || body.length > BODY_BYTES_MAX) {
                 return null;
@@ -232,18 +252,21 @@ final class AuditTrail {
         private AuditedRoutes() {}
 
         /**
-         * Every change that only an administrator may make, every export of all data, and every refusal of credentials
-         * where an administrator's are needed. Not the messages that members exchange every few seconds, and not the
+         * Every change that only an administrator may make, every export of all data, and every refusal of
+         * credentials. Not the messages that members exchange every few seconds, and not the
          * successful renewal of a lease.
          *
          * @param route {@code null} when none fits
          */
         static boolean include(Route route, int status) {
-            if (route == null || route.role() != Role.ADMIN) {
+            if (route == null) {
                 return false;
             }
             if (isRefusal(status)) {
                 return true;
+            }
+            if (route.role() != Role.ADMIN && route.role() != Role.BACKUP) {
+                return false;
             }
             return switch (route.method()) {
                 case "GET", "HEAD" -> exportsData(route);
@@ -274,6 +297,10 @@ final class AuditTrail {
         RefusalBudget(LongSupplier nanoTime) {
             this.nanoTime = nanoTime;
             this.fullAtNanos = nanoTime.getAsLong();
+        }
+
+        synchronized boolean isAsNew() {
+            return suppressed == 0 && nanoTime.getAsLong() - fullAtNanos >= 0;
         }
 
         /** @return -1 when this one is not written down, else how many were not since the last that was */

@@ -9,7 +9,6 @@ import io.raftkv.command.Command.Condition;
 import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandResult;
 import io.raftkv.http.KeyEndpoints.KeySize;
-import io.raftkv.node.KvService;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -20,10 +19,10 @@ import java.util.Optional;
 
 /** {@code POST /batch}: many changes in one log entry, all or none. */
 final class BatchEndpoint {
-    private final KvService kv;
+    private final KvAccess kv;
     private final int keySizeBytesMax;
 
-    BatchEndpoint(KvService kv, int keySizeBytesMax) {
+    BatchEndpoint(KvAccess kv, int keySizeBytesMax) {
         this.kv = kv;
         this.keySizeBytesMax = keySizeBytesMax;
     }
@@ -38,7 +37,7 @@ final class BatchEndpoint {
         if (!exchange.handOver()) {
             return;
         }
-        exchange.answerWhen(kv.write(conditions, mutations, exchange.trace()), result -> {
+        exchange.answerWhen(kv.as(exchange.caller()).write(conditions, mutations, exchange.trace()), result -> {
             if (result instanceof CommandResult.ConditionFailed failed) {
                 conditionFailed(exchange, request, failed);
             } else {

@@ -31,7 +31,7 @@ final class ClusterEndpoints {
     void hello(Exchange exchange) {
         PeerHello from = exchange.json(PeerHello.class);
         required(from.nodeId(), "node_id");
-        exchange.answerJson(200, cluster.hello(from));
+        exchange.answerJson(200, cluster.hello(from, exchange.isFromMember()));
     }
 
     void join(Exchange exchange) {
@@ -40,7 +40,8 @@ final class ClusterEndpoints {
         required(request.addr(), "addr");
         OptionalLong lease = LeaseEndpoints.named(exchange);
         if (exchange.handOver()) {
-            exchange.answerWhen(cluster.join(request, lease), joined -> exchange.answerJson(200, joined));
+            exchange.answerWhen(
+                    cluster.join(request, exchange.isFromMember(), lease), joined -> exchange.answerJson(200, joined));
         }
     }
 

@@ -3,8 +3,6 @@ package io.raftkv.http;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.auth.AuthException;
-import io.raftkv.auth.Authenticator;
-import io.raftkv.auth.Caller.Role;
 import io.raftkv.http.RawTargetConnection.RawTarget;
 import io.raftkv.http.Route.RouteTable;
 import io.raftkv.http.ServerContext.RequestIds;
@@ -21,20 +19,16 @@ import org.eclipse.jetty.util.Callback;
 final class Dispatcher extends Handler.Abstract.NonBlocking {
     private final ServerContext context;
     private final RouteTable table;
-    private final Authenticator authenticator;
+    private final AccessControl access;
     private final Admission admission;
     private final long bodySizeBytesMax;
     private final RequestIds requestIds = new RequestIds();
 
     Dispatcher(
-            ServerContext context,
-            RouteTable table,
-            Authenticator authenticator,
-            Admission admission,
-            long bodySizeBytesMax) {
+            ServerContext context, RouteTable table, AccessControl access, Admission admission, long bodySizeBytesMax) {
         this.context = context;
         this.table = table;
-        this.authenticator = authenticator;
+        this.access = access;
         this.admission = admission;
         this.bodySizeBytesMax = bodySizeBytesMax;
     }
@@ -73,7 +67,7 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
         if (route.work() != Route.Work.PROBE) {
             admission.check(exchange.request());
         }
-        authorize(exchange, route);
+        access.check(exchange, route);
         if (route.work() != Route.Work.PROBE) {
             exchange.parameters(new QueryParameters(exchange.target().query(), route.parameters()));
         }
@@ -104,14 +98,6 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
             exchange.error(ErrorCode.METHOD_NOT_ALLOWED, "this path accepts only " + allowed, null);
         }
         return route;
-    }
-
-    private void authorize(Exchange exchange, Route route) throws AuthException {
-        if (route.role() == Role.PUBLIC) {
-            return;
-        }
-        exchange.caller(authenticator.authenticate(exchange.header(HttpHeader.AUTHORIZATION)));
-        authenticator.authorize(exchange.caller(), route.role(), route.membersToo());
     }
 
     private void serve(Exchange exchange) {

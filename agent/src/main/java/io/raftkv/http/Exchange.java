@@ -4,6 +4,7 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ApiException.ApiError;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
+import io.raftkv.auth.AuthException;
 import io.raftkv.auth.Caller;
 import io.raftkv.http.Answer.Drain;
 import io.raftkv.http.Answer.Handover;
@@ -16,6 +17,7 @@ import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpHeader;
@@ -37,6 +39,9 @@ final class Exchange implements Callback {
     /** A proxy that answers from its memory would serve a stale value as a linearizable one. */
     private static final HttpField NOT_CACHED = new PreEncodedHttpField(HttpHeader.CACHE_CONTROL, "no-cache, no-store");
 
+    /** No web page can load a value as a script or a style sheet. */
+    private static final HttpField NOT_SNIFFED = new PreEncodedHttpField("X-Content-Type-Options", "nosniff");
+
     static final String REQUEST_ID = "X-Request-ID";
     static final byte[] EMPTY = new byte[0];
 
@@ -55,6 +60,8 @@ final class Exchange implements Callback {
     private RawTarget target;
     private Route route;
     private Caller caller = Caller.ANONYMOUS;
+    private boolean fromMember;
+    private BooleanSupplier stillAllowed;
     private QueryParameters parameters;
     private byte[] body = EMPTY;
     private BodyReader bodyReader;
@@ -119,6 +126,28 @@ final class Exchange implements Callback {
 
     void caller(Caller authenticated) {
         caller = authenticated;
+    }
+
+    /** Whether the sender has the cluster token, or there is none; known only on routes that members use. */
+    boolean isFromMember() {
+        return fromMember;
+    }
+
+    void fromMember(boolean proven) {
+        fromMember = proven;
+    }
+
+    /** @param allowed is asked once more when there is something to show */
+    void showsOnlyIf(BooleanSupplier allowed) {
+        stillAllowed = allowed;
+    }
+
+    private boolean refuseIfRevoked() {
+        boolean revoked = stillAllowed != null && !stillAllowed.getAsBoolean();
+        if (revoked) {
+            error(ErrorCode.UNAUTHENTICATED, AuthException.NOT_VALID, null);
+        }
+        return revoked;
     }
 
     QueryParameters parameters() {
@@ -196,6 +225,9 @@ final class Exchange implements Callback {
                 fail(failure);
                 return;
             }
+            if (refuseIfRevoked()) {
+                return;
+            }
             try {
                 onValue.accept(value);
             } catch (RuntimeException e) {
@@ -254,7 +286,7 @@ final class Exchange implements Callback {
      * @return {@code null} if the request was already answered
      */
     Response stream(HttpField contentType) {
-        if (!handover.claimAnswer()) {
+        if (refuseIfRevoked() || !handover.claimAnswer()) {
             return null;
         }
         head(200, contentType, EMPTY, null);
@@ -307,6 +339,7 @@ final class Exchange implements Callback {
     private void head(int status, HttpField contentType, byte[] content, HttpField more) {
         answer.header(new HttpField(REQUEST_ID, requestId));
         answer.header(NOT_CACHED);
+        answer.header(NOT_SNIFFED);
         HttpField cluster = context.clusterField();
         if (cluster != null) {
             answer.header(cluster);

@@ -8,6 +8,7 @@ import io.raftkv.node.KvService;
 import io.raftkv.node.NodeService;
 import io.raftkv.node.member.ClusterService;
 import io.raftkv.node.member.LeaseService;
+import io.raftkv.node.member.TokenService;
 import java.io.IOException;
 import java.util.List;
 import org.eclipse.jetty.server.Server;
@@ -24,6 +25,10 @@ public final class HttpServer implements AutoCloseable {
     private final ServerConnector connector;
     private final List<AutoCloseable> parts;
 
+    /** What the node does for requests. */
+    public record Services(
+            KvService kv, ClusterService cluster, LeaseService leases, TokenService tokens, NodeService node) {}
+
     private HttpServer(Server server, ServerConnector connector, List<AutoCloseable> parts) {
         this.server = server;
         this.connector = connector;
@@ -35,20 +40,13 @@ public final class HttpServer implements AutoCloseable {
      *
      * @throws IOException if the port cannot be bound or the TLS set-up is not usable; nothing is left running
      */
-    public static HttpServer start(
-            LoadedConfig loaded,
-            KvService kv,
-            ClusterService cluster,
-            LeaseService leases,
-            NodeService node,
-            Authenticator authenticator,
-            Metrics metrics)
+    public static HttpServer start(LoadedConfig loaded, Services services, Authenticator authenticator, Metrics metrics)
             throws IOException {
         AgentConfig config = loaded.config();
         TlsSetup tls = config.tls().enabled() ? TlsSetup.load(config.tls()) : null;
         QueuedThreadPool pool = JettySetup.threadPool();
         Server server = new Server(pool);
-        ServerAssembly assembly = new ServerAssembly(loaded, kv, cluster, leases, node, metrics);
+        ServerAssembly assembly = new ServerAssembly(loaded, services, metrics);
         try {
             // Started early: the client that forwards requests lives on the same threads.
             pool.start();

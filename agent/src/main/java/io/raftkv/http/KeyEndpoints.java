@@ -7,7 +7,6 @@ import io.raftkv.command.Command.Condition;
 import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandResult;
 import io.raftkv.http.Route.RouteTable;
-import io.raftkv.node.KvService;
 import io.raftkv.node.KvService.Consistency;
 import io.raftkv.store.StoredValue;
 import java.util.ArrayList;
@@ -24,10 +23,10 @@ final class KeyEndpoints {
     /** How often a write is repeated if its key changed between reading the revision and writing. */
     private static final int ATTEMPTS_MAX = 8;
 
-    private final KvService kv;
+    private final KvAccess kv;
     private final int keySizeBytesMax;
 
-    KeyEndpoints(KvService kv, int keySizeBytesMax) {
+    KeyEndpoints(KvAccess kv, int keySizeBytesMax) {
         this.kv = kv;
         this.keySizeBytesMax = keySizeBytesMax;
     }
@@ -40,7 +39,7 @@ final class KeyEndpoints {
         Bytes key = key(exchange);
         Consistency consistency = consistency(exchange);
         Preconditions preconditions = Preconditions.of(exchange.request().getHeaders());
-        exchange.answerWhen(kv.get(key, consistency, exchange.trace()), found -> {
+        exchange.answerWhen(kv.as(exchange.caller()).get(key, consistency, exchange.trace()), found -> {
             long revision = found.map(StoredValue::revision).orElse(0L);
             if (!preconditions.ifMatchHolds(revision)) {
                 conditionFailed(exchange, revision);
@@ -99,17 +98,18 @@ final class KeyEndpoints {
             if (!exchange.handOver()) {
                 return;
             }
-            exchange.answerWhen(kv.write(conditions.get(), mutations, exchange.trace()), result -> {
-                if (result instanceof CommandResult.ConditionFailed failed) {
-                    conditionFailed(exchange, failed.actualRevision());
-                } else {
-                    onWritten.accept(written(result));
-                }
-            });
+            exchange.answerWhen(
+                    kv.as(exchange.caller()).write(conditions.get(), mutations, exchange.trace()), result -> {
+                        if (result instanceof CommandResult.ConditionFailed failed) {
+                            conditionFailed(exchange, failed.actualRevision());
+                        } else {
+                            onWritten.accept(written(result));
+                        }
+                    });
             return;
         }
         exchange.answerWhen(
-                kv.get(key, Consistency.LINEARIZABLE, exchange.trace()),
+                kv.as(exchange.caller()).get(key, Consistency.LINEARIZABLE, exchange.trace()),
                 found -> writeAt(
                         new ConditionalWrite(exchange, key, mutations, preconditions, onWritten),
                         found.map(StoredValue::revision).orElse(0L),
@@ -132,7 +132,11 @@ final class KeyEndpoints {
             return;
         }
         exchange.answerWhen(
-                kv.write(List.of(new Condition.RevisionIs(write.key(), revision)), write.mutations(), exchange.trace()),
+                kv.as(exchange.caller())
+                        .write(
+                                List.of(new Condition.RevisionIs(write.key(), revision)),
+                                write.mutations(),
+                                exchange.trace()),
                 result -> {
                     if (result instanceof CommandResult.ConditionFailed failed) {
                         exchange.takeBack();

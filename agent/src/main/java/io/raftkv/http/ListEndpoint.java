@@ -23,9 +23,9 @@ final class ListEndpoint {
     static final int LIMIT_MAX = 10_000;
     static final long PAGE_BYTES_MAX = 8 << 20;
 
-    private final KvService kv;
+    private final KvAccess kv;
 
-    ListEndpoint(KvService kv) {
+    ListEndpoint(KvAccess kv) {
         this.kv = kv;
     }
 
@@ -41,7 +41,8 @@ final class ListEndpoint {
             return;
         }
         exchange.answerWhen(
-                kv.list(new KvService.ListQuery(range, reverse, limit, values, PAGE_BYTES_MAX), consistency),
+                kv.as(exchange.caller())
+                        .list(new KvService.ListQuery(range, reverse, limit, values, PAGE_BYTES_MAX), consistency),
                 page -> exchange.answer(200, Exchange.JSON, page(page, reverse, values)));
     }
 

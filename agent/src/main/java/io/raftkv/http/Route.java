@@ -1,6 +1,6 @@
 package io.raftkv.http;
 
-import io.raftkv.auth.Caller.Role;
+import io.raftkv.api.Role;
 import io.raftkv.check.Check;
 import io.raftkv.http.Route.Endpoint;
 import java.time.Duration;
@@ -15,7 +15,7 @@ import java.util.Map;
  *
  * @param template the path; a last segment {@code {key}} stands for all that follows
  * @param role that a caller needs
- * @param membersToo whether the cluster token will do as well
+ * @param audience who else may use it
  * @param body whether the request's body is read before the endpoint is called
  * @param work on which thread the endpoint runs, and whether it is turned away under load
  * @param parameters names of the query parameters that it takes; any other is refused
@@ -26,13 +26,23 @@ record Route(
         String method,
         String template,
         Role role,
-        boolean membersToo,
+        Audience audience,
         boolean body,
         Work work,
         List<String> parameters,
         Effect effect,
         Duration timeoutMin,
         Endpoint endpoint) {
+
+    /** Who may use a route. */
+    enum Audience {
+        /** Whoever has its role for all keys. */
+        ROLE,
+        /** And whoever has the cluster token. */
+        MEMBERS_TOO,
+        /** Also who has the role below some prefix only: the endpoint reaches no other keys ({@link KvAccess}). */
+        PER_KEY
+    }
 
     /** How an endpoint is run. */
     enum Work {
@@ -52,32 +62,46 @@ record Route(
 
     static Route of(String method, String template, Role role, Endpoint endpoint) {
         return new Route(
-                method, template, role, false, false, Work.IN_PLACE, List.of(), Effect.READS, Duration.ZERO, endpoint);
+                method,
+                template,
+                role,
+                Audience.ROLE,
+                false,
+                Work.IN_PLACE,
+                List.of(),
+                Effect.READS,
+                Duration.ZERO,
+                endpoint);
     }
 
     Route orClusterMember() {
-        return new Route(method, template, role, true, body, work, parameters, effect, timeoutMin, endpoint);
+        return new Route(
+                method, template, role, Audience.MEMBERS_TOO, body, work, parameters, effect, timeoutMin, endpoint);
+    }
+
+    Route perKey() {
+        return new Route(
+                method, template, role, Audience.PER_KEY, body, work, parameters, effect, timeoutMin, endpoint);
     }
 
     Route readingBody() {
-        return new Route(method, template, role, membersToo, true, work, parameters, effect, timeoutMin, endpoint);
+        return new Route(method, template, role, audience, true, work, parameters, effect, timeoutMin, endpoint);
     }
 
     Route run(Work how) {
-        return new Route(method, template, role, membersToo, body, how, parameters, effect, timeoutMin, endpoint);
+        return new Route(method, template, role, audience, body, how, parameters, effect, timeoutMin, endpoint);
     }
 
     Route taking(String... names) {
-        return new Route(method, template, role, membersToo, body, work, List.of(names), effect, timeoutMin, endpoint);
+        return new Route(method, template, role, audience, body, work, List.of(names), effect, timeoutMin, endpoint);
     }
 
     Route writing() {
-        return new Route(
-                method, template, role, membersToo, body, work, parameters, Effect.WRITES, timeoutMin, endpoint);
+        return new Route(method, template, role, audience, body, work, parameters, Effect.WRITES, timeoutMin, endpoint);
     }
 
     Route atLeast(Duration timeout) {
-        return new Route(method, template, role, membersToo, body, work, parameters, effect, timeout, endpoint);
+        return new Route(method, template, role, audience, body, work, parameters, effect, timeout, endpoint);
     }
 
     /** Whether clients use it for their keys and values, and not operators for the cluster. */

@@ -3,7 +3,8 @@ package io.raftkv.http;
 import static io.raftkv.http.Route.Work.IN_POOL;
 import static io.raftkv.http.Route.Work.PROBE;
 
-import io.raftkv.auth.Caller.Role;
+import io.raftkv.api.Role;
+import io.raftkv.config.AgentConfig;
 import io.raftkv.http.ClusterEndpoints.LeaseEndpoints;
 import io.raftkv.http.NodeEndpoints.ConfigEndpoint;
 import io.raftkv.http.NodeEndpoints.LogLevelEndpoint;
@@ -11,6 +12,7 @@ import io.raftkv.http.Route.Endpoint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Every route of the agent, once. {@code agent/docs/api.md} describes each. */
 final class Routes {
@@ -26,22 +28,33 @@ final class Routes {
     private Routes() {}
 
     static List<Route> data(KeyEndpoints keys, ListEndpoint list, BatchEndpoint batch) {
-        return List.of(
-                Route.of("GET", "/keys/{key}", Role.READ, keys::get).taking("consistency"),
-                Route.of("HEAD", "/keys/{key}", Role.READ, keys::get).taking("consistency"),
-                Route.of("PUT", "/keys/{key}", Role.WRITE, keys::put)
-                        .readingBody()
-                        .writing(),
-                // A body means nothing here, but one that is cut or no HTTP means that this is not what the client
-                // meant.
-                Route.of("DELETE", "/keys/{key}", Role.WRITE, keys::delete)
-                        .readingBody()
-                        .writing(),
-                Route.of("GET", "/keys", Role.READ, list::list)
-                        .taking("prefix", "start", "end", "limit", "cursor", "reverse", "values", "consistency"),
-                Route.of("POST", "/batch", Role.WRITE, batch::batch)
-                        .readingBody()
-                        .writing());
+        return Stream.of(
+                        Route.of("GET", "/keys/{key}", Role.READ, keys::get).taking("consistency"),
+                        Route.of("HEAD", "/keys/{key}", Role.READ, keys::get).taking("consistency"),
+                        Route.of("PUT", "/keys/{key}", Role.WRITE, keys::put)
+                                .readingBody()
+                                .writing(),
+                        // A body means nothing here, but one that is cut or no HTTP means that this is not what the
+                        // client
+                        // meant.
+                        Route.of("DELETE", "/keys/{key}", Role.WRITE, keys::delete)
+                                .readingBody()
+                                .writing(),
+                        Route.of("GET", "/keys", Role.READ, list::list)
+                                .taking(
+                                        "prefix",
+                                        "start",
+                                        "end",
+                                        "limit",
+                                        "cursor",
+                                        "reverse",
+                                        "values",
+                                        "consistency"),
+                        Route.of("POST", "/batch", Role.WRITE, batch::batch)
+                                .readingBody()
+                                .writing())
+                .map(Route::perKey)
+                .toList();
     }
 
     static List<Route> cluster(ClusterEndpoints cluster) {
@@ -81,6 +94,26 @@ final class Routes {
                         .writing());
     }
 
+    static List<Route> tokens(TokenEndpoints tokens) {
+        return List.of(
+                Route.of("GET", "/whoami", Role.MONITOR, tokens::whoAmI).perKey(),
+                Route.of("GET", "/admin/tokens", Role.ADMIN, tokens::list)
+                        .taking("hashes")
+                        .run(IN_POOL),
+                Route.of("POST", "/admin/tokens", Role.ADMIN, tokens::create)
+                        .readingBody()
+                        .run(IN_POOL)
+                        .writing(),
+                Route.of("PUT", "/admin/tokens", Role.ADMIN, tokens::rotate)
+                        .readingBody()
+                        .run(IN_POOL)
+                        .writing(),
+                Route.of("DELETE", "/admin/tokens", Role.ADMIN, tokens::revoke)
+                        .taking("name", "jwt")
+                        .run(IN_POOL)
+                        .writing());
+    }
+
     static List<Route> audit(AuditEndpoint audit) {
         return List.of(Route.of("GET", "/admin/audit", Role.ADMIN, audit::list)
                 .taking("limit", "since", "until")
@@ -97,7 +130,7 @@ final class Routes {
     }
 
     static List<Route> backup(BackupEndpoint backup) {
-        return List.of(Route.of("GET", "/admin/backup", Role.ADMIN, backup::backup)
+        return List.of(Route.of("GET", "/admin/backup", Role.BACKUP, backup::backup)
                 .taking(
                         "consistency",
                         "rate",
@@ -111,27 +144,28 @@ final class Routes {
                 .atLeast(SNAPSHOT));
     }
 
-    /** @param statsArePublic {@code auth.public_stats} */
     static List<Route> node(
             NodeEndpoints node,
             LogLevelEndpoint logLevel,
             ConfigEndpoint config,
             Endpoint metrics,
-            boolean statsArePublic) {
+            AgentConfig.Auth auth) {
         List<Route> routes = new ArrayList<>(List.of(
                 Route.of("GET", "/health", Role.PUBLIC, node::health).run(PROBE).atLeast(PROBE_TIME),
                 Route.of("GET", "/ready", Role.PUBLIC, node::ready).run(PROBE).atLeast(PROBE_TIME),
-                Route.of("GET", "/metrics", Role.PUBLIC, metrics).run(PROBE).atLeast(PROBE_TIME),
+                Route.of("GET", "/metrics", auth.publicMetrics() ? Role.PUBLIC : Role.MONITOR, metrics)
+                        .run(PROBE)
+                        .atLeast(PROBE_TIME),
                 Route.of("GET", "/version", Role.PUBLIC, node::version).run(IN_POOL),
-                Route.of("GET", "/stats", statsArePublic ? Role.PUBLIC : Role.READ, node::stats)
+                Route.of("GET", "/stats", auth.publicStats() ? Role.PUBLIC : Role.MONITOR, node::stats)
                         .run(IN_POOL)));
         routes.addAll(List.of(
                 Route.of("POST", "/admin/snapshot", Role.ADMIN, node::snapshot)
                         .readingBody()
                         .run(IN_POOL)
                         .atLeast(SNAPSHOT),
-                Route.of("GET", "/admin/hash", Role.ADMIN, node::hash).run(IN_POOL),
-                Route.of("GET", "/admin/wal", Role.ADMIN, node::wal).run(IN_POOL),
+                Route.of("GET", "/admin/hash", Role.BACKUP, node::hash).run(IN_POOL),
+                Route.of("GET", "/admin/wal", Role.BACKUP, node::wal).run(IN_POOL),
                 Route.of("GET", "/admin/config", Role.ADMIN, config::get),
                 Route.of("GET", "/admin/log-level", Role.ADMIN, logLevel::get),
                 Route.of("PUT", "/admin/log-level", Role.ADMIN, logLevel::put).readingBody()));

@@ -1,5 +1,6 @@
 package io.raftkv.http;
 
+import io.raftkv.api.ClusterApi.NodesResponse.NodeView;
 import io.raftkv.api.NodeApi.HealthResponse;
 import io.raftkv.api.Problem;
 import io.raftkv.auth.AuthException.AuthFailure;
@@ -31,6 +32,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -38,6 +40,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
@@ -58,6 +61,7 @@ final class ServerAssembly {
     private final KvService kv;
     private final ClusterService cluster;
     private final LeaseService leases;
+    private final TokenEndpoints tokens;
     private final NodeService node;
     private final Metrics metrics;
     private final List<AutoCloseable> parts = new ArrayList<>();
@@ -68,19 +72,14 @@ final class ServerAssembly {
     private final ForwardingMark mark;
     private final AuditTrail audit;
 
-    ServerAssembly(
-            LoadedConfig loaded,
-            KvService kv,
-            ClusterService cluster,
-            LeaseService leases,
-            NodeService node,
-            Metrics metrics) {
+    ServerAssembly(LoadedConfig loaded, HttpServer.Services services, Metrics metrics) {
         this.config = loaded.config();
         this.configuration = new ConfigEndpoint(loaded);
-        this.kv = kv;
-        this.cluster = cluster;
-        this.leases = leases;
-        this.node = node;
+        this.kv = services.kv();
+        this.cluster = services.cluster();
+        this.leases = services.leases();
+        this.tokens = new TokenEndpoints(services.tokens());
+        this.node = services.node();
         this.metrics = metrics;
         this.inFlight = new InFlight(config.limits().requestTimeout());
         this.drain = new DrainEndpoints(node, cluster, inFlight, timer);
@@ -131,16 +130,28 @@ final class ServerAssembly {
         server.addBean(new NetworkConnectionLimit(limits.maxConnections() + ConnectionCount.RESERVE, connector));
         Admission admission = new Admission(
                 inFlight, connections, new RateLimiter(limits.rateLimitPerSecond(), System::nanoTime), mark);
-        server.setHandler(new Dispatcher(context, table, authenticator, admission, bodyBytesMax));
+        AccessControl access = new AccessControl(
+                authenticator,
+                new BrowserGuard(config.server().names(), this::ownUrls),
+                new RateLimiter(AccessControl.FAILURES_PER_SECOND, System::nanoTime));
+        server.setHandler(new Dispatcher(context, table, access, admission, bodyBytesMax));
         server.setErrorHandler(new JettyErrors(context));
         startTimer(connections);
         return connector;
     }
 
+    private Stream<String> ownUrls() {
+        Stream<String> members = Stream.of(cluster)
+                .flatMap(view -> view.nodes().nodes().stream())
+                .map(NodeView::http);
+        return Stream.concat(Stream.of(config.server().advertiseHttp()), members)
+                .filter(Objects::nonNull);
+    }
+
     private List<Route> routes() {
         int keySizeBytesMax = config.limits().maxKeySizeBytes();
-        KvService measured =
-                new MeasuredKv(kv, new StorageMetrics(metrics, config.cache().enabled()), metrics.raft(), slow);
+        KvAccess measured = new KvAccess(
+                new MeasuredKv(kv, new StorageMetrics(metrics, config.cache().enabled()), metrics.raft(), slow));
         HealthProbe health = new HealthProbe("health", this::health, "degraded");
         parts.add(health);
         HealthProbe readiness = new HealthProbe("ready", node::ready, "not ready");
@@ -153,6 +164,7 @@ final class ServerAssembly {
                 new BatchEndpoint(measured, keySizeBytesMax)));
         routes.addAll(Routes.cluster(new ClusterEndpoints(cluster)));
         routes.addAll(Routes.lease(new LeaseEndpoints(leases)));
+        routes.addAll(Routes.tokens(tokens));
         routes.addAll(Routes.drain(drain));
         BackupEndpoint backup = new BackupEndpoint(node, metrics.backups());
         parts.add(backup);
@@ -163,7 +175,7 @@ final class ServerAssembly {
                 new LogLevelEndpoint(),
                 configuration,
                 new MetricsEndpoint(metrics),
-                config.auth().publicStats()));
+                config.auth()));
         return routes;
     }
 
@@ -192,6 +204,7 @@ final class ServerAssembly {
 
     private void registerGauges() throws IOException {
         NodeGauges.register(metrics, node, cluster, !config.cache().ttl().isZero());
+        metrics.gauge(MetricsCatalogue.TOKEN_EXPIRY, tokens::firstExpirySeconds);
         Set<Path> certificates = new TreeSet<>();
         if (config.tls().enabled()) {
             config.tls().certificate().ifPresent(certificates::add);

@@ -2,8 +2,8 @@ package io.raftkv.main;
 
 import io.raftkv.api.NodeApi.VersionResponse;
 import io.raftkv.auth.Authenticator;
-import io.raftkv.auth.Authenticator.ApiKeys;
 import io.raftkv.auth.Jwts;
+import io.raftkv.auth.StoredAccess;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.AgentConfig.Secret;
 import io.raftkv.config.ConfigLoader.LoadedConfig;
@@ -12,6 +12,7 @@ import io.raftkv.disk.Disk;
 import io.raftkv.disk.Disk.ForceFailedException;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.http.HttpServer;
+import io.raftkv.http.HttpServer.Services;
 import io.raftkv.http.TlsSetup;
 import io.raftkv.http.UnconfiguredTls;
 import io.raftkv.http.WaitingServer;
@@ -112,7 +113,10 @@ final class Agent {
         RunningNode node = RunningNode.start(
                 parts, JraftEngine::start, contacts, new MeteredNode(metrics), version(self, build), fatal);
         HttpServer http = HttpServer.start(
-                loaded, node.keyValues(), node.cluster(), node.leases(), node.status(), authenticator(config), metrics);
+                loaded,
+                new Services(node.keyValues(), node.cluster(), node.leases(), node.tokens(), node.status()),
+                authenticator(config, node.access()),
+                metrics);
         log.info(
                 "agent started node_id={} http_port={} raft_address={} cluster={} epoch={} version={} engine={}",
                 self.nodeId(),
@@ -201,10 +205,11 @@ final class Agent {
         return prepared.state(disk, config.storage().dataDir().resolve("state"), options);
     }
 
-    private static Authenticator authenticator(AgentConfig config) {
+    private static Authenticator authenticator(AgentConfig config, StoredAccess stored) {
+        List<String> clusterTokens = texts(config.auth().clusterTokens());
         return config.auth().enabled()
-                ? Authenticator.on(jwts(config), texts(config.auth().clusterTokens()), ApiKeys.NONE)
-                : Authenticator.off();
+                ? Authenticator.on(jwts(config), clusterTokens, stored, Clock.systemUTC())
+                : Authenticator.off(clusterTokens);
     }
 
     static Jwts jwts(AgentConfig config) {

@@ -1,6 +1,7 @@
 package io.raftkv.main;
 
 import io.raftkv.api.NodeApi.ProgramFormats;
+import io.raftkv.api.TokenApi;
 import io.raftkv.backup.BackupManifest;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.node.start.OwnFormats;
@@ -9,6 +10,7 @@ import io.raftkv.wal.Wal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
 
@@ -17,7 +19,7 @@ record BuildInfo(String version, String revision) {
     /** The Raft engine and its version; {@code docs/adr/0001-raft-engine.md} says why this one. */
     public static final String ENGINE = "sofajraft/1.4.1";
 
-    /** What is written to disk and sent, by the version of its format. */
+    /** What is written to disk and sent, by the version of its format. Tokens are written only if somebody makes one. */
     static final Map<String, Integer> FORMATS = Map.of(
             "wal", Wal.FORMAT_VERSION,
             "snapshot", SnapshotManifest.FORMAT_VERSION,
@@ -27,11 +29,18 @@ record BuildInfo(String version, String revision) {
 
     /** The lowest versions of them that are still read. */
     static final Map<String, Integer> OLDEST = Map.of(
-            "wal", 1,
-            "snapshot", OwnFormats.READ.oldest("snapshot"),
-            "command", OwnFormats.READ.oldest("command"),
-            "backup", BackupManifest.FORMAT_VERSION_FIRST,
-            "protocol", OwnFormats.READ.oldest("protocol"));
+            "wal",
+            1,
+            "snapshot",
+            OwnFormats.READ.oldest("snapshot"),
+            "command",
+            OwnFormats.READ.oldest("command"),
+            "backup",
+            BackupManifest.FORMAT_VERSION_FIRST,
+            "protocol",
+            OwnFormats.READ.oldest("protocol"),
+            TokenApi.FORMAT,
+            OwnFormats.READ.oldest(TokenApi.FORMAT));
 
     private static final String RESOURCE = "build.properties";
 
@@ -56,6 +65,8 @@ record BuildInfo(String version, String revision) {
     }
 
     ProgramFormats formats() {
-        return new ProgramFormats(version, revision, FORMATS, OLDEST);
+        Map<String, Integer> writable = new HashMap<>(FORMATS);
+        writable.put(TokenApi.FORMAT, TokenApi.FORMAT_VERSION);
+        return new ProgramFormats(version, revision, writable, OLDEST);
     }
 }

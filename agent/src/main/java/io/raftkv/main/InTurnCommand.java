@@ -1,8 +1,7 @@
 package io.raftkv.main;
 
 import io.raftkv.api.AgentExitCode;
-import io.raftkv.auth.Caller;
-import io.raftkv.auth.Caller.Role;
+import io.raftkv.api.Role;
 import io.raftkv.auth.Jwts;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ConfigLoader;
@@ -90,8 +89,7 @@ final class InTurnCommand implements Callable<Integer> {
         String node = config.raft().nodeId();
         Optional<Jwts> jwts = config.auth().enabled() ? Optional.of(Agent.jwts(config)) : Optional.empty();
         Agents agents = new Agents(
-                Agent.startedClient(config.tls()),
-                () -> jwts.map(signer -> signer.sign(new Caller(node, Role.ADMIN), TOKEN_LIFE)));
+                Agent.startedClient(config.tls()), () -> jwts.map(signer -> signer.sign(node, Role.ADMIN, TOKEN_LIFE)));
         return new RestartInTurn(node, config.server().advertiseHttp(), agents, wait, this::say).run(restart);
     }
 

@@ -1,8 +1,7 @@
 package io.raftkv.main;
 
 import io.raftkv.api.AgentExitCode;
-import io.raftkv.auth.Caller;
-import io.raftkv.auth.Caller.Role;
+import io.raftkv.api.Role;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ConfigLoader;
 import io.raftkv.config.ConfigLoader.ConfigSources;
@@ -25,8 +24,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "token",
         description = {
-            "Print a token, signed with the secret of this machine's agent. No agent has to run.",
-            "It is valid on all nodes until it expires or the secret is changed."
+            "Print a JWT, signed with the secret of this machine's agent. No agent has to run.",
+            "It is valid on all nodes until it expires, is revoked, or the secret is changed."
         })
 final class TokenCommand implements Callable<Integer> {
     @Spec
@@ -60,7 +59,7 @@ final class TokenCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Role granted = Role.ofToken(role).orElseThrow(() -> wrong("--role must be read, write or admin"));
+        Role granted = Role.ofJwt(role).orElseThrow(() -> wrong("--role must be read, write or admin"));
         if (name.isBlank()) {
             throw wrong("NAME is empty");
         }
@@ -82,7 +81,7 @@ final class TokenCommand implements Callable<Integer> {
                     + config.resolveSibling("raftkv.env") + ", and run this as a user who may read that file");
             return AgentExitCode.FAILURE.value();
         }
-        spec.commandLine().getOut().println(Agent.jwts(loaded).sign(new Caller(name, granted), expires));
+        spec.commandLine().getOut().println(Agent.jwts(loaded).sign(name, granted, expires));
         return AgentExitCode.OK.value();
     }
 

@@ -201,6 +201,10 @@ public enum MetricsCatalogue {
             GAUGE,
             "Unix time at which the certificate expires.",
             "file"),
+    TOKEN_EXPIRY(
+            "raftkv_token_expiry_timestamp_seconds",
+            GAUGE,
+            "Unix time at which the first token expires that was used on this node within 30 days; 0 for none."),
     REPLICA_DIVERGENCE(
             "raftkv_replica_divergence",
             GAUGE,

@@ -59,7 +59,7 @@ public record DataPlace(Path data, Optional<Path> aside, String operation) {
     }
 
     /** The new data directory, until it is put in place. */
-    Path unpacked() {
+    public Path unpacked() {
         return staging().resolve("unpacked");
     }
 

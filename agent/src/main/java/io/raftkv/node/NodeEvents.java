@@ -30,6 +30,8 @@ public final class NodeEvents implements EngineListener {
     /** 0 while this node does not lead. */
     private volatile long leadsInTerm;
 
+    private volatile long revision;
+
     NodeEvents(
             KeySpaceReader state,
             ReadCache cache,
@@ -41,6 +43,12 @@ public final class NodeEvents implements EngineListener {
         this.records = List.copyOf(records);
         this.listener = listener;
         this.fatal = fatal;
+        this.revision = state.header().revision();
+    }
+
+    /** Up to which the records have followed the state. That of the state itself is ahead of them for a moment. */
+    long revision() {
+        return revision;
     }
 
     /**
@@ -68,12 +76,14 @@ public final class NodeEvents implements EngineListener {
                 records.forEach(followed -> followed.applied(key.key(), value));
             }
         });
+        revision = header.revision();
     }
 
     @Override
     public void stateReplaced(SnapshotManifest snapshot) {
         cache.replaceAll();
         records.forEach(followed -> followed.load(state));
+        revision = state.header().revision();
         listener.snapshotInstalled();
     }
 

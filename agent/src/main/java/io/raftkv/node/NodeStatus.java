@@ -44,7 +44,7 @@ final class NodeStatus implements NodeService {
     private final RequestedSnapshots snapshots;
     private final OutgoingBackups backups;
     private final Draining draining;
-    private final VersionResponse version;
+    private final Supplier<VersionResponse> version;
 
     NodeStatus(
             NodeIdentity self,
@@ -58,7 +58,7 @@ final class NodeStatus implements NodeService {
             RequestedSnapshots snapshots,
             OutgoingBackups backups,
             Draining draining,
-            VersionResponse version) {
+            Supplier<VersionResponse> version) {
         this.self = self;
         this.engine = engine;
         this.state = state;
@@ -118,7 +118,7 @@ final class NodeStatus implements NodeService {
 
     @Override
     public VersionResponse version() {
-        return version;
+        return version.get();
     }
 
     @Override

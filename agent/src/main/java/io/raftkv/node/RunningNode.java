@@ -4,6 +4,9 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.NodeApi.VersionResponse;
 import io.raftkv.api.PeerHello;
 import io.raftkv.api.Problem;
+import io.raftkv.api.Quorum;
+import io.raftkv.api.TokenApi;
+import io.raftkv.auth.StoredAccess;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.MemoryBudget;
 import io.raftkv.node.KeyValueService.ReaderPool;
@@ -11,6 +14,9 @@ import io.raftkv.node.NodeEvents.NodeListener;
 import io.raftkv.node.NodeEvents.ReplayWatch;
 import io.raftkv.node.NodeOptions.NodeParts;
 import io.raftkv.node.StoredState.SnapshotMembers;
+import io.raftkv.node.member.AccessDirectory;
+import io.raftkv.node.member.AskedAgents;
+import io.raftkv.node.member.CarriedTokens;
 import io.raftkv.node.member.ClusterService;
 import io.raftkv.node.member.ClusterView;
 import io.raftkv.node.member.ConfigurationChanges;
@@ -42,20 +48,21 @@ import io.raftkv.node.member.ServingGate.Reason;
 import io.raftkv.node.member.StartInquiry;
 import io.raftkv.node.member.StateHashHistory;
 import io.raftkv.node.member.StoppedEngine;
+import io.raftkv.node.member.TokenChanges;
+import io.raftkv.node.member.TokenService;
 import io.raftkv.node.member.VoterStorage;
 import io.raftkv.node.start.ClusterContacts;
 import io.raftkv.node.start.StartRefusedException;
 import io.raftkv.node.write.CommandWriter;
 import io.raftkv.raft.EngineOptions;
-import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.Proposer;
 import io.raftkv.raft.RaftEngine;
 import io.raftkv.raft.RaftEngine.EngineRole;
+import io.raftkv.raft.RaftEngine.EngineStatus;
 import io.raftkv.raft.ReplicatedState;
 import io.raftkv.wal.SegmentHeader.SegmentInfo;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -83,6 +90,8 @@ public final class RunningNode implements AutoCloseable {
     private final NodeParts parts;
     private final ServingGate gate = new ServingGate();
     private final MemberDirectory directory = new MemberDirectory();
+    private final AccessDirectory access;
+    private final TokenChanges tokens;
     private final PeerUrls peerUrls;
     private final LeaseRecord leaseRecord = new LeaseRecord();
     private final ReachRecord reachRecord = new ReachRecord();
@@ -159,6 +168,9 @@ public final class RunningNode implements AutoCloseable {
                 config.storage().reserveBytes());
         reserve.measure();
         directory.load(parts.state());
+        access = new AccessDirectory(self.nodeId(), self.clusterId().toString());
+        access.load(parts.state());
+        CarriedTokens carried = new CarriedTokens(parts.disk(), config.storage().dataDir());
         peerUrls = new PeerUrls(self, directory, reachRecord, config.raft().joinAddr());
         leaseRecord.load(parts.state());
         reachRecord.load(parts.state());
@@ -176,7 +188,8 @@ public final class RunningNode implements AutoCloseable {
                         config.storage().snapshotsKeep()),
                 hashes,
                 Long.getLong(STATE_HASH_INTERVAL, StateHashHistory.INTERVAL_ENTRIES));
-        events = new NodeEvents(parts.state(), cache, List.of(directory, leaseRecord, reachRecord), listener, fatal);
+        events = new NodeEvents(
+                parts.state(), cache, List.of(directory, access, leaseRecord, reachRecord), listener, fatal);
 
         long lastIndexAtStart = parts.wal().wal().lastIndex();
         engine = mayTakePart(client) ? starter.start(options.engine(parts, state, reachRecord::of, events)) : stopped();
@@ -189,9 +202,21 @@ public final class RunningNode implements AutoCloseable {
         transfer = new LeadershipTransfer(engine, view, leadership, contactWindow, timeout);
         BooleanSupplier upToDate = () -> events.leadsIn(engine.status().term());
         ConfigurationChanges changes = new ConfigurationChanges(engine, writer, leadership, upToDate, timeout);
-        EpochOpening epoch = new EpochOpening(self, engine, parts.state(), directory, leaseRecord, timeout);
+        EpochOpening epoch = new EpochOpening(
+                self,
+                engine,
+                parts.state(),
+                directory,
+                leaseRecord,
+                () -> access.forNewEpoch(carried.tokens()),
+                timeout);
         JoinProcedure joining = new JoinProcedure(
-                self, config.raft().enabled(), directory, changes, url -> agentAt(client, url), RunningNode::listens);
+                self,
+                config.raft().enabled(),
+                directory,
+                changes,
+                new AskedAgents(client, new StartInquiry(self, parts.state().header(), client)::mine),
+                access::isUsed);
         RemoveProcedure removal = new RemoveProcedure(self, directory, changes, transfer);
         PromoteProcedure promotion = new PromoteProcedure(directory, changes);
         MembershipIntents intents =
@@ -203,6 +228,7 @@ public final class RunningNode implements AutoCloseable {
         draining = new Draining(self, gate, transfer, duties);
         leases = new OperationLeases(leaseRecord, changes, duties, gate, System::nanoTime, System::currentTimeMillis);
         duties.regularly(leases::look);
+        tokens = new TokenChanges(self, access, directory, changes, duties, gate, events::revision, Clock.systemUTC());
         LogReach reach = new LogReach(
                 self,
                 engine,
@@ -243,6 +269,7 @@ public final class RunningNode implements AutoCloseable {
                 List.of(
                         reserve::measure,
                         deletedFiles::look,
+                        () -> lookAtAccess(epoch, carried),
                         snapshots::look,
                         scrub::look,
                         () -> fence.look(directory.contents())),
@@ -282,7 +309,7 @@ public final class RunningNode implements AutoCloseable {
                 new RequestedSnapshots(engine, timeout, () -> logNeeded(view)),
                 new OutgoingBackups(parts, engine, state::header, state::newestSnapshot, gate, leadership, reserve),
                 draining,
-                version);
+                () -> access.isUsed() ? version.writing(TokenApi.FORMAT, TokenApi.FORMAT_VERSION) : version);
 
         events.onLeadership(gained -> {
             if (gained) {
@@ -306,6 +333,14 @@ public final class RunningNode implements AutoCloseable {
 
     public LeaseService leases() {
         return leases;
+    }
+
+    public TokenService tokens() {
+        return tokens;
+    }
+
+    public StoredAccess access() {
+        return access;
     }
 
     public NodeService status() {
@@ -355,6 +390,20 @@ public final class RunningNode implements AutoCloseable {
         parts.state().close();
     }
 
+    private void lookAtAccess(EpochOpening epoch, CarriedTokens carried) {
+        if (access.isCurrent() || !epoch.isOpen()) {
+            return;
+        }
+        carried.forget();
+        EngineStatus now = engine.status();
+        // The commit index is that of the snapshot until a leader has told a later one, together with its own entry.
+        boolean heard =
+                now.leader().isPresent() && parts.state().header().applied().term() == now.term();
+        if (heard && now.appliedIndex() >= now.commitIndex() - Quorum.LAG_MAX || now.role() == EngineRole.INACTIVE) {
+            access.caughtUp();
+        }
+    }
+
     private PeerHello.Storage storage() {
         return new PeerHello.Storage(reserve.freeBytes(), reserve.reserveBytes(), deletedFiles.areProven());
     }
@@ -399,29 +448,6 @@ public final class RunningNode implements AutoCloseable {
         NodeIdentity self = parts.self();
         return new StartInquiry(self, parts.state().header(), client)
                 .mayTakePart(parts.fence(), peerUrls.beforeStart(parts.membersOnDisk()), PEERS_ASKED_FOR, fence, gate);
-    }
-
-    /** Asked without naming our cluster, because the answer must not depend on who we are. */
-    private Optional<PeerHello> agentAt(ClusterContacts client, String url) {
-        try {
-            return Optional.of(client.hello(
-                            url, new StartInquiry(parts.self(), parts.state().header(), client).mine())
-                    .get(PEERS_ASKED_FOR.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (ExecutionException | TimeoutException nobodyThere) {
-            return Optional.empty();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return Optional.empty();
-        }
-    }
-
-    private static boolean listens(PeerAddress address) {
-        try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(address.host(), address.port()), (int) PEERS_ASKED_FOR.toMillis());
-            return true;
-        } catch (IOException nobodyThere) {
-            return false;
-        }
     }
 
     private RaftEngine stopped() {

@@ -24,7 +24,18 @@ final class Arrows {
             entry("http", Set.of("node", "store", "command", "auth", "metrics", "api", "config", "pem", "audit")),
             entry(
                     "node",
-                    Set.of("raft", "backup", "snapshot", "rocks", "wal", "store", "command", "disk", "api", "config")),
+                    Set.of(
+                            "raft",
+                            "backup",
+                            "snapshot",
+                            "rocks",
+                            "wal",
+                            "store",
+                            "command",
+                            "disk",
+                            "api",
+                            "config",
+                            "auth")),
             entry(
                     "offline",
                     Set.of(
@@ -47,7 +58,7 @@ final class Arrows {
             entry("store", Set.of("command")),
             entry("api", Set.of()),
             entry("audit", Set.of()),
-            entry("auth", Set.of()),
+            entry("auth", Set.of("api")),
             entry("check", Set.of()),
             entry("command", Set.of()),
             entry("config", Set.of("disk", "pem", "api")),

@@ -3,10 +3,10 @@ package io.raftkv.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkv.api.Role;
+import io.raftkv.api.TokenApi.Grant;
 import io.raftkv.auth.AuthException.AuthFailure;
-import io.raftkv.auth.Caller.Role;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,10 +19,7 @@ final class AuthenticatorTest {
     private static final String GOOD = Tokens.of("admin");
     private static final String CLUSTER_TOKEN = "the-token-of-the-cluster";
 
-    private final Authenticator authenticator = Authenticator.on(
-            new Jwts(List.of(Tokens.SECRET), Optional.empty(), Tokens.CLOCK),
-            List.of(CLUSTER_TOKEN),
-            key -> key.equals("key-1") ? Optional.of(new Caller("backup", Role.READ)) : Optional.empty());
+    private final Authenticator authenticator = Tokens.authenticator(CLUSTER_TOKEN);
 
     static Stream<Arguments> bad() {
         String[] parts = GOOD.split("\\.");
@@ -137,7 +134,8 @@ final class AuthenticatorTest {
     @CsvSource({"admin, ADMIN", "write, WRITE", "read, READ"})
     void shouldAcceptGoodTokens(String claim, Role role) throws AuthException {
         Caller caller = authenticator.authenticate("Bearer " + Tokens.of(claim));
-        assertThat(caller).isEqualTo(new Caller("ann", role));
+        assertThat(caller.name()).isEqualTo("ann");
+        assertThat(caller.grants()).containsExactly(Grant.of(role));
         assertThat(authenticator.authenticate("bearer  " + Tokens.of(claim))).isEqualTo(caller);
     }
 
@@ -148,7 +146,7 @@ final class AuthenticatorTest {
         String claims = "{\"sub\":\"ann\",\"role\":\"read\",\"exp\":1800003600,\"" + claim + "\":" + time + "}";
         String token = token(HEADER, claims, Tokens.SECRET);
         if (accepted) {
-            assertThat(authenticator.authenticate(token)).isEqualTo(new Caller("ann", Role.READ));
+            assertThat(authenticator.authenticate(token).name()).isEqualTo("ann");
         } else {
             assertThatThrownBy(() -> authenticator.authenticate(token))
                     .isInstanceOf(AuthException.class)
@@ -157,51 +155,24 @@ final class AuthenticatorTest {
     }
 
     @Test
-    void shouldAcceptApiKeysAndTheClusterToken() throws AuthException {
-        assertThat(authenticator.authenticate("Bearer key-1")).isEqualTo(new Caller("backup", Role.READ));
-        assertThat(authenticator.authenticate("Bearer " + CLUSTER_TOKEN).clusterMember())
+    void shouldKnowMembersByTheirTokenAlsoWhileOff() throws AuthException {
+        Authenticator off = Authenticator.off(List.of("the-new-token-of-the-cluster", CLUSTER_TOKEN));
+
+        assertThat(authenticator.authenticate("Bearer " + CLUSTER_TOKEN).grants())
+                .isEmpty();
+        assertThat(off.isMember("Bearer " + CLUSTER_TOKEN)).isTrue();
+        assertThat(off.isMember("Bearer " + GOOD)).isFalse();
+        assertThat(off.isMember(null)).isFalse();
+        assertThat(Authenticator.off(List.of()).isMember(null))
+                .as("nothing to lose")
                 .isTrue();
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "ADMIN, READ, true", "ADMIN, WRITE, true", "ADMIN, ADMIN, true",
-        "WRITE, READ, true", "WRITE, WRITE, true", "WRITE, ADMIN, false",
-        "READ, READ, true", "READ, WRITE, false", "READ, ADMIN, false"
-    })
-    void shouldLetEachRoleDoWhatItIncludes(Role has, Role needs, boolean allowed) throws AuthException {
-        Caller caller = new Caller("ann", has);
-        if (allowed) {
-            authenticator.authorize(caller, needs, false);
-        } else {
-            assertThatThrownBy(() -> authenticator.authorize(caller, needs, true))
-                    .isInstanceOfSatisfying(
-                            AuthException.class, e -> assertThat(e.failure()).isEqualTo(AuthFailure.FORBIDDEN));
-        }
-    }
-
-    @Test
-    void shouldLetMembersDoOnlyWhatMembersMay() throws AuthException {
-        Caller member = authenticator.authenticate("Bearer " + CLUSTER_TOKEN);
-        authenticator.authorize(member, Role.ADMIN, true);
-        assertThatThrownBy(() -> authenticator.authorize(member, Role.ADMIN, false))
-                .isInstanceOf(AuthException.class);
-        assertThatThrownBy(() -> authenticator.authorize(member, Role.READ, false))
-                .isInstanceOf(AuthException.class);
-    }
-
-    @Test
-    void shouldSayThatCredentialsAreMissing() throws AuthException {
-        Caller nobody = authenticator.authenticate(null);
-        assertThatThrownBy(() -> authenticator.authorize(nobody, Role.READ, true))
-                .isInstanceOfSatisfying(
-                        AuthException.class, e -> assertThat(e.failure()).isEqualTo(AuthFailure.MISSING));
     }
 
     @Test
     void shouldAllowEverythingWhileOff() throws AuthException {
-        Authenticator off = Authenticator.off();
-        off.authorize(off.authenticate(null), Role.ADMIN, false);
-        off.authorize(off.authenticate("Bearer nonsense"), Role.ADMIN, false);
+        Authenticator off = Authenticator.off(List.of());
+
+        assertThat(off.authenticate(null).has(Role.ADMIN)).isTrue();
+        assertThat(off.authenticate("Bearer nonsense").has(Role.ADMIN)).isTrue();
     }
 }

@@ -3,7 +3,7 @@ package io.raftkv.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.auth.Caller.Role;
+import io.raftkv.api.Role;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class JwtsTest {
     private static final String OLD = Tokens.SECRET;
     private static final String NEW = "another secret that has enough bytes in it";
-    private static final Caller ANN = new Caller("ann", Role.WRITE);
+    private static final String ANN = "ann";
     private static final Duration HOUR = Duration.ofHours(1);
 
     private static Jwts with(String... secrets) {
@@ -30,9 +30,17 @@ final class JwtsTest {
     void shouldTakeBothSecretsWhileTheyAreChangedAndSignWithTheFirst() throws AuthException {
         Jwts changing = with(NEW, OLD);
 
-        assertThat(changing.verify(with(OLD).sign(ANN, HOUR))).isEqualTo(ANN);
-        assertThat(with(NEW).verify(changing.sign(ANN, HOUR))).isEqualTo(ANN);
-        assertThatThrownBy(() -> with(OLD).verify(changing.sign(ANN, HOUR))).hasMessage("the token is not valid");
+        assertThat(changing.verify(with(OLD).sign(ANN, Role.WRITE, HOUR))
+                        .caller()
+                        .name())
+                .isEqualTo(ANN);
+        assertThat(with(NEW)
+                        .verify(changing.sign(ANN, Role.WRITE, HOUR))
+                        .caller()
+                        .name())
+                .isEqualTo(ANN);
+        assertThatThrownBy(() -> with(OLD).verify(changing.sign(ANN, Role.WRITE, HOUR)))
+                .hasMessage("the token is not valid");
     }
 
     @Test
@@ -40,11 +48,11 @@ final class JwtsTest {
         AtomicReference<Instant> now = new AtomicReference<>(Tokens.CLOCK.instant());
         Clock clock = ((InstantSource) now::get).withZone(ZoneOffset.UTC);
         Jwts jwts = new Jwts(List.of(OLD), Optional.empty(), clock);
-        String token = jwts.sign(ANN, HOUR);
-        assertThat(jwts.verify(token)).isEqualTo(ANN);
+        String token = jwts.sign(ANN, Role.WRITE, HOUR);
+        assertThat(jwts.verify(token).caller().name()).isEqualTo(ANN);
 
         now.set(Tokens.CLOCK.instant().plus(HOUR).minusMillis(1));
-        assertThat(jwts.verify(token)).isEqualTo(ANN);
+        assertThat(jwts.verify(token).caller().name()).isEqualTo(ANN);
 
         now.set(Tokens.CLOCK.instant().plus(HOUR).plusSeconds(1));
         assertThatThrownBy(() -> jwts.verify(token)).hasMessage("the token has expired");
@@ -66,12 +74,15 @@ final class JwtsTest {
         Jwts prod = new Jwts(List.of(OLD), Optional.of("prod"), Tokens.CLOCK);
 
         if (taken) {
-            assertThat(prod.verify(token)).isEqualTo(ANN);
+            assertThat(prod.verify(token).caller().name()).isEqualTo(ANN);
         } else {
             assertThatThrownBy(() -> prod.verify(token)).hasMessageContaining("aud must be prod");
         }
-        assertThat(with(OLD).verify(token)).as("without an audience").isEqualTo(ANN);
-        assertThat(prod.verify(prod.sign(ANN, HOUR))).isEqualTo(ANN);
+        assertThat(with(OLD).verify(token).caller().name())
+                .as("without an audience")
+                .isEqualTo(ANN);
+        assertThat(prod.verify(prod.sign(ANN, Role.WRITE, HOUR)).caller().name())
+                .isEqualTo(ANN);
     }
 
     @Test

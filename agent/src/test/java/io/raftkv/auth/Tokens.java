@@ -21,8 +21,12 @@ public final class Tokens {
 
     /** Takes the good tokens of this class, and these from members. */
     public static Authenticator authenticator(String... clusterTokens) {
+        return authenticator(StoredAccess.NONE, clusterTokens);
+    }
+
+    public static Authenticator authenticator(StoredAccess stored, String... clusterTokens) {
         return Authenticator.on(
-                new Jwts(List.of(SECRET), Optional.empty(), CLOCK), List.of(clusterTokens), Authenticator.ApiKeys.NONE);
+                new Jwts(List.of(SECRET), Optional.empty(), CLOCK), List.of(clusterTokens), stored, CLOCK);
     }
 
     /** A good token. */
@@ -33,6 +37,12 @@ public final class Tokens {
     /** A good token, for agents that go by the real clock. @param expires seconds since 1970 */
     public static String until(String role, long expires) {
         return signed("{\"alg\":\"HS256\",\"typ\":\"JWT\"}", claims(role, expires), SECRET);
+    }
+
+    /** A writer's. @param more claims, each behind a comma */
+    public static String ofOwner(String subject, String more, long expires) {
+        String claims = "{\"sub\":\"" + subject + "\",\"role\":\"write\",\"exp\":" + expires + more + "}";
+        return signed("{\"alg\":\"HS256\"}", claims, SECRET);
     }
 
     static String claims(String role, long expires) {

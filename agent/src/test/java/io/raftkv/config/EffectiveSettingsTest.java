@@ -82,6 +82,7 @@ final class EffectiveSettingsTest {
                 .filteredOn(setting -> setting.value().isEmpty())
                 .extracting(EffectiveSetting::key)
                 .containsExactly(
+                        "server.names",
                         "raft.join_addr",
                         "raft.tls.certificate",
                         "raft.tls.key",

@@ -2,11 +2,14 @@ package io.raftkv.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.auth.Caller.Role;
+import io.raftkv.api.Role;
+import io.raftkv.api.TokenApi.Grant;
 import io.raftkv.auth.Tokens;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -32,11 +35,18 @@ final class AccessControlTest {
             Map.entry("POST /cluster/promote", Role.ADMIN),
             Map.entry("POST /cluster/transfer", Role.ADMIN),
             Map.entry("POST /admin/snapshot", Role.ADMIN),
-            Map.entry("GET /admin/hash", Role.ADMIN),
-            Map.entry("GET /admin/wal", Role.ADMIN),
+            Map.entry("GET /admin/hash", Role.BACKUP),
+            Map.entry("GET /admin/wal", Role.BACKUP),
             Map.entry("GET /admin/audit", Role.ADMIN),
             Map.entry("GET /admin/log-level", Role.ADMIN),
             Map.entry("PUT /admin/log-level", Role.ADMIN),
+            Map.entry("GET /whoami", Role.MONITOR),
+            Map.entry("GET /admin/config", Role.ADMIN),
+            Map.entry("GET /admin/lease", Role.ADMIN),
+            Map.entry("GET /admin/tokens", Role.ADMIN),
+            Map.entry("POST /admin/tokens", Role.ADMIN),
+            Map.entry("PUT /admin/tokens", Role.ADMIN),
+            Map.entry("DELETE /admin/tokens", Role.ADMIN),
             Map.entry("GET /health", Role.PUBLIC),
             Map.entry("GET /ready", Role.PUBLIC),
             Map.entry("GET /stats", Role.PUBLIC),
@@ -48,7 +58,7 @@ final class AccessControlTest {
 
     @BeforeAll
     static void start() throws IOException {
-        SERVER.authenticator = Tokens.authenticator(CLUSTER_TOKEN);
+        SERVER.authenticator = Tokens.authenticator(SERVER.tokens, CLUSTER_TOKEN);
         SERVER.start();
     }
 
@@ -72,15 +82,75 @@ final class AccessControlTest {
 
     @Test
     void shouldGiveEachRoleExactlyItsRoutes() throws IOException {
-        for (String name : List.of("read", "write", "admin")) {
-            Role role = Role.valueOf(name.toUpperCase(java.util.Locale.ROOT));
-            for (var row : CONTRACT.entrySet()) {
-                int status = send(row.getKey(), "Authorization: Bearer " + Tokens.of(name))
-                        .status();
-                assertThat(status == 403)
-                        .as("%s as %s: %d", row.getKey(), name, status)
-                        .isEqualTo(!role.includes(row.getValue()));
-                assertThat(status).as(row.getKey()).isNotEqualTo(401);
+        Map<Role, List<Role>> reaches = Map.of(
+                Role.MONITOR, List.of(Role.PUBLIC, Role.MONITOR),
+                Role.READ, List.of(Role.PUBLIC, Role.MONITOR, Role.READ),
+                Role.BACKUP, List.of(Role.PUBLIC, Role.MONITOR, Role.READ, Role.BACKUP),
+                Role.WRITE, List.of(Role.PUBLIC, Role.MONITOR, Role.READ, Role.WRITE),
+                Role.ADMIN, List.of(Role.values()));
+        for (var role : reaches.entrySet()) {
+            List<String> headers = new ArrayList<>(List.of(SERVER.tokens.issue(Grant.of(role.getKey()))));
+            Role.ofJwt(role.getKey().label())
+                    .ifPresent(jwt -> headers.add("Authorization: Bearer " + Tokens.of(jwt.label())));
+            for (String header : headers) {
+                for (var row : CONTRACT.entrySet()) {
+                    int status = send(row.getKey(), header).status();
+                    assertThat(status == 403)
+                            .as("%s as %s: %d", row.getKey(), role.getKey(), status)
+                            .isEqualTo(!role.getValue().contains(row.getValue()));
+                    assertThat(status).as(row.getKey()).isNotEqualTo(401);
+                }
+            }
+        }
+    }
+
+    @Test
+    void shouldKeepATokenWithAPrefixFromEverythingButItsKeys() throws IOException {
+        String header = SERVER.tokens.issue(new Grant(Role.WRITE, "other/"));
+        for (var row : CONTRACT.entrySet()) {
+            boolean open = row.getValue() == Role.PUBLIC || row.getKey().equals("GET /whoami");
+            int refusal = row.getKey().equals("POST /batch") ? 400 : 403; // for its empty body
+            assertThat(send(row.getKey(), header).status()).as(row.getKey()).isEqualTo(open ? 200 : refusal);
+        }
+    }
+
+    /** The follower did not know yet, and learns it while it catches up for the read. */
+    @Test
+    void shouldShowNothingToATokenThatWasRevokedWhileItsReadWaited() throws IOException {
+        try (TestServer behind = new TestServer()) {
+            behind.authenticator = Tokens.authenticator(behind.tokens);
+            behind.kv.set("k", "written after the revocation");
+            behind.kv.before = () -> CompletableFuture.runAsync(behind.tokens::revokeAll);
+            behind.start();
+            try (RawClient client = behind.client()) {
+                for (String target : List.of("/keys/k", "/keys/absent", "/keys")) {
+                    assertThat(client.get(target, behind.tokens.issue(Grant.of(Role.READ)))
+                                    .status())
+                            .isEqualTo(401);
+                }
+            }
+        }
+    }
+
+    @Test
+    void shouldStopCheckingNewJwtsOfWhoGuessesButLockNobodyOut() throws IOException {
+        try (TestServer guessedAt = new TestServer()) {
+            guessedAt.authenticator = Tokens.authenticator(guessedAt.tokens);
+            guessedAt.start();
+            try (RawClient client = guessedAt.client()) {
+                String known = "Authorization: Bearer " + Tokens.of("read");
+                client.get("/whoami", known);
+
+                int status = 401;
+                for (int i = 0; i < 20_000 && status == 401; i++) {
+                    status = client.get("/whoami", known + i).status();
+                }
+
+                assertThat(status).isEqualTo(429);
+                assertThat(client.get("/whoami", known).status()).isEqualTo(200);
+                assertThat(client.get("/whoami", guessedAt.tokens.issue(Grant.of(Role.READ)))
+                                .status())
+                        .isEqualTo(200);
             }
         }
     }
@@ -106,9 +176,9 @@ final class AccessControlTest {
     }
 
     @Test
-    void shouldCloseStatsWhenTheyAreNotPublic() throws IOException {
+    void shouldCloseStatsAndMetricsWhenTheyAreNotPublic() throws IOException {
         try (TestServer closed = new TestServer()) {
-            closed.authenticator = Tokens.authenticator();
+            closed.authenticator = Tokens.authenticator(closed.tokens);
             closed.publicStats = false;
             closed.start();
             try (RawClient client = closed.client()) {
@@ -116,7 +186,10 @@ final class AccessControlTest {
                 assertThat(client.get("/stats", "Authorization: Bearer " + Tokens.of("read"))
                                 .status())
                         .isEqualTo(200);
-                assertThat(client.get("/metrics").status()).isEqualTo(200);
+                assertThat(client.get("/metrics").status()).isEqualTo(401);
+                assertThat(client.get("/metrics", closed.tokens.issue(Grant.of(Role.MONITOR)))
+                                .status())
+                        .isEqualTo(200);
             }
         }
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
-import io.raftkv.auth.Caller.Role;
+import io.raftkv.api.Role;
 import io.raftkv.http.ClusterEndpoints.LeaseEndpoints;
 import io.raftkv.http.NodeEndpoints.ConfigEndpoint;
 import io.raftkv.http.NodeEndpoints.LogLevelEndpoint;
@@ -29,7 +29,7 @@ final class ApiDocumentTest {
                         " | ",
                         route.method(),
                         route.template(),
-                        route.role().label() + (route.membersToo() ? ", member" : ""),
+                        route.role().label() + (route.audience() == Route.Audience.MEMBERS_TOO ? ", member" : ""),
                         route.parameters().isEmpty() ? "-" : String.join(", ", route.parameters())))
                 .toList();
         assertThat(rows("## Routes")).containsExactlyInAnyOrderElementsOf(wanted);
@@ -84,6 +84,7 @@ final class ApiDocumentTest {
         routes.addAll(Routes.data(new KeyEndpoints(null, 0), new ListEndpoint(null), new BatchEndpoint(null, 0)));
         routes.addAll(Routes.cluster(new ClusterEndpoints(null)));
         routes.addAll(Routes.lease(new LeaseEndpoints(null)));
+        routes.addAll(Routes.tokens(new TokenEndpoints(null)));
         routes.addAll(Routes.audit(new AuditEndpoint("", null)));
         routes.addAll(Routes.drain(new DrainEndpoints(null, null, null, null)));
         routes.addAll(Routes.backup(new BackupEndpoint(null, null)));
@@ -92,7 +93,7 @@ final class ApiDocumentTest {
                 new LogLevelEndpoint(),
                 new ConfigEndpoint(new TestServer().loaded()),
                 new MetricsEndpoint(null),
-                true));
+                new TestServer().loaded().config().auth()));
         assertThat(routes.stream().filter(route -> route.role() == Role.PUBLIC)).isNotEmpty();
         return routes;
     }

@@ -130,7 +130,7 @@ final class AuditRouteTest {
     }
 
     @Test
-    void shouldWriteDownWhoWasTurnedAwayFromAnAdministratorsRoute() throws IOException {
+    void shouldWriteDownWhoWasTurnedAwayButNotFromWhichKey() throws IOException {
         TestServer server = new TestServer();
         server.authenticator = Tokens.authenticator("the-token-of-the-cluster");
         start(server);
@@ -138,11 +138,13 @@ final class AuditRouteTest {
         send(server, "POST", "/cluster/remove", REMOVE);
         send(server, "GET", "/admin/hash", null, "Authorization: Bearer guessed-secret");
         send(server, "POST", "/cluster/hello", "{}", "Authorization: Bearer " + Tokens.of("read"));
-        send(server, "GET", "/keys/k", null);
+        send(server, "GET", "/keys/private-name", null);
 
+        assertThat(content(server)).doesNotContain("private-name");
         assertThat(entries(server))
                 .extracting(AuditEntry::action, AuditEntry::status, AuditEntry::code, AuditEntry::principal)
                 .containsExactly(
+                        org.assertj.core.groups.Tuple.tuple("GET /keys/{key}", 401, "UNAUTHENTICATED", "anonymous"),
                         org.assertj.core.groups.Tuple.tuple("POST /cluster/hello", 403, "FORBIDDEN", "ann"),
                         org.assertj.core.groups.Tuple.tuple("GET /admin/hash", 401, "UNAUTHENTICATED", "anonymous"),
                         org.assertj.core.groups.Tuple.tuple(

@@ -44,7 +44,7 @@ final class FakeCluster implements ClusterService {
     }
 
     @Override
-    public CompletableFuture<JoinResponse> join(JoinRequest request, OptionalLong lease) {
+    public CompletableFuture<JoinResponse> join(JoinRequest request, boolean fromMember, OptionalLong lease) {
         return answer(request, lease, new JoinResponse("c0ffee", 1, request.nodeId(), "Nonvoter", false));
     }
 
@@ -64,7 +64,7 @@ final class FakeCluster implements ClusterService {
     }
 
     @Override
-    public PeerHello hello(PeerHello from) {
+    public PeerHello hello(PeerHello from, boolean fromMember) {
         lastRequest = from;
         return new PeerHello(
                 DescribedNode.at("node1", "node1:7000", "http://node1:8080"),

@@ -18,21 +18,26 @@ final class TestServer implements AutoCloseable {
     final FakeKv kv = new FakeKv();
     final FakeCluster cluster = new FakeCluster();
     final FakeLeases leases = new FakeLeases();
+    final FakeTokens tokens = new FakeTokens();
     final FakeNode node = new FakeNode();
     final Metrics metrics = Metrics.create();
     AgentConfig.Limits limits = new AgentConfig.Limits(1 << 20, 4096, 64, Duration.ofSeconds(10), 0, 256 << 20);
     AgentConfig.Tls tls = new AgentConfig.Tls(false, Optional.empty(), Optional.empty(), Optional.empty(), false);
     AgentConfig.Log log = new AgentConfig.Log("info", "text", Duration.ofMillis(100), false);
     AgentConfig.Audit audit = new AgentConfig.Audit(true, freshDirectory(), 1 << 20, 3);
-    Authenticator authenticator = Authenticator.off();
+    Authenticator authenticator = Authenticator.off(List.of());
     Optional<String> clusterToken = Optional.empty();
     List<EffectiveSetting> settings = List.of();
+    List<String> names = List.of();
+    /** And metrics. */
     boolean publicStats = true;
+
     Duration idleTimeout = Duration.ofSeconds(20);
     private HttpServer server;
 
     TestServer start() throws IOException {
-        server = HttpServer.start(loaded(), kv, cluster, leases, node, authenticator, metrics);
+        server = HttpServer.start(
+                loaded(), new HttpServer.Services(kv, cluster, leases, tokens, node), authenticator, metrics);
         return this;
     }
 
@@ -49,7 +54,7 @@ final class TestServer implements AutoCloseable {
     private AgentConfig config() {
         AgentConfig.ListenAddress any = new AgentConfig.ListenAddress("127.0.0.1", 0);
         return new AgentConfig(
-                new AgentConfig.Server(any, "http://127.0.0.1:8080", idleTimeout),
+                new AgentConfig.Server(any, "http://127.0.0.1:8080", names, idleTimeout),
                 new AgentConfig.Storage(Path.of("/nowhere"), 10_000, Duration.ofSeconds(30), 3, 0),
                 new AgentConfig.Wal(true, 100, Duration.ofMillis(10), 1 << 20, 64 << 20, true, 100),
                 new AgentConfig.Cache(true, 10_000, Duration.ZERO, 64 << 20),
@@ -60,6 +65,7 @@ final class TestServer implements AutoCloseable {
                         List.of(),
                         Optional.empty(),
                         clusterToken.map(AgentConfig.Secret::new).stream().toList(),
+                        publicStats,
                         publicStats),
                 tls,
                 limits,

@@ -13,6 +13,7 @@ import io.raftkv.node.StoredState.SnapshotMembers;
 import io.raftkv.node.member.ClusterView;
 import io.raftkv.node.member.ConfigurationChanges;
 import io.raftkv.node.member.EpochOpening;
+import io.raftkv.node.member.FakeAgents;
 import io.raftkv.node.member.Fence;
 import io.raftkv.node.member.Introductions;
 import io.raftkv.node.member.JoinProcedure;
@@ -164,8 +165,9 @@ public final class SteppedNode {
         LeadershipTransfer transfer = new LeadershipTransfer(engine, view, leadership, NO_TIME, LONG);
         BooleanSupplier upToDate = () -> events.leadsIn(engine.status().term());
         ConfigurationChanges changes = new ConfigurationChanges(engine, writer, leadership, upToDate, LONG);
-        epoch = new EpochOpening(self, engine, keySpace, directory, new LeaseRecord(), LONG);
-        joining = new JoinProcedure(self, true, directory, changes, url -> Optional.empty(), address -> false);
+        epoch = new EpochOpening(self, engine, keySpace, directory, new LeaseRecord(), List::of, LONG);
+        joining =
+                new JoinProcedure(self, true, directory, changes, new FakeAgents(Optional.empty(), false), () -> false);
         removal = new RemoveProcedure(self, directory, changes, transfer);
         PromoteProcedure promotion = new PromoteProcedure(directory, changes);
         intents = new MembershipIntents(self, directory, changes, epoch, promotion, removal, upToDate);
@@ -221,7 +223,7 @@ public final class SteppedNode {
     }
 
     public PeerHello hello(PeerHello from) {
-        return service.hello(from);
+        return service.hello(from, true);
     }
 
     /** Lets one batch go. */
@@ -252,7 +254,7 @@ public final class SteppedNode {
     }
 
     public JoinResponse join(JoinRequest request) {
-        return asLeader(gate.faultRefusal(), () -> joining.join(request));
+        return asLeader(gate.faultRefusal(), () -> joining.join(request, true));
     }
 
     public void remove(String nodeId) {

@@ -47,7 +47,8 @@ public interface ClusterService {
             long heartbeats,
             long heartbeatNanos) {}
 
-    CompletableFuture<JoinResponse> join(JoinRequest request, OptionalLong lease);
+    /** @param fromMember whether the sender has the cluster token: only then is it sent to the URL in the request */
+    CompletableFuture<JoinResponse> join(JoinRequest request, boolean fromMember, OptionalLong lease);
 
     CompletableFuture<RemoveResponse> remove(RemoveRequest request, OptionalLong lease);
 
@@ -55,6 +56,6 @@ public interface ClusterService {
 
     CompletableFuture<TransferResponse> transfer(TransferRequest request, OptionalLong lease);
 
-    /** Another agent introduces itself; the answer introduces this one. Never waits. */
-    PeerHello hello(PeerHello from);
+    /** Another agent introduces itself; the answer introduces this one. Never waits. @param fromMember as above */
+    PeerHello hello(PeerHello from, boolean fromMember);
 }

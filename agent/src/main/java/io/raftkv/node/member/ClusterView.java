@@ -220,7 +220,7 @@ public final class ClusterView {
                 idOf(peer),
                 peer.toString(),
                 suffrage,
-                record.map(MemberRecord::http).orElse(isSelf ? self.http() : null),
+                record.map(MemberRecord::shownHttp).orElse(isSelf ? self.http() : null),
                 role(peer, suffrage, status),
                 statusOf(peer, suffrage, record, status, progress),
                 leads ? match : null,

@@ -3,6 +3,7 @@ package io.raftkv.node.member;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Formats;
+import io.raftkv.api.TokenApi;
 import io.raftkv.node.member.MemberDirectory.MemberRecord;
 import io.raftkv.node.member.SystemRecords.Versioned;
 import java.util.Collection;
@@ -16,13 +17,19 @@ import java.util.TreeSet;
 final class CommonFormats {
     private final Collection<Versioned<MemberRecord>> members;
 
+    private final boolean hasTokens;
+
     /** @param members running or not, because all of them will read the log */
-    CommonFormats(Collection<Versioned<MemberRecord>> members) {
+    CommonFormats(Collection<Versioned<MemberRecord>> members, boolean hasTokens) {
         this.members = members;
+        this.hasTokens = hasTokens;
     }
 
-    /** The newest version of a format that all members read. */
+    /** The newest version of a format that all members read; of tokens, only once there are some. */
     int common(String format) {
+        if (format.equals(TokenApi.FORMAT)) {
+            return hasTokens ? TokenApi.FORMAT_VERSION : Formats.FIRST;
+        }
         return members.stream()
                 .mapToInt(member -> member.value().node().reads().newest(format))
                 .min()

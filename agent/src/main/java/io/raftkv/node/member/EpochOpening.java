@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,20 +34,24 @@ public final class EpochOpening {
     private final KeySpaceReader state;
     private final MemberDirectory directory;
     private final LeaseRecord lease;
+    private final Supplier<List<Mutation>> tokenChanges;
     private final Duration timeout;
 
+    /** @param tokenChanges see {@link AccessDirectory#forNewEpoch} */
     public EpochOpening(
             NodeIdentity self,
             RaftEngine engine,
             KeySpaceReader state,
             MemberDirectory directory,
             LeaseRecord lease,
+            Supplier<List<Mutation>> tokenChanges,
             Duration timeout) {
         this.self = self;
         this.engine = engine;
         this.state = state;
         this.directory = directory;
         this.lease = lease;
+        this.tokenChanges = tokenChanges;
         this.timeout = timeout;
     }
 
@@ -73,7 +78,7 @@ public final class EpochOpening {
 
     /** The content of that entry. */
     List<Command> commands() {
-        List<Mutation> mutations = new ArrayList<>();
+        List<Mutation> mutations = new ArrayList<>(tokenChanges.get());
         directory.contents().members().keySet().forEach(id -> mutations.add(MemberDirectory.delete(id)));
         directory.contents().tombstones().keySet().forEach(id -> mutations.add(MemberDirectory.lift(id)));
         mutations.add(MemberDirectory.put(new MemberRecord(self.description(), Intent.VOTER)));

@@ -1,10 +1,10 @@
 package io.raftkv.node.member;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkv.api.ApiException.ApiError;
 import io.raftkv.api.ClusterApi.JoinRequest;
 import io.raftkv.api.ClusterApi.JoinResponse;
 import io.raftkv.api.Json;
+import io.raftkv.api.NodeApi.VersionResponse;
 import io.raftkv.api.PeerHello;
 import io.raftkv.node.start.ClusterContacts;
 import java.io.IOException;
@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.eclipse.jetty.client.BufferingResponseListener;
 import org.eclipse.jetty.client.BytesRequestContent;
 import org.eclipse.jetty.client.HttpClient;
@@ -45,6 +46,12 @@ public final class HttpClusterContacts implements ClusterContacts {
     }
 
     @Override
+    public CompletableFuture<VersionResponse> version(String baseUrl) {
+        return send(baseUrl + "/version", HELLO_TIMEOUT, request -> {})
+                .thenApply(answer -> answer.status == 200 ? read(answer, VersionResponse.class) : refuse(answer));
+    }
+
+    @Override
     public CompletableFuture<JoinAnswer> join(String baseUrl, JoinRequest request) {
         return post(baseUrl + "/cluster/join", request, JOIN_TIMEOUT).thenApply(HttpClusterContacts::joinAnswer);
     }
@@ -63,15 +70,20 @@ public final class HttpClusterContacts implements ClusterContacts {
     private record Answer(String url, int status, byte[] content) {}
 
     private CompletableFuture<Answer> post(String url, Object body, Duration timeout) {
+        return send(
+                url,
+                timeout,
+                request -> request.method(HttpMethod.POST)
+                        .body(new BytesRequestContent("application/json", Json.bytes(body)))
+                        .headers(headers -> clusterToken.ifPresent(
+                                token -> headers.put(HttpHeader.AUTHORIZATION, "Bearer " + token))));
+    }
+
+    private CompletableFuture<Answer> send(String url, Duration timeout, Consumer<Request> filling) {
         CompletableFuture<Answer> answered = new CompletableFuture<>();
         try {
-            Request request = client.newRequest(url)
-                    .method(HttpMethod.POST)
-                    .timeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                    .body(new BytesRequestContent(
-                            "application/json", Json.mapper().writeValueAsBytes(body)));
-            clusterToken.ifPresent(
-                    token -> request.headers(headers -> headers.put(HttpHeader.AUTHORIZATION, "Bearer " + token)));
+            Request request = client.newRequest(url).timeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            filling.accept(request);
             request.send(new BufferingResponseListener(ANSWER_BYTES_MAX) {
                 @Override
                 public void onComplete(Result result) {
@@ -82,7 +94,7 @@ public final class HttpClusterContacts implements ClusterContacts {
                     }
                 }
             });
-        } catch (JsonProcessingException | IllegalArgumentException e) {
+        } catch (IllegalArgumentException e) {
             answered.completeExceptionally(e);
         }
         return answered;

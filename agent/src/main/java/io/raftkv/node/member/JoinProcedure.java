@@ -5,6 +5,7 @@ import io.raftkv.api.ClusterApi.JoinRequest;
 import io.raftkv.api.ClusterApi.JoinResponse;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Formats;
+import io.raftkv.api.NodeApi.VersionResponse;
 import io.raftkv.api.NodeDescription;
 import io.raftkv.api.PeerHello;
 import io.raftkv.command.Command.Condition;
@@ -20,10 +21,10 @@ import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,34 +41,43 @@ public final class JoinProcedure {
     private final boolean raftEnabled;
     private final MemberDirectory directory;
     private final ConfigurationChanges changes;
-    private final Function<String, Optional<PeerHello>> agentAt;
-    private final Predicate<PeerAddress> listens;
+    private final OtherAgents others;
+    private final BooleanSupplier hasTokens;
     /** What each was told last. */
     private final Map<String, String> refusals = new ConcurrentHashMap<>();
 
-    /**
-     * @param raftEnabled false for a node that opens no Raft port: no other could ever reach it
-     * @param agentAt who answers at a base URL, empty if nobody does
-     * @param listens whether anybody accepts connections at a Raft address
-     */
+    /** What the leader finds out by asking. Each question may take some seconds, and is answered empty if nobody does. */
+    public interface OtherAgents {
+        /** Without credentials, so any URL may be asked. */
+        Optional<VersionResponse> versionAt(String url);
+
+        /** With the cluster token, so only for the URL in a member's record. */
+        Optional<PeerHello> helloAt(String url);
+
+        /** Whether anybody accepts connections at a Raft address. */
+        boolean listens(PeerAddress address);
+    }
+
+    /** @param raftEnabled false for a node that opens no Raft port: no other could ever reach it */
     public JoinProcedure(
             NodeIdentity self,
             boolean raftEnabled,
             MemberDirectory directory,
             ConfigurationChanges changes,
-            Function<String, Optional<PeerHello>> agentAt,
-            Predicate<PeerAddress> listens) {
+            OtherAgents others,
+            BooleanSupplier hasTokens) {
         this.self = self;
         this.raftEnabled = raftEnabled;
         this.directory = directory;
         this.changes = changes;
-        this.agentAt = agentAt;
-        this.listens = listens;
+        this.others = others;
+        this.hasTokens = hasTokens;
     }
 
-    public JoinResponse join(JoinRequest request) {
+    /** @param fromMember whether its sender has the cluster token */
+    public JoinResponse join(JoinRequest request, boolean fromMember) {
         try {
-            JoinResponse admitted = admit(request);
+            JoinResponse admitted = admit(request, fromMember);
             refusals.remove(request.nodeId());
             return admitted;
         } catch (ApiException e) {
@@ -92,7 +102,7 @@ public final class JoinProcedure {
         }
     }
 
-    private JoinResponse admit(JoinRequest request) {
+    private JoinResponse admit(JoinRequest request, boolean fromMember) {
         PeerAddress address = validated(request);
         refuseOnLoneNode(request);
         changes.requireLeadership();
@@ -101,15 +111,16 @@ public final class JoinProcedure {
         refuseContradiction(request, contents);
         Formats reads = request.reads() == null ? Formats.NOT_ANNOUNCED : request.reads();
         if (Boolean.TRUE.equals(request.auto())) { // an operator cannot know, and the node will ask by itself
-            List<Versioned<MemberRecord>> others = contents.members().values().stream()
+            List<Versioned<MemberRecord>> members = contents.members().values().stream()
                     .filter(member -> !member.value().nodeId().equals(request.nodeId()))
                     .toList();
-            new CommonFormats(others).require(request.nodeId(), request.version(), reads);
+            new CommonFormats(members, hasTokens.getAsBoolean()).require(request.nodeId(), request.version(), reads);
         }
         String warning = contents.members().containsKey(request.nodeId()) ? null : refuseForeigner(request, address);
 
         Versioned<MemberRecord> known = contents.members().get(request.nodeId());
-        MemberRecord wanted = wanted(request, address, known);
+        MemberRecord asked = wanted(request, address, known);
+        MemberRecord wanted = fromMember ? asked : announced(asked, known);
         if (known == null || !known.value().equals(wanted)) {
             record(wanted, known, contents.tombstones().containsKey(request.nodeId()));
         }
@@ -137,9 +148,11 @@ public final class JoinProcedure {
             return null;
         }
         String http = httpOf(request, address);
-        Optional<PeerHello> agent =
-                agentAt.apply(http).filter(found -> request.nodeId().equals(found.nodeId()));
-        agent.map(PeerHello::clusterId).filter(id -> !id.isEmpty()).ifPresent(id -> refuseUnlessOurs(request, id));
+        Optional<VersionResponse> agent =
+                others.versionAt(http).filter(found -> request.nodeId().equals(found.nodeId()));
+        agent.map(VersionResponse::clusterId)
+                .filter(id -> !id.isEmpty())
+                .ifPresent(id -> refuseUnlessOurs(request, id));
         if (agent.isPresent() || request.http() != null) {
             return null;
         }
@@ -149,7 +162,7 @@ public final class JoinProcedure {
 
     /** A node that waits to join has no open Raft port yet. One that has belongs to a cluster already. */
     private void refuseUnnamedMember(String nodeId, PeerAddress address, String http) {
-        if (listens.test(address)) {
+        if (others.listens(address)) {
             throw new ApiException(
                     ErrorCode.CONFLICT,
                     nodeId + " seems to be a member of another cluster: its Raft port " + address
@@ -224,7 +237,7 @@ public final class JoinProcedure {
                 || known.value().http() == null) {
             return;
         }
-        boolean lives = agentAt.apply(known.value().http())
+        boolean lives = others.helloAt(known.value().http())
                 .filter(answer -> recorded.equals(answer.instanceId()))
                 .isPresent();
         if (lives) {
@@ -307,6 +320,27 @@ public final class JoinProcedure {
                         request.version() != null ? request.version() : member.version(),
                         request.version() != null ? request.reads() : member.reads()),
                 known.value().intent());
+    }
+
+    /** Members would send their token to any URL in a record, so that of an operator waits for the node's own word. */
+    private static MemberRecord announced(MemberRecord asked, Versioned<MemberRecord> known) {
+        String proven = known == null ? null : known.value().http();
+        if (Objects.equals(asked.http(), proven)) {
+            return new MemberRecord(
+                    asked.node(), asked.intent(), proven == null ? known.value().announcedHttp() : null);
+        }
+        NodeDescription node = asked.node();
+        return new MemberRecord(
+                new NodeDescription(
+                        node.nodeId(),
+                        node.address(),
+                        proven,
+                        node.instanceId(),
+                        node.bootId(),
+                        node.version(),
+                        node.reads()),
+                asked.intent(),
+                asked.http());
     }
 
     private void record(MemberRecord wanted, Versioned<MemberRecord> known, boolean buried) {

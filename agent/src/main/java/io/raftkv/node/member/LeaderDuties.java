@@ -59,6 +59,16 @@ public final class LeaderDuties implements AutoCloseable {
         }
     }
 
+    /** Submits a request that needs a leader who has applied all that earlier ones committed. */
+    <T> CompletableFuture<T> asLeader(ServingGate gate, ConfigurationChanges changes, Callable<T> request) {
+        return gate.faultRefusal()
+                .<CompletableFuture<T>>map(CompletableFuture::failedFuture)
+                .orElseGet(() -> submit(() -> {
+                    changes.awaitLeadership();
+                    return request.call();
+                }));
+    }
+
     /** Runs one request after those before it. */
     public <T> CompletableFuture<T> submit(Callable<T> request) {
         CompletableFuture<T> answer = new CompletableFuture<>();

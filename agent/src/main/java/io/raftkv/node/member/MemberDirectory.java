@@ -128,8 +128,23 @@ public final class MemberDirectory implements SystemRecords {
         return key.toUtf8().substring(prefix.length());
     }
 
-    /** What the replicated state holds about one member, as JSON under {@code member/<id>} of the system space. */
-    public record MemberRecord(@JsonUnwrapped NodeDescription node, Intent intent) implements OfNode {
+    /**
+     * What the replicated state holds about one member, as JSON under {@code member/<id>} of the system space.
+     *
+     * @param announcedHttp where an operator says that it is. Members send their token to its {@code http} only, which this
+     *     becomes when the node itself says so
+     */
+    public record MemberRecord(@JsonUnwrapped NodeDescription node, Intent intent, String announcedHttp)
+            implements OfNode {
+        public MemberRecord(NodeDescription node, Intent intent) {
+            this(node, intent, null);
+        }
+
+        /** For people and their programs. */
+        String shownHttp() {
+            return announcedHttp != null ? announcedHttp : http();
+        }
+
         /**
          * What the cluster has decided about this member; the leader carries it out, and the next one after a crash.
          */
@@ -147,7 +162,7 @@ public final class MemberDirectory implements SystemRecords {
         }
 
         MemberRecord with(Intent newIntent) {
-            return new MemberRecord(node, newIntent);
+            return new MemberRecord(node, newIntent, announcedHttp);
         }
 
         /** This record with what the node says of itself now; its address stays. */

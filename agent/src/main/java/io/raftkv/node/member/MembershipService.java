@@ -73,11 +73,11 @@ public final class MembershipService implements ClusterService {
     }
 
     @Override
-    public CompletableFuture<JoinResponse> join(JoinRequest request, OptionalLong lease) {
+    public CompletableFuture<JoinResponse> join(JoinRequest request, boolean fromMember, OptionalLong lease) {
         return onLeader(
                 gate.faultRefusal(),
                 auto(request) ? leases::awaitLeadership : () -> leases.require(lease),
-                () -> joining.join(request));
+                () -> joining.join(request, fromMember));
     }
 
     @Override
@@ -96,9 +96,9 @@ public final class MembershipService implements ClusterService {
     }
 
     @Override
-    public PeerHello hello(PeerHello from) {
+    public PeerHello hello(PeerHello from, boolean fromMember) {
         PeerHello answer = introductions.answer(from);
-        askingBack.consider(from);
+        askingBack.consider(from, fromMember);
         return answer;
     }
 

@@ -191,12 +191,7 @@ public final class OperationLeases implements LeaseService {
     }
 
     private <T> CompletableFuture<T> onLeader(Callable<T> request) {
-        return gate.faultRefusal()
-                .<CompletableFuture<T>>map(CompletableFuture::failedFuture)
-                .orElseGet(() -> duties.submit(() -> {
-                    changes.awaitLeadership();
-                    return request.call();
-                }));
+        return duties.asLeader(gate, changes, request);
     }
 
     private static String text(String field, String value) {

@@ -50,8 +50,12 @@ public final class PeerVerification {
         this.nanoClock = nanoClock;
     }
 
-    /** Asks the member back if the hello contains something new about it. */
-    void consider(PeerHello hello) {
+    /**
+     * Asks the member back if the hello contains something new about it.
+     *
+     * @param fromMember whether its sender has the cluster token, which the question will carry
+     */
+    void consider(PeerHello hello, boolean fromMember) {
         if (hello.nodeId() == null
                 || hello.nodeId().equals(self.nodeId())
                 || PeerHello.STARTING.equals(hello.state())
@@ -62,7 +66,9 @@ public final class PeerVerification {
         if (known == null || !isNews(known.value(), hello)) {
             return;
         }
-        Optional<String> url = address(known.value(), hello);
+        Optional<String> url = fromMember
+                ? address(known.value(), hello)
+                : Optional.ofNullable(known.value().http());
         if (url.isEmpty() || !mayAsk(hello.nodeId())) {
             return;
         }
@@ -88,7 +94,9 @@ public final class PeerVerification {
         if (hello.http() == null || recorded.filter(hello.http()::equals).isPresent()) {
             return recorded;
         }
-        return isNeighbour(member, hello.http()) ? Optional.of(hello.http()) : recorded;
+        return hello.http().equals(member.announcedHttp()) || isNeighbour(member, hello.http())
+                ? Optional.of(hello.http())
+                : recorded;
     }
 
     private static boolean isNeighbour(MemberRecord member, String http) {

@@ -2,6 +2,7 @@ package io.raftkv.node.start;
 
 import io.raftkv.api.ClusterApi.JoinRequest;
 import io.raftkv.api.ClusterApi.JoinResponse;
+import io.raftkv.api.NodeApi.VersionResponse;
 import io.raftkv.api.PeerHello;
 import java.util.concurrent.CompletableFuture;
 
@@ -24,6 +25,11 @@ public interface ClusterContacts {
 
     /** @param baseUrl of the other agent, without a path */
     CompletableFuture<PeerHello> hello(String baseUrl, PeerHello mine);
+
+    /** Who answers there. Sends no credentials, so the URL may be anybody's. */
+    default CompletableFuture<VersionResponse> version(String baseUrl) {
+        return CompletableFuture.failedFuture(new IllegalStateException("nobody is asked"));
+    }
 
     /** Asks to join. A refusal is a normal answer; the future fails only for errors that may go away by themselves. */
     CompletableFuture<JoinAnswer> join(String baseUrl, JoinRequest request);

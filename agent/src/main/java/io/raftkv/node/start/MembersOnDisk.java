@@ -24,13 +24,20 @@ final class MembersOnDisk {
     /** Base URLs of the others. */
     static Set<String> urls(AgentConfig config, Inspection found) {
         Optional<SnapshotManifest> snapshot = found.snapshot().map(PublishedSnapshot::manifest);
+        // The question carries the cluster token, and a nonvoter may be no more than an address that an operator typed.
+        boolean guessNonvoters = config.auth().clusterTokens().isEmpty();
         Set<String> urls = new LinkedHashSet<>();
         Set<String> named = new HashSet<>(Set.of(config.raft().advertiseAddr()));
         for (SnapshotManifest.Member member :
                 snapshot.map(SnapshotManifest::members).orElse(List.of())) {
             named.add(member.address());
-            if (!isSelf(config, member)) {
-                urls.add(member.http().isEmpty() ? derived(config, member.address()) : member.http());
+            if (isSelf(config, member)) {
+                continue;
+            }
+            if (!member.http().isEmpty()) {
+                urls.add(member.http());
+            } else if (guessNonvoters || member.suffrage().equals(MembersInForce.VOTER)) {
+                urls.add(derived(config, member.address()));
             }
         }
         long snapshotIndex = snapshot.map(SnapshotManifest::index).orElse(0L);
@@ -38,7 +45,8 @@ final class MembersOnDisk {
                 .flatMap(LogFacts::configuration)
                 .filter(logged -> logged.index() > snapshotIndex)
                 .ifPresent(logged -> Stream.concat(
-                                logged.members().voters().stream(), logged.members().nonvoters().stream())
+                                logged.members().voters().stream(),
+                                guessNonvoters ? logged.members().nonvoters().stream() : Stream.empty())
                         .map(PeerAddress::toString)
                         .filter(named::add)
                         .map(address -> derived(config, address))

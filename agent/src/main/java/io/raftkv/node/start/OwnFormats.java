@@ -1,6 +1,7 @@
 package io.raftkv.node.start;
 
 import io.raftkv.api.Formats;
+import io.raftkv.api.TokenApi;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.snapshot.SnapshotManifest;
 import java.util.Map;
@@ -18,7 +19,9 @@ public final class OwnFormats {
                     "snapshot",
                     SnapshotManifest.FORMAT_VERSION,
                     "protocol",
-                    PROTOCOL_VERSION),
+                    PROTOCOL_VERSION,
+                    TokenApi.FORMAT,
+                    TokenApi.FORMAT_VERSION),
             Map.of("command", 1, "snapshot", 1, "protocol", 1));
 
     private OwnFormats() {}

@@ -32,8 +32,8 @@ final class FenceTest {
     void shouldNotBelieveAHelloThatComesByItself() {
         node.world.put("http://node2:8080", from("node2").hello());
 
-        node.service.hello(from("node2").epoch(7).leads().hello());
-        node.service.hello(from("stranger").epoch(7).leads().hello());
+        node.service.hello(from("node2").epoch(7).leads().hello(), true);
+        node.service.hello(from("stranger").epoch(7).leads().hello(), true);
 
         assertThat(node.asked).containsExactly("http://node2:8080");
         assertThat(node.gate.refusal()).isEmpty();
@@ -47,7 +47,7 @@ final class FenceTest {
                 "http://node2:8080",
                 from("node2").epoch(7).follows("node2:7000").hello());
 
-        node.service.hello(from("node2").epoch(7).hello());
+        node.service.hello(from("node2").epoch(7).hello(), true);
 
         assertThat(node.gate.isClosed(Reason.SUPERSEDED)).isTrue();
         assertThat(node.gate.isFenced()).isTrue();
@@ -188,45 +188,47 @@ final class FenceTest {
 
     @Test
     void shouldNotAskWhereAStrangerWantsItToAsk() {
-        node.service.hello(from("node2").epoch(7).http("http://evil:8080").hello());
+        node.service.hello(from("node2").epoch(7).http("http://evil:8080").hello(), true);
         node.clockNanos.addAndGet(PeerVerification.PAUSE.toNanos());
-        node.service.hello(from("node2").epoch(7).http("http://node2:8080/x?y=").hello());
+        node.service.hello(from("node2").epoch(7).http("http://node2:8080/x?y=").hello(), true);
         node.clockNanos.addAndGet(PeerVerification.PAUSE.toNanos());
-        node.service.hello(from("node2").epoch(7).http("http://evil@node2:9090").hello());
+        node.service.hello(from("node2").epoch(7).http("http://evil@node2:9090").hello(), true);
 
         assertThat(node.asked).containsOnly("http://node2:8080");
     }
 
     @Test
     void shouldFindAMemberOnAnotherPortOfItsHostButNeverGiveUpEncryption() {
-        node.service.hello(from("node2").http("https://node2:8443").hello());
+        node.service.hello(from("node2").http("https://node2:8443").hello(), true);
         assertThat(node.asked).containsExactly("https://node2:8443");
 
         node.record("node3", "https://node3:8443", MemberRecord.Intent.VOTER);
-        node.service.hello(from("node3").http("http://node3:8080").hello());
+        node.service.hello(from("node3").http("http://node3:8080").hello(), true);
         assertThat(node.asked).containsExactly("https://node2:8443", "https://node3:8443");
     }
 
     @Test
     void shouldAskAMemberAtMostOnceASecondHoweverManyHellosComeInItsName() {
         for (int i = 0; i < 1000; i++) {
-            node.service.hello(from("node2").epoch(7).hello());
-            node.service.hello(from("stranger" + i).epoch(7).hello());
+            node.service.hello(from("node2").epoch(7).hello(), true);
+            node.service.hello(from("stranger" + i).epoch(7).hello(), true);
         }
         assertThat(node.asked).hasSize(1);
 
         node.clockNanos.addAndGet(Duration.ofSeconds(1).toNanos());
-        node.service.hello(from("node2").epoch(7).hello());
+        node.service.hello(from("node2").epoch(7).hello(), true);
         assertThat(node.asked).hasSize(2);
     }
 
     @Test
     void shouldNotTakeAStateHashOrAnAddressFromAHelloThatComesByItself() {
-        node.service.hello(from("node2")
-                .http("http://evil:8080")
-                .hash(100_000, "aa")
-                .bootId(BootId.of(99, 0))
-                .hello());
+        node.service.hello(
+                from("node2")
+                        .http("http://evil:8080")
+                        .hash(100_000, "aa")
+                        .bootId(BootId.of(99, 0))
+                        .hello(),
+                true);
 
         assertThat(node.peers.recent("node2", Duration.ofHours(1))).isEmpty();
     }

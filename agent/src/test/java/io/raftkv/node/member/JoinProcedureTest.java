@@ -12,6 +12,7 @@ import io.raftkv.api.PeerHello;
 import io.raftkv.node.member.MemberDirectory.Contents;
 import io.raftkv.node.member.MemberDirectory.MemberRecord;
 import io.raftkv.node.member.SystemRecords.Versioned;
+import io.raftkv.node.start.OwnFormats;
 import io.raftkv.raft.PeerAddress;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,7 @@ class JoinProcedureTest {
     void shouldRefuseAMemberThatCouldNotReachANodeWithoutRaftPort() {
         JoinProcedure joining = new JoinProcedure(NODE1, false, null, null, null, null);
 
-        assertThatThrownBy(() -> joining.join(request("node4")))
+        assertThatThrownBy(() -> joining.join(request("node4"), true))
                 .asInstanceOf(InstanceOfAssertFactories.type(ApiException.class))
                 .satisfies(refused -> assertThat(refused.code()).isEqualTo(ErrorCode.CONFLICT))
                 .extracting(ApiException::getMessage)
@@ -45,7 +46,7 @@ class JoinProcedureTest {
         JoinProcedure joining = new JoinProcedure(NODE1, true, null, null, null, null);
         JoinRequest request = new JoinRequest("node4", "node4:7000", http, null, null, null, null, null, null);
 
-        assertThatThrownBy(() -> joining.join(request))
+        assertThatThrownBy(() -> joining.join(request, true))
                 .asInstanceOf(InstanceOfAssertFactories.type(ApiException.class))
                 .satisfies(refused -> assertThat(refused.code()).isEqualTo(ErrorCode.BAD_REQUEST))
                 .extracting(ApiException::getMessage)
@@ -56,7 +57,8 @@ class JoinProcedureTest {
     /** It may run in another cluster, on another port: then it would stay a nonvoter that never answers. */
     @Test
     void shouldWarnOfANodeThatItCouldNotAsk() {
-        JoinProcedure joining = new JoinProcedure(NODE1, true, null, null, url -> Optional.empty(), raft -> false);
+        JoinProcedure joining =
+                new JoinProcedure(NODE1, true, null, null, new FakeAgents(Optional.empty(), false), null);
         PeerAddress address = PeerAddress.parse("node4:7000");
 
         assertThat(joining.refuseForeigner(request("node4"), address))
@@ -67,7 +69,8 @@ class JoinProcedureTest {
 
     @Test
     void shouldRefuseAMemberOfAnotherClusterThatAnswersElsewhere() {
-        JoinProcedure joining = new JoinProcedure(NODE1, true, null, null, url -> Optional.empty(), raft -> true);
+        JoinProcedure joining =
+                new JoinProcedure(NODE1, true, null, null, new FakeAgents(Optional.empty(), true), null);
 
         assertThatThrownBy(() -> joining.refuseForeigner(request("node4"), PeerAddress.parse("node4:7000")))
                 .asInstanceOf(InstanceOfAssertFactories.type(ApiException.class))
@@ -87,12 +90,13 @@ class JoinProcedureTest {
         PeerHello itself = PeerHello.question(member.node(), "c", 1, 1);
         JoinRequest another = new JoinRequest("node1", "node1:7000", null, true, "other", null, null, null, null);
 
-        assertThatThrownBy(() -> new JoinProcedure(NODE1, true, null, null, url -> Optional.of(itself), raft -> true)
+        assertThatThrownBy(() -> new JoinProcedure(
+                                NODE1, true, null, null, new FakeAgents(Optional.of(itself), true), null)
                         .refuseNamesake(another, contents))
                 .isInstanceOf(ApiException.class)
                 .hasMessageContaining("set raft.node_id")
                 .hasMessageNotContaining("replace");
-        new JoinProcedure(NODE1, true, null, null, url -> Optional.empty(), raft -> true)
+        new JoinProcedure(NODE1, true, null, null, new FakeAgents(Optional.empty(), true), null)
                 .refuseNamesake(another, contents);
     }
 
@@ -100,8 +104,8 @@ class JoinProcedureTest {
     @Test
     void shouldRefuseAProgramThatCannotReadWhatTheClusterWrites() {
         Formats later = new Formats(Map.of("command", 3), Map.of("command", 2));
-        CommonFormats updated = new CommonFormats(List.of(member(later), member(later)));
-        CommonFormats updating = new CommonFormats(List.of(member(later), member(null)));
+        CommonFormats updated = new CommonFormats(List.of(member(later), member(later)), false);
+        CommonFormats updating = new CommonFormats(List.of(member(later), member(null)), false);
 
         assertThat(updating.common("command")).as("1.0.0 announces nothing").isEqualTo(1);
         assertThat(updated.common("command")).isEqualTo(3);
@@ -114,6 +118,16 @@ class JoinProcedureTest {
         assertThatThrownBy(() -> updating.require("node4", "1.3.0", later))
                 .isInstanceOf(ApiException.class)
                 .hasMessageContaining("from version 2 to 3, but this cluster writes version 1");
+    }
+
+    @Test
+    void shouldAdmitAnEarlierProgramUntilThereAreTokens() {
+        List<Versioned<MemberRecord>> members = List.of(member(OwnFormats.READ));
+
+        new CommonFormats(members, false).require("node4", "1.1.0", Formats.NOT_ANNOUNCED);
+        new CommonFormats(members, true).require("node4", "1.2.0", OwnFormats.READ);
+        assertThatThrownBy(() -> new CommonFormats(members, true).require("node4", "1.1.0", Formats.NOT_ANNOUNCED))
+                .hasMessageContaining("the format 'access'");
     }
 
     private static Versioned<MemberRecord> member(Formats reads) {

@@ -201,7 +201,8 @@ class OperationLeasesTest {
                 "instance",
                 1,
                 "1.0.0");
-        EpochOpening opening = new EpochOpening(self, engine, engine.keySpace, new MemberDirectory(), record, TIME);
+        EpochOpening opening =
+                new EpochOpening(self, engine, engine.keySpace, new MemberDirectory(), record, List::of, TIME);
         engine.propose(new CommandGroup(1, opening.commands()));
 
         assertThat(leases.current().held()).isFalse();

@@ -35,6 +35,7 @@ public final class AgentException extends CtlException {
                             FORBIDDEN,
                             KEY_NOT_FOUND,
                             NODE_NOT_FOUND,
+                            TOKEN_NOT_FOUND,
                             UNKNOWN_PATH,
                             METHOD_NOT_ALLOWED,
                             CONFLICT,
@@ -54,9 +55,9 @@ public final class AgentException extends CtlException {
     /** @return {@code null} if there is nothing to add to the agent's own message */
     private static String remedyFor(ErrorCode code) {
         return switch (code) {
-            case UNAUTHENTICATED ->
-                "give a token: --token-file FILE, RAFTKVCTL_TOKEN_FILE, or token_file in the context";
+            case UNAUTHENTICATED -> "raftkvctl login, or give a token with --token-file FILE or RAFTKVCTL_TOKEN_FILE";
             case FORBIDDEN -> "use a token with a higher role: this one may not do that";
+            case TOKEN_NOT_FOUND -> "raftkvctl token list; for a JWT, add --jwt";
             case NO_LEADER -> "raftkvctl status   shows which members are missing";
             case NO_SPACE -> "free disk space on the node, or delete keys; it clears by itself";
             case LEASE_HELD -> "raftkvctl lease show; once that operation has ended, retry this one";

@@ -1,0 +1,102 @@
+package io.raftkv.http;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Role;
+import io.raftkv.auth.AuthException;
+import io.raftkv.auth.Authenticator;
+import io.raftkv.auth.Caller;
+import io.raftkv.http.Admission.RateLimiter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.Arrays;
+import org.eclipse.jetty.http.HttpHeader;
+
+/** Who sends a request, and whether its route is for them. Which keys are theirs is for {@link KvAccess} to say. */
+final class AccessControl {
+    /** Of one address. Beyond them it may not try further JWTs, which are slow to check; nobody is locked out by that. */
+    static final int FAILURES_PER_SECOND = 100;
+
+    private static final int NETWORK_BYTES_OF_IPV6 = 8;
+
+    private final Authenticator authenticator;
+    private final BrowserGuard browsers;
+    private final RateLimiter failures;
+
+    AccessControl(Authenticator authenticator, BrowserGuard browsers, RateLimiter failures) {
+        this.authenticator = authenticator;
+        this.browsers = browsers;
+        this.failures = failures;
+    }
+
+    /** @throws ApiException if a foreign web page sent it, or this is not the time to check its credentials */
+    void check(Exchange exchange, Route route) throws AuthException {
+        if (route.role() == Role.PUBLIC || !authenticator.enabled()) {
+            browsers.check(exchange.method(), exchange.request().getHeaders());
+        }
+        if (route.role() == Role.PUBLIC) {
+            return;
+        }
+        String authorization = exchange.header(HttpHeader.AUTHORIZATION);
+        long changes = authenticator.changes();
+        Caller caller = authenticate(exchange, authorization);
+        exchange.caller(caller);
+        if (authenticator.enabled() && route.effect() == Route.Effect.READS) {
+            exchange.showsOnlyIf(() -> authenticator.changes() == changes || isStill(caller, authorization));
+        }
+        boolean allowed = switch (route.audience()) {
+            case ROLE -> caller.has(route.role());
+            case PER_KEY ->
+                caller.has(route.role()) || !caller.prefixesOf(route.role()).isEmpty();
+            case MEMBERS_TOO -> {
+                exchange.fromMember(authenticator.isMember(authorization));
+                yield caller.has(route.role()) || caller.kind() == Caller.Kind.CLUSTER_TOKEN;
+            }
+        };
+        if (!allowed) {
+            throw Authenticator.lacking(caller, route.role());
+        }
+    }
+
+    /** A node that is behind catches up before it answers a read, and may learn on the way that the token was revoked. */
+    private boolean isStill(Caller caller, String authorization) {
+        try {
+            return authenticator.authenticate(authorization).grants().equals(caller.grants());
+        } catch (AuthException | ApiException revoked) {
+            return false;
+        }
+    }
+
+    private Caller authenticate(Exchange exchange, String authorization) throws AuthException {
+        if (!authenticator.enabled()) {
+            return authenticator.authenticate(authorization);
+        }
+        InetSocketAddress network = network(exchange);
+        if (failures.isExhausted(network) && authenticator.isCostly(authorization)) {
+            throw new ApiException(ErrorCode.RATE_LIMITED, "too many credentials from this address were refused");
+        }
+        try {
+            return authenticator.authenticate(authorization);
+        } catch (AuthException refused) {
+            failures.admit(network);
+            throw refused;
+        }
+    }
+
+    /** Whoever has one IPv6 address has a whole /64. */
+    private static InetSocketAddress network(Exchange exchange) {
+        InetSocketAddress client =
+                (InetSocketAddress) exchange.request().getConnectionMetaData().getRemoteSocketAddress();
+        byte[] bytes = client.getAddress().getAddress();
+        if (bytes.length <= NETWORK_BYTES_OF_IPV6) {
+            return client;
+        }
+        Arrays.fill(bytes, NETWORK_BYTES_OF_IPV6, bytes.length, (byte) 0);
+        try {
+            return new InetSocketAddress(InetAddress.getByAddress(bytes), 0);
+        } catch (UnknownHostException impossible) {
+            return client;
+        }
+    }
+}

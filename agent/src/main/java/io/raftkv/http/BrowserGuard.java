@@ -1,0 +1,84 @@
+package io.raftkv.http;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
+
+/**
+ * Keeps a web page from using an agent that its visitor's browser can reach. For requests that need no token: a page cannot
+ * send one that it does not have. Programs notice nothing of this.
+ *
+ * <p>A browser asks before it lets a foreign page send {@code PUT}, {@code DELETE} or JSON, and that question is answered with
+ * 405. What is left is a {@code POST} as a form can send it, and a page whose name its owner points at the agent's address
+ * (DNS rebinding).
+ */
+final class BrowserGuard {
+    private static final String AUTO = "auto";
+    private static final Pattern PORT = Pattern.compile(":\\d*$");
+    /** None of them can be registered by a stranger: IP addresses, and names without a dot. */
+    private static final Pattern LOCAL_NAME = Pattern.compile("[^.]*|[0-9.]+|\\[.*]");
+
+    private final List<String> names;
+    private final Supplier<Stream<String>> ownUrls;
+
+    /**
+     * @param names {@code server.names}, in small letters; empty to take any
+     * @param ownUrls of the nodes of this cluster
+     */
+    BrowserGuard(List<String> names, Supplier<Stream<String>> ownUrls) {
+        this.names = List.copyOf(names);
+        this.ownUrls = ownUrls;
+    }
+
+    /** @throws ApiException FORBIDDEN */
+    void check(String method, HttpFields headers) {
+        if (method.equals("POST") && isForeign(headers) && !isJson(headers)) {
+            throw new ApiException(
+                    ErrorCode.FORBIDDEN,
+                    "a web page of another site may not send this. If the page is yours, let it send"
+                            + " Content-Type: application/json");
+        }
+        String host = names.isEmpty() ? null : headers.get(HttpHeader.HOST);
+        if (host != null && !isOwn(hostOf(host))) {
+            throw new ApiException(
+                    ErrorCode.FORBIDDEN,
+                    "this node does not answer to the name in the request's Host header. If that name is meant to lead here,"
+                            + " add it to server.names");
+        }
+    }
+
+    private static boolean isForeign(HttpFields headers) {
+        String origin = headers.get(HttpHeader.ORIGIN);
+        return origin != null && !authorityOf(origin).equalsIgnoreCase(headers.get(HttpHeader.HOST));
+    }
+
+    /** Only what a browser would have asked about: it lets {@code text/plain; application/json} through. */
+    private static boolean isJson(HttpFields headers) {
+        String type = headers.get(HttpHeader.CONTENT_TYPE);
+        return type != null && type.split(";", 2)[0].strip().equalsIgnoreCase("application/json");
+    }
+
+    private boolean isOwn(String host) {
+        if (names.contains(host)) {
+            return true;
+        }
+        return names.contains(AUTO)
+                && (LOCAL_NAME.matcher(host).matches()
+                        || ownUrls.get()
+                                .anyMatch(url -> hostOf(authorityOf(url)).equals(host)));
+    }
+
+    private static String authorityOf(String url) {
+        return url.substring(url.indexOf("://") < 0 ? 0 : url.indexOf("://") + "://".length());
+    }
+
+    private static String hostOf(String authority) {
+        return PORT.matcher(authority).replaceFirst("").toLowerCase(Locale.ROOT);
+    }
+}

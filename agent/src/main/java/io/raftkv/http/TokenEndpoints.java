@@ -1,0 +1,82 @@
+package io.raftkv.http;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.TokenApi.CreateRequest;
+import io.raftkv.api.TokenApi.RotateRequest;
+import io.raftkv.api.TokenApi.Token;
+import io.raftkv.api.TokenApi.TokenChange;
+import io.raftkv.api.TokenApi.WhoAmI;
+import io.raftkv.auth.Caller;
+import io.raftkv.node.member.TokenService;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** {@code /admin/tokens} and {@code /whoami}. */
+final class TokenEndpoints {
+    /** A token that nobody has used for this long may expire without a warning. */
+    private static final Duration IN_USE = Duration.ofDays(30);
+
+    private final TokenService tokens;
+
+    TokenEndpoints(TokenService tokens) {
+        this.tokens = tokens;
+    }
+
+    void whoAmI(Exchange exchange) {
+        Caller caller = exchange.caller();
+        String kind = caller.kind().name().toLowerCase(Locale.ROOT);
+        exchange.answerJson(
+                200, new WhoAmI(caller.name(), kind, caller.grants(), caller.expiresMillis(), caller.superseded()));
+    }
+
+    void list(Exchange exchange) {
+        exchange.answerJson(200, tokens.list(exchange.parameters().flag("hashes")));
+    }
+
+    void create(Exchange exchange) {
+        CreateRequest request = exchange.json(CreateRequest.class);
+        change(exchange, () -> tokens.create(request, exchange.caller().name()));
+    }
+
+    void rotate(Exchange exchange) {
+        RotateRequest request = exchange.json(RotateRequest.class);
+        change(exchange, () -> tokens.rotate(request));
+    }
+
+    void revoke(Exchange exchange) {
+        String name = exchange.parameters()
+                .text("name")
+                .orElseThrow(() -> QueryParameters.bad("query parameter 'name' is missing"));
+        boolean jwt = exchange.parameters().flag("jwt");
+        change(exchange, () -> jwt ? tokens.deny(name) : tokens.revoke(name));
+    }
+
+    /** Else a stranger could leave a token in an open cluster, and keep it when the cluster is closed. */
+    private static void change(Exchange exchange, Supplier<CompletableFuture<TokenChange>> change) {
+        if (exchange.caller().kind() == Caller.Kind.NONE) {
+            throw new ApiException(
+                    ErrorCode.CONFLICT,
+                    "access control is off, so everybody may do everything, and tokens mean nothing. Remedy: switch it on"
+                            + " first (raftkvctl runbook show tokens)");
+        }
+        if (exchange.handOver()) {
+            exchange.answerWhen(change.get(), changed -> exchange.answerJson(200, changed));
+        }
+    }
+
+    /** When the first of the tokens that this node's clients use will expire, in seconds since 1970; 0 for none. */
+    long firstExpirySeconds() {
+        long usedSince = System.currentTimeMillis() - IN_USE.toMillis();
+        return tokens.list(false).tokens().stream()
+                        .filter(token -> token.expiresMs() != null
+                                && token.lastUsedMs() != null
+                                && token.lastUsedMs() > usedSince)
+                        .mapToLong(Token::expiresMs)
+                        .min()
+                        .orElse(0)
+                / 1000;
+    }
+}

@@ -1,0 +1,241 @@
+package io.raftkv.node.member;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Role;
+import io.raftkv.api.TokenApi;
+import io.raftkv.api.TokenApi.CreateRequest;
+import io.raftkv.api.TokenApi.Denial;
+import io.raftkv.api.TokenApi.Grant;
+import io.raftkv.api.TokenApi.RotateRequest;
+import io.raftkv.api.TokenApi.SecretHash;
+import io.raftkv.api.TokenApi.Token;
+import io.raftkv.api.TokenApi.TokenChange;
+import io.raftkv.api.TokenApi.TokensResponse;
+import io.raftkv.command.Command.Mutation;
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * {@link TokenService} of a running node. Changes run on the thread of {@link LeaderDuties}, like joins: so no node of an
+ * earlier version gets in between the check that all members read tokens and the first token.
+ */
+public final class TokenChanges implements TokenService {
+    private static final Logger log = LoggerFactory.getLogger(TokenChanges.class);
+    private static final Duration OVERLAP_MAX = Duration.ofDays(365);
+    private static final int SUBJECT_CHARS_MAX = 256;
+
+    private final NodeIdentity self;
+    private final AccessDirectory access;
+    private final MemberDirectory members;
+    private final ConfigurationChanges changes;
+    private final LeaderDuties duties;
+    private final ServingGate gate;
+    private final LongSupplier revision;
+    private final Clock clock;
+
+    /** @param revision of this node's state */
+    public TokenChanges(
+            NodeIdentity self,
+            AccessDirectory access,
+            MemberDirectory members,
+            ConfigurationChanges changes,
+            LeaderDuties duties,
+            ServingGate gate,
+            LongSupplier revision,
+            Clock clock) {
+        this.self = self;
+        this.access = access;
+        this.members = members;
+        this.changes = changes;
+        this.duties = duties;
+        this.gate = gate;
+        this.revision = revision;
+        this.clock = clock;
+    }
+
+    @Override
+    public TokensResponse list(boolean withHashes) {
+        return access.list(revision.getAsLong(), withHashes);
+    }
+
+    @Override
+    public CompletableFuture<TokenChange> create(CreateRequest request, String caller) {
+        String name = name(request.name());
+        SecretHash secret = secret(request.sha256());
+        List<Grant> grants = grants(request.grants());
+        requireFuture(request.expiresMs());
+        return change("made", name, () -> {
+            Optional<Token> there = access.named(name);
+            if (there.isPresent()) {
+                if (isNewest(there.get(), secret)
+                        && there.get().grants().equals(grants)
+                        && Objects.equals(there.get().expiresMs(), request.expiresMs())) {
+                    return Optional.empty();
+                }
+                throw conflict(
+                        "there is already a token '" + name + "'. Remedy: choose another name, or give that one a"
+                                + " new secret: raftkvctl token rotate " + name);
+            }
+            requireUnused(secret);
+            requireRoom();
+            String cluster = self.clusterId().toString();
+            return Optional.of(AccessDirectory.put(new Token(
+                    name, cluster, grants, clock.millis(), caller, request.expiresMs(), List.of(secret), null)));
+        });
+    }
+
+    @Override
+    public CompletableFuture<TokenChange> rotate(RotateRequest request) {
+        String name = name(request.name());
+        SecretHash secret = secret(request.sha256());
+        Long overlap = request.overlapMs();
+        if (overlap == null || overlap < 0 || overlap > OVERLAP_MAX.toMillis()) {
+            throw bad("field 'overlap_ms' must be between 0 and " + OVERLAP_MAX.toMillis());
+        }
+        requireFuture(request.expiresMs());
+        return change("rotated", name, () -> {
+            Token token = existing(name);
+            if (isNewest(token, secret)) {
+                return Optional.empty();
+            }
+            requireUnused(secret);
+            List<SecretHash> secrets = new ArrayList<>(List.of(secret));
+            SecretHash before = token.secrets().get(0);
+            // The overlap never prolongs a secret, and never brings back one that has expired.
+            long until =
+                    Math.min(secret.sinceMs() + overlap, Objects.requireNonNullElse(token.expiresMs(), Long.MAX_VALUE));
+            if (until > secret.sinceMs()) {
+                secrets.add(new SecretHash(before.sha256(), before.sinceMs(), until));
+            }
+            return Optional.of(AccessDirectory.put(token.renewed(secrets, request.expiresMs())));
+        });
+    }
+
+    @Override
+    public CompletableFuture<TokenChange> revoke(String name) {
+        return change(
+                "revoked",
+                name(name),
+                () -> Optional.of(AccessDirectory.delete(existing(name).name())));
+    }
+
+    @Override
+    public CompletableFuture<TokenChange> deny(String subject) {
+        if (subject.isBlank()
+                || subject.length() > SUBJECT_CHARS_MAX
+                || subject.chars().anyMatch(Character::isISOControl)) {
+            throw bad("the name must be one line of at most " + SUBJECT_CHARS_MAX + " characters");
+        }
+        return change("denied", subject, () -> {
+            requireRoom();
+            long before = Math.max(clock.millis(), access.deniedBefore(subject));
+            return Optional.of(AccessDirectory.put(new Denial(subject, before)));
+        });
+    }
+
+    /** @param decision what to write; empty if that was done already */
+    private CompletableFuture<TokenChange> change(String what, String name, Supplier<Optional<Mutation>> decision) {
+        return duties.asLeader(gate, changes, () -> {
+            if (gate.isClosed(ServingGate.Reason.STARTING)) { // the entry that opens an epoch may replace all tokens
+                throw new ApiException(ErrorCode.NOT_READY, "this node is starting");
+            }
+            decision.get().ifPresent(mutation -> {
+                changes.write(List.of(), mutation);
+                log.info("token {} name=\"{}\"", what, name);
+            });
+            return new TokenChange(name, revision.getAsLong());
+        });
+    }
+
+    private Token existing(String name) {
+        return access.named(name)
+                .orElseThrow(() -> new ApiException(ErrorCode.TOKEN_NOT_FOUND, "there is no token '" + name + "'"));
+    }
+
+    private static boolean isNewest(Token token, SecretHash secret) {
+        return token.secrets().get(0).sha256().equals(secret.sha256());
+    }
+
+    private void requireUnused(SecretHash secret) {
+        if (access.find(secret.sha256()).isPresent()) {
+            throw conflict("this secret belongs to a token already: make a new one");
+        }
+    }
+
+    /** A member that does not know these records would refuse the new token, and take the revoked JWT. */
+    private void requireRoom() {
+        List<String> earlier = members.contents().members().values().stream()
+                .map(SystemRecords.Versioned::value)
+                .filter(member -> member.instanceId() != null) // who has not asked yet is checked when it does
+                .filter(member -> member.node().reads().newest(TokenApi.FORMAT) < TokenApi.FORMAT_VERSION)
+                .map(member -> member.nodeId())
+                .toList();
+        if (!earlier.isEmpty()) {
+            throw conflict("the agent on " + String.join(", ", earlier) + " is too old for tokens. Remedy: upgrade it"
+                    + " (raftkvctl runbook show upgrade); JWTs work with all versions");
+        }
+        if (access.size() >= TokenApi.TOKENS_MAX) {
+            throw conflict("there are " + TokenApi.TOKENS_MAX + " tokens, and more are not possible: revoke some");
+        }
+    }
+
+    private static String name(String name) {
+        if (name == null || !TokenApi.NAME.matcher(name).matches()) {
+            throw bad(
+                    "the name of a token has at most 64 letters, digits, '.', '_', '@' and '-', and begins with a letter"
+                            + " or digit");
+        }
+        return name;
+    }
+
+    private SecretHash secret(String sha256) {
+        if (sha256 == null || !sha256.matches("[0-9a-f]{64}")) {
+            throw bad("field 'sha256' must be the SHA-256 of the secret: 64 digits from 0-9 and a-f");
+        }
+        return new SecretHash(sha256, clock.millis(), null);
+    }
+
+    private static List<Grant> grants(List<Grant> grants) {
+        if (grants == null || grants.isEmpty() || grants.size() > TokenApi.GRANTS_MAX) {
+            throw bad("a token needs between 1 and " + TokenApi.GRANTS_MAX + " grants");
+        }
+        for (Grant grant : grants) {
+            if (grant == null || grant.role() == null || grant.role() == Role.PUBLIC) {
+                throw bad("the role of a grant must be monitor, read, write, backup or admin");
+            }
+            if (!grant.prefix().isEmpty() && grant.role() != Role.READ && grant.role() != Role.WRITE) {
+                throw bad("the role " + grant.role().label() + " holds for all keys, and cannot have a prefix");
+            }
+            if (!StandardCharsets.UTF_8.newEncoder().canEncode(grant.prefix())
+                    || grant.prefix().getBytes(StandardCharsets.UTF_8).length > TokenApi.PREFIX_BYTES_MAX) {
+                throw bad("a prefix is text of at most " + TokenApi.PREFIX_BYTES_MAX + " bytes");
+            }
+        }
+        return List.copyOf(grants);
+    }
+
+    private void requireFuture(Long expiresMillis) {
+        if (expiresMillis != null && expiresMillis <= clock.millis()) {
+            throw bad("field 'expires_ms' is in the past of this node's clock; it counts milliseconds since 1970");
+        }
+    }
+
+    private static ApiException bad(String message) {
+        return new ApiException(ErrorCode.BAD_REQUEST, message);
+    }
+
+    private static ApiException conflict(String message) {
+        return new ApiException(ErrorCode.CONFLICT, message);
+    }
+}

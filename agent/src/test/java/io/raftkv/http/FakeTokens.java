@@ -1,0 +1,74 @@
+package io.raftkv.http;
+
+import io.raftkv.api.TokenApi.CreateRequest;
+import io.raftkv.api.TokenApi.Grant;
+import io.raftkv.api.TokenApi.RotateRequest;
+import io.raftkv.api.TokenApi.SecretHash;
+import io.raftkv.api.TokenApi.Token;
+import io.raftkv.api.TokenApi.TokenChange;
+import io.raftkv.api.TokenApi.TokensResponse;
+import io.raftkv.api.TokenSecret;
+import io.raftkv.auth.StoredAccess;
+import io.raftkv.node.member.TokenService;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Tokens that a test hands out and takes back by itself; requests to change them only succeed. */
+final class FakeTokens implements TokenService, StoredAccess {
+    private final Map<String, Token> byHash = new ConcurrentHashMap<>();
+    private final AtomicLong changes = new AtomicLong();
+
+    /** @return the header that a request has it in */
+    String issue(Grant... grants) {
+        String secret = TokenSecret.random();
+        String hash = TokenSecret.hash(secret);
+        byHash.put(
+                hash,
+                new Token("app", "c", List.of(grants), 0, "ann", null, List.of(new SecretHash(hash, 0, null)), null));
+        return "Authorization: Bearer " + secret;
+    }
+
+    void revokeAll() {
+        byHash.clear();
+        changes.incrementAndGet();
+    }
+
+    @Override
+    public Optional<Token> find(String sha256) {
+        return Optional.ofNullable(byHash.get(sha256));
+    }
+
+    @Override
+    public long changes() {
+        return changes.get();
+    }
+
+    @Override
+    public TokensResponse list(boolean withHashes) {
+        return new TokensResponse("node1", "c", 0, 0, List.of(), List.of());
+    }
+
+    @Override
+    public CompletableFuture<TokenChange> create(CreateRequest request, String caller) {
+        return revoke(request.name());
+    }
+
+    @Override
+    public CompletableFuture<TokenChange> rotate(RotateRequest request) {
+        return revoke(request.name());
+    }
+
+    @Override
+    public CompletableFuture<TokenChange> revoke(String name) {
+        return CompletableFuture.completedFuture(new TokenChange(name, 1));
+    }
+
+    @Override
+    public CompletableFuture<TokenChange> deny(String subject) {
+        return revoke(subject);
+    }
+}

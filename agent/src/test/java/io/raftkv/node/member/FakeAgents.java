@@ -1,0 +1,24 @@
+package io.raftkv.node.member;
+
+import io.raftkv.api.NodeApi.VersionResponse;
+import io.raftkv.api.PeerHello;
+import io.raftkv.raft.PeerAddress;
+import java.util.Optional;
+
+/** Wherever a join asks, it finds this. */
+public record FakeAgents(Optional<PeerHello> hello, boolean raftPortOpen) implements JoinProcedure.OtherAgents {
+    @Override
+    public Optional<VersionResponse> versionAt(String url) {
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<PeerHello> helloAt(String url) {
+        return hello;
+    }
+
+    @Override
+    public boolean listens(PeerAddress address) {
+        return raftPortOpen;
+    }
+}
