@@ -162,6 +162,16 @@ groups:
           description: "{{ $labels.file }} expires within 14 days. After that, clients or members are refused."
           runbook: "CertificateExpiresSoon"
 
+      - alert: TokenExpiresSoon
+        expr: min by (cluster, job) (raftkv_token_expiry_timestamp_seconds > 0) - time() < 14 * 86400
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A token of {{ $labels.cluster }} expires soon"
+          description: "A token that is in use expires within 14 days. After that, its user is refused."
+          runbook: "TokenExpiresSoon"
+
       - alert: AuthFailures
         expr: sum by (cluster, job, instance, reason) (rate(kvstore_auth_failures_total[5m])) > 1
         for: 10m

@@ -272,6 +272,24 @@ tests:
       - expr: count(ALERTS{alertname="CertificateExpiresSoon",alertstate="firing"}) or vector(0)
         eval_time: 130m
         exp_samples: [{labels: '{}', value: 0}]
+  # It ends after 14 days and one hour, and is rotated; nobody uses a token on node2.
+  - name: TokenExpiresSoon
+    interval: 1m
+    input_series:
+      - series: 'raftkv_token_expiry_timestamp_seconds{cluster="prod",job="raftkv",instance="node1"}'
+        values: '1213200x119 9999999x19'
+      - series: 'raftkv_token_expiry_timestamp_seconds{cluster="prod",job="raftkv",instance="node2"}'
+        values: '0x139'
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="TokenExpiresSoon",alertstate="firing"}) or vector(0)
+        eval_time: 30m
+        exp_samples: [{labels: '{}', value: 0}]
+      - expr: count(ALERTS{alertname="TokenExpiresSoon",alertstate="firing"}) or vector(0)
+        eval_time: 90m
+        exp_samples: [{labels: '{}', value: 1}]
+      - expr: count(ALERTS{alertname="TokenExpiresSoon",alertstate="firing"}) or vector(0)
+        eval_time: 130m
+        exp_samples: [{labels: '{}', value: 0}]
   - name: AuthFailures
     interval: 1m
     input_series:

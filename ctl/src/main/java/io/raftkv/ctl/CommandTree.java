@@ -2,6 +2,9 @@ package io.raftkv.ctl;
 
 import io.raftkv.ctl.Completion.CompletionCommand;
 import io.raftkv.ctl.Completion.CompletionScript;
+import io.raftkv.ctl.access.LoginCommand;
+import io.raftkv.ctl.access.TokenCommand;
+import io.raftkv.ctl.access.WhoAmICommand;
 import io.raftkv.ctl.backup.BackupCommand;
 import io.raftkv.ctl.backup.RepoCommand;
 import io.raftkv.ctl.bench.BenchCommand;
@@ -101,6 +104,12 @@ final class CommandTree {
             new Group(
                     "Membership",
                     List.of(new Entry("cluster", ClusterCommand::new), new Entry("promote", PromoteCommand::new))),
+            new Group(
+                    "Access",
+                    List.of(
+                            new Entry("login", LoginCommand::new),
+                            new Entry("whoami", WhoAmICommand::new),
+                            new Entry("token", TokenCommand::new))),
             new Group(
                     "Set-up and rehearsal",
                     List.of(

@@ -271,7 +271,7 @@ public final class GlobalOptions {
         }
         String token = environment.getOrDefault("RAFTKVCTL_TOKEN", "");
         if (!token.isBlank()) {
-            return Optional.of(BearerToken.in(token).orElseThrow(() -> noToken("RAFTKVCTL_TOKEN")));
+            return Optional.of(BearerToken.in(token, "RAFTKVCTL_TOKEN"));
         }
         return context.tokenFile().map(GlobalOptions::readToken);
     }
@@ -284,18 +284,13 @@ public final class GlobalOptions {
 
     public static String readToken(Path file) {
         try {
-            return BearerToken.in(TextFile.read(file)).orElseThrow(() -> noToken(file.toString()));
+            return BearerToken.in(TextFile.read(file), file.toString());
         } catch (EncodingException e) {
             throw new CtlException(ExitCode.ACCESS_DENIED, e.getMessage(), null, e);
         } catch (IOException e) {
             throw new CtlException(
                     ExitCode.ACCESS_DENIED, "cannot read the token file " + file, "check the path and its mode", e);
         }
-    }
-
-    private static CtlException noToken(String place) {
-        return new CtlException(
-                ExitCode.ACCESS_DENIED, place + " does not hold a token: it must be one line of visible characters");
     }
 
     /** Names of contexts, for completion. */

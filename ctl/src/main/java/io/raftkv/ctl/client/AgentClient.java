@@ -24,6 +24,11 @@ import io.raftkv.api.NodeApi.SnapshotResponse;
 import io.raftkv.api.NodeApi.StatsResponse;
 import io.raftkv.api.NodeApi.VersionResponse;
 import io.raftkv.api.NodeApi.WalResponse;
+import io.raftkv.api.TokenApi.CreateRequest;
+import io.raftkv.api.TokenApi.RotateRequest;
+import io.raftkv.api.TokenApi.TokenChange;
+import io.raftkv.api.TokenApi.TokensResponse;
+import io.raftkv.api.TokenApi.WhoAmI;
 import io.raftkv.backup.BackupStart.Continuation;
 import io.raftkv.ctl.client.BackupStream.BackupTerms;
 import io.raftkv.ctl.client.KeyQuery.KeyPath;
@@ -54,6 +59,7 @@ public final class AgentClient implements Closeable {
 
     public static final String OPERATION = "X-Raftkv-Operation";
 
+    private static final String TOKENS = "/admin/tokens";
     private static final String LEASE = "X-Raftkv-Lease";
     /** If nothing arrives for this long, nothing will. */
     private static final Duration BACKUP_STALL = Duration.ofSeconds(60);
@@ -249,6 +255,31 @@ public final class AgentClient implements Closeable {
 
     public DrainResponse undrain() {
         return post("/admin/undrain", NOTHING, DrainResponse.class);
+    }
+
+    public WhoAmI whoAmI() {
+        return get("/whoami", WhoAmI.class);
+    }
+
+    /** As the agent that answers knows them. */
+    public TokensResponse tokens(boolean withHashes) {
+        return get(TOKENS + (withHashes ? "?hashes=true" : ""), TokensResponse.class);
+    }
+
+    public TokenChange createToken(CreateRequest request) {
+        return post(TOKENS, Json.bytes(request), TokenChange.class);
+    }
+
+    public TokenChange rotateToken(RotateRequest request) {
+        HttpCall call = new HttpCall("PUT", TOKENS, marked(JSON), Json.bytes(request));
+        return requests.json(requests.send(call, timeout), TokenChange.class);
+    }
+
+    /** @param jwt whether the name is the {@code sub} of JWTs */
+    public TokenChange revokeToken(String name, boolean jwt) {
+        String target = TOKENS + "?name=" + KeyPath.query(name) + (jwt ? "&jwt=true" : "");
+        return requests.json(
+                requests.send(new HttpCall("DELETE", target, marked(Map.of()), NOTHING), timeout), TokenChange.class);
     }
 
     /** The lease on changes to the cluster, as the agent that answers knows it. */

@@ -71,6 +71,10 @@ public record Context(
         return new Context(name, isProtected, clusterId, endpoints, tokenFile, files, nodes);
     }
 
+    public Context withTokenFile(Path file) {
+        return new Context(name, isProtected, clusterId, endpoints, Optional.of(file), tls, nodes);
+    }
+
     public Context withNodes(List<NodeEntry> entries) {
         return new Context(name, isProtected, clusterId, endpoints, tokenFile, tls, entries);
     }

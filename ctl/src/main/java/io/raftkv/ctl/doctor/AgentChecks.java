@@ -29,6 +29,7 @@ final class AgentChecks {
     private static final double SLOW_FORCE_SECONDS = 0.1;
     private static final int HEARTBEATS_MIN = 3;
     private static final double SLOW_ROUND_TRIP_SECONDS = 0.15;
+    private static final Duration TOKEN_MIN = Duration.ofDays(14);
     private static final Duration CERTIFICATE_MIN = Duration.ofDays(14);
     private static final Duration CERTIFICATE_URGENT = Duration.ofDays(2);
 
@@ -249,6 +250,18 @@ final class AgentChecks {
         }
         figures.ofEach("raftkv_tls_certificate_not_after_timestamp_seconds", "file")
                 .forEach(this::certificate);
+        long tokenEnd = Math.round(figures.sum("raftkv_token_expiry_timestamp_seconds"));
+        Duration left = Duration.between(Instant.now(), Instant.ofEpochSecond(tokenEnd));
+        if (tokenEnd > 0 && left.compareTo(TOKEN_MIN) < 0) {
+            complaints.add(Complaint.warning(
+                    "TOKEN_EXPIRY",
+                    id,
+                    "a token that its clients use "
+                            + (left.isNegative() ? "has expired" : "expires in " + HumanDuration.of(left)),
+                    "they are refused from then on",
+                    "raftkvctl token list; then: raftkvctl token rotate NAME",
+                    "TokenExpiresSoon"));
+        }
     }
 
     private void certificate(String file, double endSeconds) {

@@ -233,7 +233,8 @@ public final class Host {
         /** RFC 6750; and the JWTs themselves (RFC 7519), wherever they stand. */
         private static final Pattern BEARER = Pattern.compile("(?i)(\\b(?:bearer|basic)\\s+)[A-Za-z0-9._~+/=-]{8,}");
 
-        private static final Pattern TOKEN = Pattern.compile("\\beyJ[A-Za-z0-9_-]+\\.[A-Za-z0-9_-]+\\.[A-Za-z0-9_-]*");
+        private static final Pattern TOKEN =
+                Pattern.compile("\\beyJ[A-Za-z0-9_-]+\\.[A-Za-z0-9_-]+\\.[A-Za-z0-9_-]*|\\braftkv_[0-9A-Za-z]{30,}");
         private static final Pattern ASSIGNMENT = Pattern.compile(
                 "(?i)([A-Z0-9_.-]*(?:secret|password|passwd|token|api_?key)[A-Z0-9_.-]*[\"']?\\s*[=:]\\s*)"
                         + "(\"[^\"]*\"|'[^']*'|[^\\s,;]+)");

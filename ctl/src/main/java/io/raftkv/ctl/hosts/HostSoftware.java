@@ -99,6 +99,13 @@ final class HostSoftware implements Software {
     }
 
     @Override
+    public String signToken(String name, Duration life) {
+        return run("sign_token", List.of(name, life.toSeconds() + "s"), TIMEOUT)
+                .text()
+                .strip();
+    }
+
+    @Override
     public void awaitTurn(String mark, Duration timeout) {
         run("await_turn", List.of(mark, String.valueOf(timeout.toSeconds())), timeout.plus(TIMEOUT));
     }
@@ -384,6 +391,14 @@ final class HostSoftware implements Software {
                 complaints "$(program)" "$1" "$(systemctl show --property=User --value "$unit")"
             }
             settings() { as_service "" "$(program)" --config "$1" --settings 2>/dev/null || :; }
+            configuration() {
+                systemctl show --property=ExecStart --value "$unit" | sed -n 's/.* --config[ =]\\([^ ;]*\\).*/\\1/p' | head -n 1
+            }
+            sign_token() { # sign_token NAME LIFE
+                "$(program)" --help | grep -q '^ *token ' ||
+                    refuse "its agent is too old to sign tokens" "upgrade it, or give a JWT with --token-file"
+                as_service "" "$(program)" token --config "$(configuration)" --role admin --expires "$2" -- "$1"
+            }
             examine() { # examine MARK
                 [ -d "$home/$1" ] || fail "nothing with the mark $1 was brought here"
                 tree=$home/$1/tree
@@ -391,9 +406,7 @@ final class HostSoftware implements Software {
                 program=$tree$agent/bin/raftkv-agent
                 [ -e "$program" ] || program=$tree$single
                 "$program" --formats 2>/dev/null </dev/null || "$program" --version </dev/null
-                configuration=$(systemctl show --property=ExecStart --value "$unit" |
-                    sed -n 's/.* --config[ =]\\([^ ;]*\\).*/\\1/p' | head -n 1)
-                [ ! -e "$configuration" ] || complaints "$program" "$configuration"
+                [ ! -e "$(configuration)" ] || complaints "$program" "$(configuration)"
                 rm -rf "$tree"
             }
             """;

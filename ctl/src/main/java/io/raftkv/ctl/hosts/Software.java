@@ -56,6 +56,9 @@ public interface Software {
         return Optional.empty();
     }
 
+    /** An administrator's JWT, signed with the secret that the node's service has. */
+    String signToken(String name, Duration life);
+
     /** The rules of the host that are set aside to install this program, in words for a plan. */
     default List<String> exceptions(String mark) {
         return List.of();

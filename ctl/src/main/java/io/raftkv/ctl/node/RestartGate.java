@@ -3,6 +3,7 @@ package io.raftkv.ctl.node;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.NodeApi.ConfigResponse;
 import io.raftkv.api.Problem;
+import io.raftkv.api.TokenApi.WhoAmI;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cluster.AtOnce;
 import io.raftkv.ctl.cluster.ClusterStatus;
@@ -15,7 +16,8 @@ import java.util.Set;
 /** What a node would lose with its process, or would find changed by somebody else when it starts again. */
 final class RestartGate {
     private static final Set<String> FILES_GONE = Set.of(Problem.FILES_MISSING, Problem.FILES_DELETED);
-    private static final List<String> SECRETS = List.of("auth.jwt_secret", "auth.cluster_token");
+    private static final String JWT_SECRET = "auth.jwt_secret";
+    private static final List<String> SECRETS = List.of(JWT_SECRET, "auth.cluster_token");
     private static final String SECOND = "_also";
 
     private RestartGate() {}
@@ -42,7 +44,10 @@ final class RestartGate {
                                 .node(now.nodeId())
                                 .software()
                                 .settings(now.file()))
-                .forEach(next -> next.ifPresent(settings -> requireSecrets(settings, running)));
+                .forEach(next -> next.ifPresent(settings -> {
+                    requireSecrets(settings, running);
+                    requireOwnToken(invocation, settings);
+                }));
     }
 
     private static void requireFiles(NodeStatus node) {
@@ -65,6 +70,25 @@ final class RestartGate {
                                 + " than the cluster has: nodes and clients would refuse each other",
                         "change it in three rounds, with both valid in between: raftkvctl runbook show secret");
             }
+        }
+    }
+
+    /** The operation would lose its own access half way. */
+    private static void requireOwnToken(Invocation invocation, ConfigResponse next) {
+        if (next.value(JWT_SECRET + SECOND).isEmpty() && isSignedWithSecondSecret(invocation)) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "your token is signed with the old secret, which " + next.nodeId() + " would not take any more",
+                    "raftkvctl login --host " + next.nodeId());
+        }
+    }
+
+    private static boolean isSignedWithSecondSecret(Invocation invocation) {
+        try {
+            WhoAmI who = invocation.client().whoAmI();
+            return who.kind().equals("jwt") && who.superseded();
+        } catch (CtlException ofAnEarlierVersion) {
+            return false;
         }
     }
 

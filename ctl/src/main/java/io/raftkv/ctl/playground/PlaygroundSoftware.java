@@ -90,6 +90,22 @@ final class PlaygroundSoftware implements Software {
     }
 
     @Override
+    public String signToken(String name, Duration life) {
+        String configuration = playground.filesOf(node).config().toString();
+        return Host.here(node.id())
+                .require(HostCommand.of(
+                        now().toString(),
+                        "token",
+                        "--config",
+                        configuration,
+                        "--role=admin",
+                        "--expires=" + life.toSeconds() + "s",
+                        name))
+                .text()
+                .strip();
+    }
+
+    @Override
     public void awaitTurn(String mark, Duration timeout) {}
 
     @Override

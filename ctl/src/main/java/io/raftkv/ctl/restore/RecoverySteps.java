@@ -49,7 +49,8 @@ final class RecoverySteps {
                 parameters.places().stream().map(place -> place.in(operation)).toList();
         NewEpoch epoch = new NewEpoch(nodes, places);
         List<Step> steps = new ArrayList<>();
-        steps.add(new StopStep("stop " + String.join(", ", parameters.nodes()), nodes, ran, true, open::isProven));
+        steps.add(new StopStep(
+                "stop " + String.join(", ", parameters.nodes()), nodes, ran, true, open::isProven, () -> {}));
         steps.add(open);
         steps.add(serve(
                 "start " + first.id() + ": it serves alone; from here on there is no way back",

@@ -76,8 +76,11 @@ public final class RestoreKind implements OperationKind {
                 unpacker(parameters, verified, key(keyFile(parameters))).unpack(fetched(same), directory, listener);
         RestoreSteps restore = new RestoreSteps(parameters, id, unpacker, prover(parameters));
         boolean whole = parameters.cluster() != null;
-        List<Step> steps =
-                whole ? restore.ofCluster(NodeGroup.of(invocation, parameters.places())) : restore.ofDirectory();
+        List<Step> steps = whole ? ofCluster(restore, parameters) : restore.ofDirectory();
+        List<String> consequences = new ArrayList<>(consequences(parameters, notes));
+        if (whole && invocation.hasToken()) {
+            consequences.add(LiveTokens.CONSEQUENCE);
+        }
         String what = whole ? parameters.cluster() : parameters.places().get(0).data();
         return new Procedure(
                 name(),
@@ -86,7 +89,12 @@ public final class RestoreKind implements OperationKind {
                 Optional.of(parameters.point().clusterId()),
                 Json.mapper().valueToTree(parameters),
                 steps,
-                consequences(parameters, notes));
+                consequences);
+    }
+
+    private List<Step> ofCluster(RestoreSteps restore, RestoreParameters parameters) {
+        NodeGroup nodes = NodeGroup.of(invocation, parameters.places());
+        return restore.ofCluster(nodes, new LiveTokens(invocation, nodes)::leaveIn);
     }
 
     /** Copies of remote archives go with the process that fetched them, so whoever resumes fetches them again. */

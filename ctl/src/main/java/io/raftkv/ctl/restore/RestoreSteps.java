@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The steps of a restore, made from its parameters alone.
@@ -56,7 +57,8 @@ record RestoreSteps(RestoreParameters parameters, String operation, Unpacker unp
                 new PutInPlaceStep(swap, data, unused, () -> {}));
     }
 
-    public List<Step> ofCluster(NodeGroup nodes) {
+    /** @param beforeStop is given the directory that was unpacked, while the cluster still runs */
+    public List<Step> ofCluster(NodeGroup nodes, Consumer<Path> beforeStop) {
         Cluster cluster = nodes.cluster();
         List<RestoreParameters.Place> places = parameters.places();
         List<String> all = parameters.nodes();
@@ -71,7 +73,13 @@ record RestoreSteps(RestoreParameters parameters, String operation, Unpacker unp
         List<Step> steps = new ArrayList<>();
         steps.add(new UnpackStep(
                 founder + ": unpack the archive beside its data", this, founding, () -> requireRoomAtJoiners(nodes)));
-        steps.add(new StopStep("stop " + String.join(", ", all), nodes, ran, false, () -> isSwapped(epoch)));
+        steps.add(new StopStep(
+                "stop " + String.join(", ", all),
+                nodes,
+                ran,
+                false,
+                () -> isSwapped(epoch),
+                () -> beforeStop.accept(place(0).unpacked())));
         // Before the founder has anything to found with: the old ones would hear of it, and be fenced for good.
         for (int i = 1; i < places.size(); i++) {
             if (place(i).aside().isPresent()) {
@@ -145,8 +153,10 @@ record RestoreSteps(RestoreParameters parameters, String operation, Unpacker unp
      * @param ran those that ran before the operation
      * @param early whether they were stopped before it began, so that a rollback starts them in any case
      * @param over whether a later step was done: then this one was, too, whatever runs now
+     * @param before the last thing to do while they run
      */
-    record StopStep(String name, NodeGroup nodes, List<String> ran, boolean early, Question over) implements Step {
+    record StopStep(String name, NodeGroup nodes, List<String> ran, boolean early, Question over, Runnable before)
+            implements Step {
         @FunctionalInterface
         interface Question {
             boolean ask() throws IOException;
@@ -164,6 +174,7 @@ record RestoreSteps(RestoreParameters parameters, String operation, Unpacker unp
 
         @Override
         public void act(ProgressListener listener) {
+            before.run();
             nodes.stop();
         }
 

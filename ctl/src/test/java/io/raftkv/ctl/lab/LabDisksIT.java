@@ -2,9 +2,9 @@ package io.raftkv.ctl.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.testing.Await;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

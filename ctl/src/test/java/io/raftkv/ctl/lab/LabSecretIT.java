@@ -24,7 +24,7 @@ final class LabSecretIT {
             String old = token(lab, "old");
             operator.succeed("node", "restart", "--all", "--yes");
             operator.succeed("config", "apply", "--set", "auth.enabled=true", "--yes", old);
-            operator.end(ExitCode.ACCESS_DENIED, "lease", "show");
+            operator.end(ExitCode.ACCESS_DENIED, "whoami");
 
             secrets(lab, NEW, "");
             assertThat(operator.end(ExitCode.REFUSED, "node", "restart", "--all", "--yes", old))
@@ -34,12 +34,14 @@ final class LabSecretIT {
             operator.succeed("node", "restart", "--all", "--yes", old);
             secrets(lab, NEW, OLD);
             operator.succeed("node", "restart", "--all", "--yes", old);
-            String renewed = token(lab, "renewed");
             secrets(lab, NEW, "");
-            operator.succeed("node", "restart", "--all", "--yes", renewed);
+            assertThat(operator.end(ExitCode.REFUSED, "node", "restart", "--all", "--yes", old))
+                    .contains("raftkvctl login --host node");
+            operator.succeed("login", "--host", "node1");
+            operator.succeed("node", "restart", "--all", "--yes");
 
-            operator.succeed("config", "diff", renewed);
-            operator.end(ExitCode.ACCESS_DENIED, "lease", "show", old);
+            operator.succeed("config", "diff");
+            operator.end(ExitCode.ACCESS_DENIED, "whoami", old);
         }
     }
 

@@ -355,6 +355,11 @@ public final class SimulatedNode implements Node, Service, Software {
     public void awaitTurn(String mark, Duration timeout) {}
 
     @Override
+    public String signToken(String name, Duration life) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public Optional<String> previous() {
         throw new UnsupportedOperationException();
     }

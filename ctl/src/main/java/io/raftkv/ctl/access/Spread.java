@@ -1,0 +1,112 @@
+package io.raftkv.ctl.access;
+
+import io.raftkv.api.ClusterApi.NodesResponse.NodeView;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.TokenApi.TokenChange;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.client.AgentClient;
+import io.raftkv.ctl.client.AgentException;
+import io.raftkv.ctl.client.Deadline;
+import io.raftkv.ctl.cluster.AtOnce;
+import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.output.CtlException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * On which nodes a change of tokens is in force. Each checks tokens by itself, so one that is cut off goes by what it knew.
+ *
+ * @param inForce ids of those that have applied it
+ * @param behind ids of the others
+ */
+record Spread(List<String> inForce, List<String> behind) {
+    private static final Duration WAIT_MAX = Duration.ofSeconds(5);
+    private static final Duration LOOK_EVERY = Duration.ofMillis(50);
+    private static final int ATTEMPTS_MAX = 3;
+
+    /**
+     * Makes the change, and asks every node for it. A change whose answer was lost is sent again, which is harmless.
+     *
+     * @param agents with a token that was valid before the change; it may be the one that the change ends
+     */
+    static Spread of(Invocation invocation, AgentClient agents, Supplier<TokenChange> request) {
+        Map<String, Optional<AgentClient>> nodes = nodes(invocation, agents);
+        TokenChange change = repeated(request);
+        List<String> ids = List.copyOf(nodes.keySet());
+        List<Boolean> applied = AtOnce.each(
+                ids, id -> nodes.get(id).filter(node -> applies(node, change)).isPresent());
+        Spread spread = new Spread(new ArrayList<>(), new ArrayList<>());
+        for (int i = 0; i < ids.size(); i++) {
+            (applied.get(i) ? spread.inForce : spread.behind).add(ids.get(i));
+        }
+        return spread;
+    }
+
+    /** Every member by its id, at the address that the context has for it, or else at its own; empty if it has none. */
+    static Map<String, Optional<AgentClient>> nodes(Invocation invocation, AgentClient agents) {
+        Map<String, Optional<AgentClient>> nodes = new TreeMap<>();
+        for (NodeView member : agents.nodes().nodes()) {
+            Optional<String> url = invocation.context().node(member.id()).map(NodeEntry::http);
+            nodes.put(
+                    member.id(),
+                    url.or(() -> Optional.ofNullable(member.http()))
+                            .map(at -> agents.at(at).withTimeout(WAIT_MAX)));
+        }
+        return nodes;
+    }
+
+    private static TokenChange repeated(Supplier<TokenChange> request) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return request.get();
+            } catch (CtlException e) {
+                if (e.exitCode() != ExitCode.TIMEOUT || attempt == ATTEMPTS_MAX) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static boolean applies(AgentClient node, TokenChange change) {
+        Deadline end = Deadline.in(WAIT_MAX);
+        try {
+            while (node.tokens(false).revision() < change.revision()) {
+                if (end.isOver()) {
+                    return false;
+                }
+                end.pause(LOOK_EVERY);
+            }
+            return true;
+        } catch (AgentException refused) {
+            return refused.errorCode() == ErrorCode.UNAUTHENTICATED; // the change has ended the token that asks
+        } catch (CtlException silent) {
+            return false;
+        }
+    }
+
+    /**
+     * Warns of the nodes that lack it.
+     *
+     * @param ends whether the change ends a secret, which those nodes go on taking
+     */
+    ExitCode conclude(Invocation invocation, boolean ends) {
+        for (String node : behind) {
+            invocation.warn(node + " does not answer, or has not heard of it. "
+                    + (ends
+                            ? "Until it has caught up, it may show old data to the old secret. To be sure: raftkvctl node stop "
+                                    + node
+                            : "It takes the new secret once it has caught up"));
+        }
+        return ends && !behind.isEmpty() ? ExitCode.PARTIAL : ExitCode.OK;
+    }
+
+    String words() {
+        return inForce.isEmpty() ? "no node has confirmed it" : "in force on " + String.join(", ", inForce);
+    }
+}

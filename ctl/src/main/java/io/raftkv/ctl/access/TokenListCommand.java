@@ -1,0 +1,107 @@
+package io.raftkv.ctl.access;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.TokenApi.Denial;
+import io.raftkv.api.TokenApi.Token;
+import io.raftkv.api.TokenApi.TokensResponse;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.client.AgentClient;
+import io.raftkv.ctl.cluster.AtOnce;
+import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.output.Palette.Style;
+import io.raftkv.ctl.output.Report;
+import io.raftkv.ctl.output.Report.Cell;
+import io.raftkv.ctl.output.Report.Table;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+
+/** {@code raftkvctl token list}. */
+@Command(
+        name = "list",
+        description = {
+            "List the tokens: what each may do, when it expires, and when it was last used.",
+            "Nodes remember a use only until they restart."
+        })
+final class TokenListCommand extends CtlCommand {
+    private static final Duration SOON = Duration.ofDays(14);
+
+    /** @param usesKnownSinceMs a token without a last use was not used since then */
+    private record Tokens(List<Token> tokens, List<Denial> revokedJwts, long usesKnownSinceMs) {}
+
+    @Override
+    protected ExitCode run(Invocation invocation) {
+        List<TokensResponse> answers =
+                new ArrayList<>(List.of(invocation.client().tokens(false)));
+        Map<String, Optional<AgentClient>> nodes = Spread.nodes(invocation, invocation.client());
+        AtOnce.each(nodes.keySet(), id -> nodes.get(id).flatMap(node -> answer(invocation, id, node)))
+                .forEach(answer -> answer.ifPresent(answers::add));
+        Tokens all = merged(answers);
+        Table table = Table.withHeadings("NAME", "MAY", "EXPIRES", "LAST USED", "MADE BY");
+        for (Token token : all.tokens()) {
+            table.row(
+                    token.name(),
+                    TokenCommand.words(token.grants()),
+                    end(token),
+                    token.lastUsedMs() == null
+                            ? unused(token, all.usesKnownSinceMs())
+                            : Lifetime.shown(token.lastUsedMs()),
+                    token.createdBy());
+        }
+        Report report = Report.of("TokenList", all).table(table, "there are no tokens");
+        all.revokedJwts()
+                .forEach(denial -> report.line(
+                        "JWTs of ",
+                        denial.name(),
+                        " are revoked, unless issued after ",
+                        Lifetime.shown(denial.beforeMs())));
+        invocation.print(report.names(all.tokens().stream().map(Token::name).toList()));
+        return ExitCode.OK;
+    }
+
+    private static Optional<TokensResponse> answer(Invocation invocation, String id, AgentClient node) {
+        try {
+            return Optional.of(node.tokens(false));
+        } catch (CtlException e) {
+            invocation.warn(id + " does not tell which tokens it has seen: " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** The tokens of the node that is furthest ahead, with the last use on any node. */
+    private static Tokens merged(List<TokensResponse> answers) {
+        Map<String, Long> lastUsed = new HashMap<>();
+        answers.stream()
+                .flatMap(answer -> answer.tokens().stream())
+                .filter(token -> token.lastUsedMs() != null)
+                .forEach(token -> lastUsed.merge(token.name(), token.lastUsedMs(), Math::max));
+        TokensResponse newest = answers.stream()
+                .max(Comparator.comparingLong(TokensResponse::revision))
+                .orElseThrow();
+        return new Tokens(
+                newest.tokens().stream()
+                        .map(token -> token.shown(false, lastUsed.get(token.name())))
+                        .toList(),
+                newest.denied(),
+                answers.stream().mapToLong(TokensResponse::sinceMs).max().orElseThrow());
+    }
+
+    private static String unused(Token token, long knownSinceMillis) {
+        return token.createdMs() >= knownSinceMillis ? "never" : "not since " + Lifetime.shown(knownSinceMillis);
+    }
+
+    private static Cell end(Token token) {
+        long left = token.expiresMs() == null ? Long.MAX_VALUE : token.expiresMs() - System.currentTimeMillis();
+        String shown = Lifetime.shown(token.expiresMs());
+        if (left <= 0) {
+            return Cell.of("expired " + shown, Style.BAD);
+        }
+        return left < SOON.toMillis() ? Cell.of(shown, Style.WARNING) : Cell.of(shown);
+    }
+}

@@ -1,0 +1,38 @@
+package io.raftkv.ctl.access;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.TokenApi.WhoAmI;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.output.Report;
+import picocli.CommandLine.Command;
+
+/** {@code raftkvctl whoami}. */
+@Command(
+        name = "whoami",
+        description = {"Try your token, and show what it may do.", "Exit 5 if the cluster does not take it."})
+public final class WhoAmICommand extends CtlCommand {
+    @Override
+    protected ExitCode run(Invocation invocation) {
+        invocation.print(report(invocation, invocation.client().whoAmI()));
+        return ExitCode.OK;
+    }
+
+    static Report report(Invocation invocation, WhoAmI who) {
+        String cluster = invocation.context().name();
+        Report report = Report.of("WhoAmI", who).name(who.name());
+        if (who.isAnybody()) {
+            return report.line(cluster, " is open: it asks nobody for a token, and everybody may do everything");
+        }
+        report.line(
+                "you are ",
+                who.name(),
+                " in ",
+                cluster,
+                ": ",
+                TokenCommand.words(who.grants()),
+                ", ",
+                Lifetime.until(who.expiresMs()));
+        return who.superseded() ? report.line("your token was replaced by a newer one, and is about to end") : report;
+    }
+}

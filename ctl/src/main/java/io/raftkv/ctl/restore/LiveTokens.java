@@ -1,0 +1,54 @@
+package io.raftkv.ctl.restore;
+
+import io.raftkv.api.Json;
+import io.raftkv.api.TokenApi;
+import io.raftkv.api.TokenApi.TokensResponse;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.cluster.AtOnce;
+import io.raftkv.ctl.cluster.Node;
+import io.raftkv.ctl.hosts.Host;
+import io.raftkv.ctl.hosts.RemoteFile;
+import io.raftkv.ctl.hosts.RemoteFile.Rights;
+import io.raftkv.ctl.output.CtlException;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Optional;
+
+/**
+ * Takes the tokens of a running cluster through its restore. Those of the backup would let revoked ones in again, and lock out
+ * newer ones, perhaps that of the restore itself. The founder finds their hashes beside its data.
+ */
+record LiveTokens(Invocation invocation, NodeGroup nodes) {
+    static final String CONSEQUENCE =
+            "tokens stay as they are now, if a node can still be asked. If not, they are those of the"
+                    + " backup: look at raftkvctl token list afterwards; if yours is refused, raftkvctl login --host NODE";
+
+    /** @param unpacked the founder's next data directory */
+    void leaveIn(Path unpacked) {
+        if (!invocation.hasToken()) {
+            return;
+        }
+        AtOnce.each(nodes.all(), this::of).stream()
+                .flatMap(Optional::stream)
+                .max(Comparator.comparingLong(TokensResponse::revision))
+                .ifPresent(newest -> {
+                    Host host = invocation
+                            .hosts()
+                            .host(NodeArgument.entry(
+                                    invocation.context(), nodes.founder().id()));
+                    String owner =
+                            new RemoteFile(host, unpacked.toString()).rights().owner();
+                    new RemoteFile(host, unpacked.resolve(TokenApi.CARRIED_FILE).toString())
+                            .write(Json.bytes(newest), new Rights("600", owner));
+                });
+    }
+
+    private Optional<TokensResponse> of(Node node) {
+        try {
+            return Optional.of(invocation.client().at(node.http()).tokens(true));
+        } catch (CtlException downOrOfAnEarlierVersion) {
+            return Optional.empty();
+        }
+    }
+}
