@@ -169,7 +169,20 @@ final class BackupScheduleInstallCommand extends CtlCommand {
                 .names(written);
         written.forEach(file -> report.line("wrote ", file));
         invocation.print(report);
+        warnOfToken(invocation);
         return ExitCode.OK;
+    }
+
+    /** An administrator's token can do far more than a backup needs, and that of a login ends within a month. */
+    private static void warnOfToken(Invocation invocation) {
+        try {
+            if (invocation.hasToken() && invocation.client().whoAmI().isAdministrator()) {
+                invocation.warn("the schedule uses an administrator's token, and fails when that ends. Give it one of its own:"
+                        + " raftkvctl token create nightly --role backup --out FILE, then install it again with --token-file FILE");
+            }
+        } catch (CtlException cannotTell) {
+            // Agents of version 1.1 do not say, and have no tokens for backups either.
+        }
     }
 
     /** What made copies until now, if none are wanted any more. */

@@ -63,7 +63,9 @@ public final class SystemdService implements Service {
                 HostProblem.SERVICE_FAILED,
                 host.node() + ": systemctl " + verb + " " + unit + " failed: "
                         + outcome.errors().lines().findFirst().orElse("it gave no reason") + evidence(),
-                "raftkvctl node logs " + host.node());
+                outcome.errors().contains(" is masked")
+                        ? "somebody has masked it; on its host: systemctl unmask " + unit
+                        : "raftkvctl node logs " + host.node());
     }
 
     private HostException unknown() {

@@ -171,7 +171,7 @@ record MemberSteps(MemberChange change, String operation, Cluster cluster, Funct
     record InstallStep(String name, Node node, String mark, String before) implements Step {
         @Override
         public boolean isProven() {
-            return node.software().installed().equals(Optional.of(mark));
+            return node.software().has(mark);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.member;
 
+import io.raftkv.ctl.hosts.Software;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
@@ -45,7 +46,7 @@ public sealed class MembershipKind implements OperationKind permits ClusterKind 
         Procedure procedure = procedure(change, id);
         boolean begins = false;
         try {
-            begins = isPermitted(change, new Confirmation(invocation, options), Plan.of(procedure));
+            begins = isPermitted(change, new Confirmation(invocation, options), plan(change, procedure));
         } finally {
             if (!begins) {
                 tidy(change); // the program was brought there to be looked at
@@ -56,6 +57,20 @@ public sealed class MembershipKind implements OperationKind permits ClusterKind 
             invocation.print(report(operations.carryOut(this, procedure, id)));
         }
         return ExitCode.OK;
+    }
+
+    private Plan plan(MemberChange change, Procedure procedure) {
+        List<String> consequences = new ArrayList<>(procedure.consequences());
+        for (JoiningNode arrival : change.arrivals()) {
+            if (arrival.outfit() != null) {
+                software(arrival).exceptions(arrival.outfit().mark()).forEach(words -> consequences.add(arrival.id() + ": " + words));
+            }
+        }
+        return new Plan(procedure.title(), procedure.stepNames(), consequences);
+    }
+
+    private Software software(JoiningNode arrival) {
+        return invocation.hosts().service(arrival.place().entry()).software();
     }
 
     boolean isPermitted(MemberChange change, Confirmation confirmation, Plan plan) throws IOException {
@@ -160,7 +175,7 @@ public sealed class MembershipKind implements OperationKind permits ClusterKind 
     private void tidy(MemberChange change) {
         for (JoiningNode arrival : change.arrivals()) {
             if (arrival.outfit() != null) {
-                invocation.hosts().service(arrival.place().entry()).software().tidy();
+                software(arrival).tidy();
             }
         }
     }

@@ -17,10 +17,9 @@ public final class HumanSize {
      * @throws IllegalArgumentException if the text is not a number with a unit up to TiB, or is one like {@code 1.000 MB}
      */
     public static long parse(String text) {
-        Check.argument(
-                !text.strip().matches("[1-9]\\d{0,2}[.,]\\d{3}\\D*"),
-                "'%s' can mean two things; write it without a separator of thousands, or in a smaller unit",
-                text);
+        Values.twoMeanings(text).ifPresent(words -> {
+            throw new IllegalArgumentException(words);
+        });
         try {
             Check.argument(!text.strip().matches("\\d*"), "a number without a unit");
             return Values.sizeBytes(text);

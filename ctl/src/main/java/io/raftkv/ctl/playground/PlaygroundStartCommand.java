@@ -1,5 +1,6 @@
 package io.raftkv.ctl.playground;
 
+import java.nio.file.Path;
 import io.raftkv.api.ExitCode;
 import io.raftkv.check.ProblemWords;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -170,9 +171,9 @@ final class PlaygroundStartCommand extends CtlCommand {
                     .toList();
             List<String> endpoints =
                     playground.nodes().stream().map(PlaygroundNode::url).toList();
-            store.writable()
-                    .with(Context.of(playground.name(), endpoints).withNodes(nodes))
-                    .save();
+            Context context = Context.of(playground.name(), endpoints).withNodes(nodes);
+            Optional<Path> token = store.writable().context(playground.name()).flatMap(Context::tokenFile);
+            store.writable().with(token.map(context::withTokenFile).orElse(context)).save();
         }
 
         /** Takes the context away, if it is this playground's. */

@@ -134,14 +134,14 @@ public final class ContextCommand extends GroupCommand {
             Map<String, String> fields = new HashMap<>();
             for (String part : text.split(",")) {
                 int equals = part.indexOf('=');
-                String key = equals < 0 ? part : part.substring(0, equals);
+                String key = equals < 0 ? part : part.substring(0, equals).strip();
                 if (equals < 0
                         || !List.of("id", "http", "ssh", "service", "data_dir", "sudo")
                                 .contains(key)) {
                     throw new CtlException(
                             ExitCode.USAGE, "--node: cannot read '" + part + "'", "id=node1,http=http://node1:8080");
                 }
-                fields.put(key, part.substring(equals + 1));
+                fields.put(key, part.substring(equals + 1).strip());
             }
             if (!fields.containsKey("id") || !fields.containsKey("http")) {
                 throw new CtlException(ExitCode.USAGE, "--node needs id and http", "id=node1,http=http://node1:8080");

@@ -87,9 +87,7 @@ final class AccessIT {
                         StandardOpenOption.APPEND);
             }
         }
-        for (String node : NODES) {
-            program.succeed("playground", "start", node);
-        }
+        program.succeed("playground", "start");
         program.succeed("wait", "--for=healthy");
     }
 
