@@ -2,6 +2,9 @@ package io.raftkv.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Instant;
+import io.raftkv.it.cluster.Http;
+import io.raftkv.released.ReleasedAgent;
 import io.raftkv.auth.Tokens;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.it.cluster.Await;
@@ -66,8 +69,9 @@ final class RestartInTurnIT {
     }
 
     @Test
-    void shouldRestartOneAfterAnotherWhenAllAskAtOnceAlsoWithAccessControl() throws Exception {
+    void shouldRestartOldAgentsOneAfterAnotherWhenAllAskAtOnceAlsoWithAccessControl() throws Exception {
         cluster.equip(node -> node.set("auth.enabled", "true").setEnvironment("RAFTKV_JWT_SECRET", Tokens.SECRET));
+        cluster.equip(node -> node.running(ReleasedAgent.program()));
         List<Waiting> waiting = new ArrayList<>();
         for (TestNode node : cluster.voters(3)) {
             waiting.add(inTurn(node, "5m"));
@@ -83,11 +87,22 @@ final class RestartInTurnIT {
                             .orElse(null));
             waiting.remove(next);
             next.node().terminate();
-            next.node().start();
+            next.node().running(TestNode.binaries().resolve("raftkv-agent")).start();
             assertThat(waiting).as("while %s is away", next.node().id()).noneMatch(Waiting::hasItsTurn);
             Files.delete(next.request());
             assertThat(next.process().waitFor()).as(next.words()).isZero();
+            if (!waiting.isEmpty()) {
+                assertThat(makeToken(next.node())).as("a token that old members would not know").isNotEqualTo(200);
+            }
         }
+        Await.that("a token", SOON, () -> makeToken(cluster.awaitLeader()) == 200);
+        assertThat(cluster.awaitLeader().json("/version").at("/formats/access").asInt()).isEqualTo(2);
+    }
+
+    private static int makeToken(TestNode node) throws IOException {
+        String token = "{\"name\":\"app\",\"sha256\":\"" + "0".repeat(64) + "\",\"grants\":[{\"role\":\"read\"}]}";
+        String admin = "Bearer " + Tokens.until("admin", Instant.now().getEpochSecond() + 3600);
+        return Http.send("POST", node.url("/admin/tokens"), token.getBytes(StandardCharsets.UTF_8), "Authorization", admin).status();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.access;
 
+import io.raftkv.ctl.cli.GivenValue;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Role;
 import io.raftkv.api.TokenApi.CreateRequest;
@@ -209,7 +210,7 @@ public final class TokenCommand extends GroupCommand {
                 names = "--overlap",
                 paramLabel = "TIME",
                 description = "For how long the secret before stays valid; 0 if it has leaked (default: 7d).")
-        private Duration overlap = Duration.ofDays(7);
+        private String overlapText = "7d";
 
         @Mixin
         private NewSecret secret;
@@ -221,6 +222,7 @@ public final class TokenCommand extends GroupCommand {
         protected ExitCode run(Invocation invocation) throws IOException {
             checked(name);
             Long end = secret.lifetime.endMillis();
+            Duration overlap = GivenValue.parse("--overlap", () -> HumanDuration.parse(overlapText));
             String before =
                     "the one before ends " + (overlap.isZero() ? "at once" : "within " + HumanDuration.of(overlap));
             Plan plan = new Plan(

@@ -147,11 +147,15 @@ final class NodeChange {
             return answers ? "" : ", but does not answer; if that lasts: raftkvctl node restart " + node.id();
         }
 
-        /** It answers, and there is nobody to catch up with. */
+        /**
+         * It answers, and there is nobody to catch up with. Without a leader it knows only the members of its last snapshot,
+         * so those count too that only the context names.
+         */
         private boolean isAlone(ClusterStatus clusterStatus) {
             boolean answers = clusterStatus.node(node.id()).orElseThrow().isUp();
             long voting = clusterStatus.others(node.id(), NodeStatus::votes) + 1;
-            return answers && !new Quorum(clusterStatus.voters()).isReachedBy(voting);
+            long unknown = clusterStatus.hasLeader() ? 0 : clusterStatus.others(node.id(), other -> other.suffrage() == null);
+            return answers && !new Quorum(clusterStatus.voters() + (int) unknown).isReachedBy(voting);
         }
 
         private boolean hasCaughtUp(ClusterStatus clusterStatus) {

@@ -52,6 +52,10 @@ final class AccessIT {
 
         String billing = create("billing", "--write", "billing/", "--read", "shared/");
         shouldReachOnlyItsKeys(billing);
+        String before = "--token-file=" + Files.copy(secrets.resolve("billing"), secrets.resolve("before"));
+        program.succeed("token", "rotate", "billing", "--overlap", "0", "--out", secrets.resolve("billing").toString());
+        assertThat(program.ctl("whoami", before).code()).isEqualTo(ExitCode.ACCESS_DENIED);
+        program.succeed("whoami", billing);
         String nightly = create("nightly", "--role", "backup");
         String archive = home.resolve("backup.tar.gz").toString();
         program.succeed("backup", "create", archive, nightly);
@@ -87,7 +91,9 @@ final class AccessIT {
                         StandardOpenOption.APPEND);
             }
         }
-        program.succeed("playground", "start");
+        for (String node : NODES) {
+            program.succeed("node", "start", node); // the first has no snapshot yet, and knows no other member
+        }
         program.succeed("wait", "--for=healthy");
     }
 
