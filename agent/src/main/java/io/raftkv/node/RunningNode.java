@@ -269,10 +269,10 @@ public final class RunningNode implements AutoCloseable {
                 List.of(
                         reserve::measure,
                         deletedFiles::look,
-                        () -> lookAtAccess(epoch, carried),
                         snapshots::look,
                         scrub::look,
-                        () -> fence.look(directory.contents())),
+                        () -> fence.look(directory.contents()),
+                        () -> lookAtAccess(epoch, carried)),
                 fatal);
 
         keyValues = new KeyValueService(
@@ -390,6 +390,7 @@ public final class RunningNode implements AutoCloseable {
         parts.state().close();
     }
 
+    /** Until the node has caught up for the first time. */
     private void lookAtAccess(EpochOpening epoch, CarriedTokens carried) {
         if (access.isCurrent() || !epoch.isOpen()) {
             return;

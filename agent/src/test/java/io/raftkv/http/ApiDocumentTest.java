@@ -29,7 +29,9 @@ final class ApiDocumentTest {
                         " | ",
                         route.method(),
                         route.template(),
-                        route.role().label() + (route.audience() == Route.Audience.MEMBERS_TOO ? ", member" : ""),
+                        (route.role() == Role.BACKUP ? "admin, " : "")
+                                + route.role().label()
+                                + (route.audience() == Route.Audience.MEMBERS_TOO ? ", member" : ""),
                         route.parameters().isEmpty() ? "-" : String.join(", ", route.parameters())))
                 .toList();
         assertThat(rows("## Routes")).containsExactlyInAnyOrderElementsOf(wanted);

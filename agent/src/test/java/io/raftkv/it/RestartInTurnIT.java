@@ -2,19 +2,19 @@ package io.raftkv.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Instant;
-import io.raftkv.it.cluster.Http;
-import io.raftkv.released.ReleasedAgent;
 import io.raftkv.auth.Tokens;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.it.cluster.Await;
+import io.raftkv.it.cluster.Http;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
+import io.raftkv.released.ReleasedAgent;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -92,17 +92,26 @@ final class RestartInTurnIT {
             Files.delete(next.request());
             assertThat(next.process().waitFor()).as(next.words()).isZero();
             if (!waiting.isEmpty()) {
-                assertThat(makeToken(next.node())).as("a token that old members would not know").isNotEqualTo(200);
+                assertThat(makeToken(next.node()))
+                        .as("a token that old members would not know")
+                        .isNotEqualTo(200);
             }
         }
         Await.that("a token", SOON, () -> makeToken(cluster.awaitLeader()) == 200);
-        assertThat(cluster.awaitLeader().json("/version").at("/formats/access").asInt()).isEqualTo(2);
+        assertThat(cluster.awaitLeader().json("/version").at("/formats/access").asInt())
+                .isEqualTo(2);
     }
 
     private static int makeToken(TestNode node) throws IOException {
         String token = "{\"name\":\"app\",\"sha256\":\"" + "0".repeat(64) + "\",\"grants\":[{\"role\":\"read\"}]}";
         String admin = "Bearer " + Tokens.until("admin", Instant.now().getEpochSecond() + 3600);
-        return Http.send("POST", node.url("/admin/tokens"), token.getBytes(StandardCharsets.UTF_8), "Authorization", admin).status();
+        return Http.send(
+                        "POST",
+                        node.url("/admin/tokens"),
+                        token.getBytes(StandardCharsets.UTF_8),
+                        "Authorization",
+                        admin)
+                .status();
     }
 
     @Test

@@ -131,7 +131,8 @@ public final class RaftkvCtl {
                 remedy = "did you mean " + String.join(" or ", suggestions) + "? See " + remedy;
             } else if (!unmatched.isUnknownOption() && !command.getSubcommands().isEmpty()) {
                 String written = unmatched.getUnmatched().get(0);
-                remedy = NearestName.advice(written, command.getSubcommands().keySet()).replaceFirst("[^?]$", "$0.") + " See " + remedy;
+                remedy = NearestName.advice(written, command.getSubcommands().keySet())
+                                .replaceFirst("[^?]$", "$0.") + " See " + remedy;
             }
             if (unmatched.isUnknownOption() && command.getCommandName().equals("put")) {
                 remedy += "; a value that begins with - needs -- before it: raftkvctl kv put KEY -- VALUE";

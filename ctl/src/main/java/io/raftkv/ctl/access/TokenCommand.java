@@ -1,6 +1,5 @@
 package io.raftkv.ctl.access;
 
-import io.raftkv.ctl.cli.GivenValue;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Role;
 import io.raftkv.api.TokenApi.CreateRequest;
@@ -15,6 +14,7 @@ import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
+import io.raftkv.ctl.cli.GivenValue;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.output.CtlException;

@@ -177,8 +177,9 @@ final class BackupScheduleInstallCommand extends CtlCommand {
     private static void warnOfToken(Invocation invocation) {
         try {
             if (invocation.hasToken() && invocation.client().whoAmI().isAdministrator()) {
-                invocation.warn("the schedule uses an administrator's token, and fails when that ends. Give it one of its own:"
-                        + " raftkvctl token create nightly --role backup --out FILE, then install it again with --token-file FILE");
+                invocation.warn(
+                        "the schedule uses an administrator's token, and fails when that ends. Give it one of its own:"
+                                + " raftkvctl token create nightly --role backup --out FILE, then install it again with --token-file FILE");
             }
         } catch (CtlException cannotTell) {
             // Agents of version 1.1 do not say, and have no tokens for backups either.

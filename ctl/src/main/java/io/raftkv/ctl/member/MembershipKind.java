@@ -1,6 +1,5 @@
 package io.raftkv.ctl.member;
 
-import io.raftkv.ctl.hosts.Software;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
@@ -10,6 +9,7 @@ import io.raftkv.ctl.cli.OperationKind;
 import io.raftkv.ctl.cli.Operations;
 import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.hosts.Software;
 import io.raftkv.ctl.journal.Operation;
 import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.journal.Step;
@@ -63,7 +63,9 @@ public sealed class MembershipKind implements OperationKind permits ClusterKind 
         List<String> consequences = new ArrayList<>(procedure.consequences());
         for (JoiningNode arrival : change.arrivals()) {
             if (arrival.outfit() != null) {
-                software(arrival).exceptions(arrival.outfit().mark()).forEach(words -> consequences.add(arrival.id() + ": " + words));
+                software(arrival)
+                        .exceptions(arrival.outfit().mark())
+                        .forEach(words -> consequences.add(arrival.id() + ": " + words));
             }
         }
         return new Plan(procedure.title(), procedure.stepNames(), consequences);

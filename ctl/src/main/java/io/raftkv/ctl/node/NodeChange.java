@@ -154,7 +154,8 @@ final class NodeChange {
         private boolean isAlone(ClusterStatus clusterStatus) {
             boolean answers = clusterStatus.node(node.id()).orElseThrow().isUp();
             long voting = clusterStatus.others(node.id(), NodeStatus::votes) + 1;
-            long unknown = clusterStatus.hasLeader() ? 0 : clusterStatus.others(node.id(), other -> other.suffrage() == null);
+            long unknown =
+                    clusterStatus.hasLeader() ? 0 : clusterStatus.others(node.id(), other -> other.suffrage() == null);
             return answers && !new Quorum(clusterStatus.voters() + (int) unknown).isReachedBy(voting);
         }
 

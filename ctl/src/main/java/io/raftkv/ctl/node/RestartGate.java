@@ -9,6 +9,7 @@ import io.raftkv.ctl.cluster.AtOnce;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.output.CtlException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -18,6 +19,7 @@ final class RestartGate {
     private static final Set<String> FILES_GONE = Set.of(Problem.FILES_MISSING, Problem.FILES_DELETED);
     private static final String JWT_SECRET = "auth.jwt_secret";
     private static final List<String> SECRETS = List.of(JWT_SECRET, "auth.cluster_token");
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
     private static final String SECOND = "_also";
 
     private RestartGate() {}
@@ -31,8 +33,9 @@ final class RestartGate {
         if (!invocation.hasToken()) {
             return;
         }
-        List<ConfigResponse> running =
-                AtOnce.each(up, node -> invocation.client().at(node.http()).config());
+        List<ConfigResponse> running = AtOnce.each(up, node -> settingsOf(invocation, node)).stream()
+                .flatMap(Optional::stream)
+                .toList();
         List<ConfigResponse> closed = running.stream()
                 .filter(now -> ids.contains(now.nodeId()) && now.file() != null)
                 .filter(now -> now.value("auth.enabled").equals(Optional.of("true")))
@@ -48,6 +51,16 @@ final class RestartGate {
                     requireSecrets(settings, running);
                     requireOwnToken(invocation, settings);
                 }));
+    }
+
+    /** Empty for a node that does not tell: it may be the very one that needs a restart. */
+    private static Optional<ConfigResponse> settingsOf(Invocation invocation, NodeStatus node) {
+        try {
+            return Optional.of(
+                    invocation.client().at(node.http()).withTimeout(ANSWER_MAX).config());
+        } catch (CtlException silent) {
+            return Optional.empty();
+        }
     }
 
     private static void requireFiles(NodeStatus node) {

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.playground;
 
-import java.nio.file.Path;
 import io.raftkv.api.ExitCode;
 import io.raftkv.check.ProblemWords;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -14,6 +13,7 @@ import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.playground.PlaygroundCommand.PlaygroundReport;
 import io.raftkv.ctl.playground.PlaygroundPlan.PlaygroundNode;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -173,7 +173,9 @@ final class PlaygroundStartCommand extends CtlCommand {
                     playground.nodes().stream().map(PlaygroundNode::url).toList();
             Context context = Context.of(playground.name(), endpoints).withNodes(nodes);
             Optional<Path> token = store.writable().context(playground.name()).flatMap(Context::tokenFile);
-            store.writable().with(token.map(context::withTokenFile).orElse(context)).save();
+            store.writable()
+                    .with(token.map(context::withTokenFile).orElse(context))
+                    .save();
         }
 
         /** Takes the context away, if it is this playground's. */

@@ -53,7 +53,14 @@ final class AccessIT {
         String billing = create("billing", "--write", "billing/", "--read", "shared/");
         shouldReachOnlyItsKeys(billing);
         String before = "--token-file=" + Files.copy(secrets.resolve("billing"), secrets.resolve("before"));
-        program.succeed("token", "rotate", "billing", "--overlap", "0", "--out", secrets.resolve("billing").toString());
+        program.succeed(
+                "token",
+                "rotate",
+                "billing",
+                "--overlap",
+                "0",
+                "--out",
+                secrets.resolve("billing").toString());
         assertThat(program.ctl("whoami", before).code()).isEqualTo(ExitCode.ACCESS_DENIED);
         program.succeed("whoami", billing);
         String nightly = create("nightly", "--role", "backup");
