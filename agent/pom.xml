@@ -124,6 +124,7 @@
                 <include>io/raftkv/backup/TarBytes*</include>
                 <include>io/raftkv/campaign/**</include>
                 <include>io/raftkv/disk/Mount*</include>
+                <include>io/raftkv/pem/TestAuthority*</include>
                 <include>io/raftkv/disk/Simulated*</include>
                 <include>io/raftkv/history/**</include>
                 <include>io/raftkv/it/clients/**</include>

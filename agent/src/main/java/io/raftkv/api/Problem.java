@@ -48,6 +48,8 @@ public record Problem(
     public static final String NO_SPACE = "NO_SPACE";
     /** The audit trail cannot be written. */
     public static final String AUDIT = "AUDIT";
+    /** A certificate, key or CA file has changed and cannot be used; the old ones are. */
+    public static final String CERTIFICATE = "CERTIFICATE";
     /** The node's own check hangs or fails. */
     public static final String NO_CHECK = "NO_CHECK";
 

@@ -2,6 +2,7 @@ package io.raftkv.config;
 
 import static io.raftkv.config.ConfigKeys.*;
 
+import io.raftkv.pem.PeerName;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -81,6 +82,7 @@ public record AgentConfig(
      * @param raftAddr where to listen
      * @param advertiseAddr {@code host:port} by which members know this node, never resolved for identity
      * @param joinAddr base URLs to ask for membership; empty when not set
+     * @param peerName that the certificate of every member must have
      */
     public record Raft(
             boolean enabled,
@@ -91,7 +93,8 @@ public record AgentConfig(
             boolean bootstrap,
             long snapshotBandwidthBytes,
             Duration electionTimeout,
-            Tls tls) {
+            Tls tls,
+            Optional<PeerName> peerName) {
         public Raft {
             joinAddr = List.copyOf(joinAddr);
         }

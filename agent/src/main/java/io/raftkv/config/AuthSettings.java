@@ -76,10 +76,11 @@ record AuthSettings(Settings settings, List<String> warnings) {
         }
         if (config.raft().enabled()
                 && members.enabled()
+                && config.raft().peerName().isEmpty()
                 && config.tls().clientAuth()
                 && !Collections.disjoint(authorities(members), authorities(config.tls()))) {
-            gaps.add("raft.tls.ca has a CA that also signs clients (tls.ca): each of them can act as a member. Give the"
-                    + " members a CA of their own");
+            gaps.add("raft.tls.ca has a CA that also signs clients (tls.ca): each of them can act as a member. Set"
+                    + " raft.tls.peer_name to a name that only the certificates of members have");
         }
         return gaps;
     }

@@ -147,8 +147,16 @@ final class ConfigKeys {
             derived("raft.tls.certificate", "none", Values::path, "PEM file: certificate of this node and its chain");
     static final ConfigKey<Path> RAFT_TLS_KEY =
             derived("raft.tls.key", "none", Values::path, "PEM file: private key, not encrypted");
-    static final ConfigKey<Path> RAFT_TLS_CA =
-            derived("raft.tls.ca", "none", Values::path, "PEM file: a CA that signs only members of this cluster");
+    static final ConfigKey<Path> RAFT_TLS_CA = derived(
+            "raft.tls.ca",
+            "none",
+            Values::path,
+            "PEM file: the CAs of the members; without `raft.tls.peer_name` they must sign nothing else");
+    static final ConfigKey<String> RAFT_TLS_PEER_NAME = derived(
+            "raft.tls.peer_name",
+            "none",
+            Values::dnsName,
+            "DNS name that the certificate of every member must have, such as `member.raftkv` or `*.db.corp`; it must then name the member's host too");
     static final ConfigKey<Boolean> RAFT_TLS_CLIENT_AUTH = key(
             "raft.tls.client_auth", "true", Values::bool, "members must present a certificate; cannot be switched off");
 

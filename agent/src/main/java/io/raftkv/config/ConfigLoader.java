@@ -230,16 +230,18 @@ public final class ConfigLoader {
     private Raft raft(Addresses addresses, ListenAddress httpAddr, String advertiseHttp, String scheme) {
         String nodeId = settings.optional(NODE_ID).orElseGet(this::hostAsNodeId);
         ListenAddress listen = addresses.listen(RAFT_ADDR);
+        String advertised = addresses.advertisedRaft();
         Raft raft = new Raft(
                 settings.value(RAFT_ENABLED),
                 nodeId,
                 listen,
-                addresses.advertisedRaft(),
+                advertised,
                 addresses.join(advertiseHttp, nodeId, scheme),
                 settings.value(BOOTSTRAP),
                 settings.value(SNAPSHOT_BANDWIDTH),
                 settings.value(ELECTION_TIMEOUT),
-                TlsSettings.RAFT.read(settings));
+                TlsSettings.RAFT.read(settings),
+                TlsSettings.peerName(settings, advertised));
         if (listen.port() == 0) {
             settings.problem(RAFT_ADDR, "needs a fixed port, because members store it");
         }

@@ -2,6 +2,7 @@ package io.raftkv.config;
 
 import io.raftkv.config.AgentConfig.Tls;
 import io.raftkv.config.ConfigKeys.ConfigKey;
+import io.raftkv.pem.PeerName;
 import io.raftkv.pem.PemFiles;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -66,7 +67,28 @@ record TlsSettings(
         return tls;
     }
 
-    private void refuseHalfSet(Settings settings, ConfigKey<Path> part) {
+    /** @param advertised {@code host:port} of this node's Raft port */
+    static Optional<PeerName> peerName(Settings settings, String advertised) {
+        Optional<PeerName> peerName = settings.optional(ConfigKeys.RAFT_TLS_PEER_NAME)
+                .map(name -> new PeerName(name, advertised.replaceFirst(":[0-9]*$", "")));
+        if (!settings.value(RAFT.enabled)) {
+            RAFT.refuseHalfSet(settings, ConfigKeys.RAFT_TLS_PEER_NAME);
+        } else if (peerName.isPresent() && settings.value(ConfigKeys.RAFT_ENABLED)) {
+            settings.optional(RAFT.certificate).ifPresent(file -> requireName(settings, peerName.get(), file));
+        }
+        return peerName;
+    }
+
+    private static void requireName(Settings settings, PeerName name, Path file) {
+        try {
+            name.objectionTo(PemFiles.certificates(file).get(0))
+                    .ifPresent(objection -> settings.problem(RAFT.certificate, file + " " + objection));
+        } catch (IOException reportedWithItsKey) {
+            // The section was read before.
+        }
+    }
+
+    private void refuseHalfSet(Settings settings, ConfigKey<?> part) {
         if (settings.isSet(part)) {
             settings.problem(part, "is set, but " + enabled.name() + " is false: connections would not be encrypted");
         }

@@ -7,6 +7,7 @@ import io.raftkv.config.AgentConfig.ListenAddress;
 import io.raftkv.config.AgentConfig.Secret;
 import io.raftkv.config.ConfigKeys.ConfigKey;
 import io.raftkv.config.ConfigKeys.ValueParser;
+import io.raftkv.pem.CertificateNames;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
@@ -238,6 +239,13 @@ public final class Values {
     }
 
     /** {@code :8080}, {@code host:8080}, {@code [::1]:8080}. */
+    static String dnsName(String text) {
+        if (!CertificateNames.isDnsName(text)) {
+            throw new IllegalArgumentException("must be a DNS name, such as member.raftkv or *.db.corp");
+        }
+        return text;
+    }
+
     static ListenAddress listenAddress(String text) {
         int colon = text.lastIndexOf(':');
         String host = colon < 0 ? "" : text.substring(0, colon);

@@ -1,7 +1,6 @@
 package io.raftkv.http;
 
 import io.raftkv.auth.Authenticator;
-import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ConfigLoader.LoadedConfig;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.node.KvService;
@@ -38,22 +37,28 @@ public final class HttpServer implements AutoCloseable {
     /**
      * Listens on {@code server.http_addr}; port 0 takes a free one.
      *
-     * @throws IOException if the port cannot be bound or the TLS set-up is not usable; nothing is left running
+     * @throws IOException if the port cannot be bound; nothing is left running
      */
-    public static HttpServer start(LoadedConfig loaded, Services services, Authenticator authenticator, Metrics metrics)
+    public static HttpServer start(
+            LoadedConfig loaded,
+            Services services,
+            Authenticator authenticator,
+            PortCertificates certificates,
+            Metrics metrics)
             throws IOException {
-        AgentConfig config = loaded.config();
-        TlsSetup tls = config.tls().enabled() ? TlsSetup.load(config.tls()) : null;
         QueuedThreadPool pool = JettySetup.threadPool();
         Server server = new Server(pool);
-        ServerAssembly assembly = new ServerAssembly(loaded, services, metrics);
+        ServerAssembly assembly = new ServerAssembly(loaded, services, certificates, metrics);
         try {
             // Started early: the client that forwards requests lives on the same threads.
             pool.start();
-            ServerConnector connector = assembly.assemble(server, pool, authenticator, tls);
+            ServerConnector connector = assembly.assemble(server, pool, authenticator);
             server.start();
             HttpServer started = new HttpServer(server, connector, assembly.parts());
-            LOG.info("http listening port={} tls={}", started.port(), tls != null);
+            LOG.info(
+                    "http listening port={} tls={}",
+                    started.port(),
+                    certificates.http().isPresent());
             return started;
         } catch (Exception e) {
             new HttpServer(server, null, assembly.parts()).close();

@@ -2,10 +2,10 @@ package io.raftkv.http;
 
 import io.raftkv.config.AgentConfig;
 import io.raftkv.http.BodyReader.BodyBudget;
-import java.io.IOException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.Optional;
 import org.eclipse.jetty.http.HttpCompliance;
 import org.eclipse.jetty.io.ManagedSelector;
 import org.eclipse.jetty.io.SocketChannelEndPoint;
@@ -55,13 +55,13 @@ final class JettySetup {
         return new BodyBudget(Math.max(share, 4 * Math.max(requestBytesMax, ListEndpoint.PAGE_BYTES_MAX)));
     }
 
-    static ServerConnector connector(Server server, AgentConfig config, TlsSetup tls) throws IOException {
+    static ServerConnector connector(Server server, AgentConfig config, Optional<TlsSetup> tls) {
         server.setStopTimeout(STOP_TIMEOUT.toMillis());
         RawTargetConnection.Factory http =
                 new RawTargetConnection.Factory(configuration(config.limits().maxKeySizeBytes()));
-        ConnectionFactory[] factories = tls == null
+        ConnectionFactory[] factories = tls.isEmpty()
                 ? new ConnectionFactory[] {http}
-                : new ConnectionFactory[] {new SslConnectionFactory(tls.server(), http.getProtocol()), http};
+                : new ConnectionFactory[] {new SslConnectionFactory(tls.get().server(), http.getProtocol()), http};
         ServerConnector connector = new ServerConnector(server, 1, selectors(), factories) {
             @Override
             protected SocketChannelEndPoint newEndPoint(

@@ -114,6 +114,11 @@ final class Routes {
                         .writing());
     }
 
+    static List<Route> access(Endpoint certificates) {
+        return List.of(
+                Route.of("GET", "/admin/access", Role.ADMIN, certificates).run(IN_POOL));
+    }
+
     static List<Route> audit(AuditEndpoint audit) {
         return List.of(Route.of("GET", "/admin/audit", Role.ADMIN, audit::list)
                 .taking("limit", "since", "until")

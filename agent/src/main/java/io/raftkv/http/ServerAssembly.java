@@ -27,15 +27,10 @@ import io.raftkv.node.KvService;
 import io.raftkv.node.NodeService;
 import io.raftkv.node.member.ClusterService;
 import io.raftkv.node.member.LeaseService;
-import io.raftkv.pem.PemFiles;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -63,6 +58,7 @@ final class ServerAssembly {
     private final LeaseService leases;
     private final TokenEndpoints tokens;
     private final NodeService node;
+    private final PortCertificates certificates;
     private final Metrics metrics;
     private final List<AutoCloseable> parts = new ArrayList<>();
     private final ScheduledThreadPoolExecutor timer = timer();
@@ -72,7 +68,7 @@ final class ServerAssembly {
     private final ForwardingMark mark;
     private final AuditTrail audit;
 
-    ServerAssembly(LoadedConfig loaded, HttpServer.Services services, Metrics metrics) {
+    ServerAssembly(LoadedConfig loaded, HttpServer.Services services, PortCertificates certificates, Metrics metrics) {
         this.config = loaded.config();
         this.configuration = new ConfigEndpoint(loaded);
         this.kv = services.kv();
@@ -80,6 +76,7 @@ final class ServerAssembly {
         this.leases = services.leases();
         this.tokens = new TokenEndpoints(services.tokens());
         this.node = services.node();
+        this.certificates = certificates;
         this.metrics = metrics;
         this.inFlight = new InFlight(config.limits().requestTimeout());
         this.drain = new DrainEndpoints(node, cluster, inFlight, timer);
@@ -95,8 +92,7 @@ final class ServerAssembly {
         return parts;
     }
 
-    ServerConnector assemble(Server server, QueuedThreadPool pool, Authenticator authenticator, TlsSetup tls)
-            throws IOException {
+    ServerConnector assemble(Server server, QueuedThreadPool pool, Authenticator authenticator) throws IOException {
         AgentConfig.Limits limits = config.limits();
         long heapBytes = Runtime.getRuntime().maxMemory();
         long bodyBytesMax = JettySetup.bodyBytesMax(limits.maxRequestSizeBytes(), heapBytes);
@@ -109,7 +105,7 @@ final class ServerAssembly {
 
         LeaderClient client = LeaderClient.start(
                 pool,
-                tls == null ? null : tls.client(),
+                certificates.http().map(TlsSetup::client).orElse(null),
                 mark,
                 limits.requestTimeout(),
                 JettySetup.forwardedHeadBytesMax(limits.maxKeySizeBytes()));
@@ -123,7 +119,7 @@ final class ServerAssembly {
                 JettySetup.answerBudget(bodyBytesMax),
                 forwarder);
 
-        ServerConnector connector = JettySetup.connector(server, config, tls);
+        ServerConnector connector = JettySetup.connector(server, config, certificates.http());
         ConnectionCount connections = new ConnectionCount(limits.maxConnections());
         connector.addBean(connections);
         server.addConnector(connector);
@@ -165,6 +161,7 @@ final class ServerAssembly {
         routes.addAll(Routes.cluster(new ClusterEndpoints(cluster)));
         routes.addAll(Routes.lease(new LeaseEndpoints(leases)));
         routes.addAll(Routes.tokens(tokens));
+        routes.addAll(Routes.access(exchange -> exchange.answerJson(200, certificates.inUse(node.nodeId()))));
         routes.addAll(Routes.drain(drain));
         BackupEndpoint backup = new BackupEndpoint(node, metrics.backups());
         parts.add(backup);
@@ -182,12 +179,14 @@ final class ServerAssembly {
     /** The node's own, and what an operator should know though the node is well. */
     private HealthResponse health() {
         HealthResponse own = node.health();
-        Optional<Problem> problem = audit == null ? Optional.empty() : audit.problem();
-        if (problem.isEmpty()) {
+        List<Problem> problems = new ArrayList<>(own.problems());
+        if (audit != null) {
+            audit.problem().ifPresent(problems::add);
+        }
+        problems.addAll(certificates.problems());
+        if (problems.size() == own.problems().size()) {
             return own;
         }
-        List<Problem> problems = new ArrayList<>(own.problems());
-        problems.add(problem.get());
         String status = own.status().equals("healthy") ? "degraded" : own.status();
         return HealthResponse.of(status, own.nodeId(), problems, own.votes());
     }
@@ -202,21 +201,10 @@ final class ServerAssembly {
                 table.routes());
     }
 
-    private void registerGauges() throws IOException {
+    private void registerGauges() {
         NodeGauges.register(metrics, node, cluster, !config.cache().ttl().isZero());
         metrics.gauge(MetricsCatalogue.TOKEN_EXPIRY, tokens::firstExpirySeconds);
-        Set<Path> certificates = new TreeSet<>();
-        if (config.tls().enabled()) {
-            config.tls().certificate().ifPresent(certificates::add);
-        }
-        if (config.raft().enabled() && config.raft().tls().enabled()) {
-            config.raft().tls().certificate().ifPresent(certificates::add);
-        }
-        for (Path file : certificates) {
-            long end =
-                    PemFiles.certificates(file).get(0).getNotAfter().toInstant().getEpochSecond();
-            metrics.gauge(MetricsCatalogue.TLS_NOT_AFTER, () -> end, file.toString());
-        }
+        certificates.register(metrics);
     }
 
     private static ScheduledThreadPoolExecutor timer() {

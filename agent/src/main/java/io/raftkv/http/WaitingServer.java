@@ -10,6 +10,7 @@ import io.raftkv.http.ServerContext.RequestIds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
@@ -29,20 +30,22 @@ public final class WaitingServer implements AutoCloseable {
     private static final String RETRY_AFTER_SECONDS = "1";
 
     private final AgentConfig config;
+    private final Optional<TlsSetup> tls;
     private final RequestIds requestIds = new RequestIds();
     private volatile HealthResponse saying;
     private Server server;
 
     /** Listens only once there is something to say. */
-    public WaitingServer(AgentConfig config) {
+    public WaitingServer(AgentConfig config, Optional<TlsSetup> tls) {
         this.config = config;
+        this.tls = tls;
     }
 
     /**
      * From now on this is the answer.
      *
      * @param status one word
-     * @throws IOException if the port cannot be bound or the TLS set-up is not usable
+     * @throws IOException if the port cannot be bound
      * @throws InterruptedException if the process is to end
      */
     public void say(String status, String reason) throws IOException, InterruptedException {
@@ -57,7 +60,6 @@ public final class WaitingServer implements AutoCloseable {
         QueuedThreadPool pool = JettySetup.threadPool();
         Server created = new Server(pool);
         try {
-            TlsSetup tls = config.tls().enabled() ? TlsSetup.load(config.tls()) : null;
             created.addConnector(JettySetup.connector(created, config, tls));
             created.setHandler(new Answers());
             created.setStopTimeout(0);

@@ -13,6 +13,7 @@ import io.raftkv.disk.Disk.ForceFailedException;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.http.HttpServer;
 import io.raftkv.http.HttpServer.Services;
+import io.raftkv.http.PortCertificates;
 import io.raftkv.http.TlsSetup;
 import io.raftkv.http.UnconfiguredTls;
 import io.raftkv.http.WaitingServer;
@@ -56,12 +57,19 @@ final class Agent {
     private static final Logger log = LoggerFactory.getLogger(Agent.class);
     private static final int ROCKS_BACKGROUND_JOBS = 2;
 
+    private final PortCertificates certificates;
     private final HttpClient client;
     private final PreparedNode prepared;
     private final RunningNode node;
     private final HttpServer http;
 
-    private Agent(HttpClient client, PreparedNode prepared, RunningNode node, HttpServer http) {
+    private Agent(
+            PortCertificates certificates,
+            HttpClient client,
+            PreparedNode prepared,
+            RunningNode node,
+            HttpServer http) {
+        this.certificates = certificates;
         this.client = client;
         this.prepared = prepared;
         this.node = node;
@@ -80,13 +88,15 @@ final class Agent {
             throws StartRefusedException, IOException, InterruptedException {
         AgentConfig config = loaded.config();
         Disk disk = new LocalDisk();
-        HttpClient client = startedClient(config.tls());
+        PortCertificates certificates = PortCertificates.watch(config);
+        HttpClient client = startedClient(certificates.http());
         Optional<String> token = config.auth().clusterToken().map(Secret::value);
         ClusterContacts contacts = throwaway ? ClusterContacts.NOBODY : new HttpClusterContacts(client, token);
         WalFigures walFigures = new WalFigures();
         Metrics metrics = Metrics.create();
 
-        PreparedNode prepared = prepared(config, disk, contacts, build, new MeteredWal(walFigures, metrics.wal()));
+        PreparedNode prepared =
+                prepared(config, certificates, disk, contacts, build, new MeteredWal(walFigures, metrics.wal()));
         if (prepared.wal().tornBytes() > 0) {
             metrics.wal().tornTailCut();
         }
@@ -111,11 +121,17 @@ final class Agent {
                 prepared.membersOnDisk());
 
         RunningNode node = RunningNode.start(
-                parts, JraftEngine::start, contacts, new MeteredNode(metrics), version(self, build), fatal);
+                parts,
+                options -> JraftEngine.start(options, certificates.members()),
+                contacts,
+                new MeteredNode(metrics),
+                version(self, build),
+                fatal);
         HttpServer http = HttpServer.start(
                 loaded,
                 new Services(node.keyValues(), node.cluster(), node.leases(), node.tokens(), node.status()),
                 authenticator(config, node.access()),
+                certificates,
                 metrics);
         log.info(
                 "agent started node_id={} http_port={} raft_address={} cluster={} epoch={} version={} engine={}",
@@ -131,7 +147,7 @@ final class Agent {
                     "this node serves nobody reason=\"{}\"",
                     String.join("; ", node.status().health().reasons()));
         }
-        return new Agent(client, prepared, node, http);
+        return new Agent(certificates, client, prepared, node, http);
     }
 
     /**
@@ -145,6 +161,7 @@ final class Agent {
         http.close();
         node.finalSnapshot(limit.minusNanos(System.nanoTime() - begun));
         node.close();
+        certificates.close();
         try {
             client.stop();
             prepared.lock().close();
@@ -154,9 +171,14 @@ final class Agent {
     }
 
     private static PreparedNode prepared(
-            AgentConfig config, Disk disk, ClusterContacts contacts, BuildInfo build, WalListener walListener)
+            AgentConfig config,
+            PortCertificates certificates,
+            Disk disk,
+            ClusterContacts contacts,
+            BuildInfo build,
+            WalListener walListener)
             throws StartRefusedException, IOException, InterruptedException {
-        try (WaitingServer port = new WaitingServer(config)) {
+        try (WaitingServer port = new WaitingServer(config, certificates.http())) {
             return NodeStart.prepare(
                     config,
                     disk,
@@ -170,9 +192,9 @@ final class Agent {
     /**
      * The client for hellos and joins. Over TLS it uses the certificates of {@code tls.*}, like forwarded requests do.
      */
-    static HttpClient startedClient(AgentConfig.Tls tls) throws IOException {
+    static HttpClient startedClient(Optional<TlsSetup> tls) throws IOException {
         ClientConnector connector = new ClientConnector();
-        connector.setSslContextFactory(tls.enabled() ? TlsSetup.load(tls).client() : new UnconfiguredTls());
+        connector.setSslContextFactory(tls.map(TlsSetup::client).orElseGet(UnconfiguredTls::new));
         HttpClient client = new HttpClient(new HttpClientTransportOverHTTP(connector));
         client.setFollowRedirects(false);
         client.setUserAgentField(null);

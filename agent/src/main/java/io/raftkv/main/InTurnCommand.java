@@ -7,6 +7,7 @@ import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ConfigLoader;
 import io.raftkv.config.ConfigLoader.ConfigSources;
 import io.raftkv.config.InvalidConfigException;
+import io.raftkv.http.TlsSetup;
 import io.raftkv.turn.Agents;
 import io.raftkv.turn.RestartInTurn;
 import java.io.IOException;
@@ -89,7 +90,8 @@ final class InTurnCommand implements Callable<Integer> {
         String node = config.raft().nodeId();
         Optional<Jwts> jwts = config.auth().enabled() ? Optional.of(Agent.jwts(config)) : Optional.empty();
         Agents agents = new Agents(
-                Agent.startedClient(config.tls()), () -> jwts.map(signer -> signer.sign(node, Role.ADMIN, TOKEN_LIFE)));
+                Agent.startedClient(TlsSetup.of(config.tls())),
+                () -> jwts.map(signer -> signer.sign(node, Role.ADMIN, TOKEN_LIFE)));
         return new RestartInTurn(node, config.server().advertiseHttp(), agents, wait, this::say).run(restart);
     }
 

@@ -9,7 +9,6 @@ import io.raftkv.node.start.IdentityFile;
 import io.raftkv.raft.EngineOptions;
 import io.raftkv.raft.EngineOptions.BindAddress;
 import io.raftkv.raft.EngineOptions.EngineListener;
-import io.raftkv.raft.EngineOptions.RaftTls;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.Proposer.ProposerOptions;
@@ -49,22 +48,12 @@ public record NodeOptions(AgentConfig config) {
                 Math.max(config.limits().maxRequestSizeBytes(), config.wal().batchBytes())
                         + config.limits().maxKeySizeBytes(),
                 raft.snapshotBandwidthBytes(),
-                tls(raft.tls()),
                 parts.wal(),
                 new EngineOptions.Compaction(
                         config.wal().compactionEnabled(), config.wal().compactionMargin()),
                 state,
                 reached,
                 listener);
-    }
-
-    private static Optional<RaftTls> tls(AgentConfig.Tls tls) {
-        return tls.enabled()
-                ? Optional.of(new RaftTls(
-                        tls.certificate().orElseThrow(),
-                        tls.key().orElseThrow(),
-                        tls.ca().orElseThrow()))
-                : Optional.empty();
     }
 
     ProposerOptions proposer() {

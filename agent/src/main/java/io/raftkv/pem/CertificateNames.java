@@ -8,6 +8,8 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
@@ -18,6 +20,12 @@ public record CertificateNames(List<String> names) {
     private static final int DNS_NAME = 2;
 
     private static final int IP_ADDRESS = 7;
+
+    private static final String LABEL = "[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?";
+    private static final Pattern NAME =
+            Pattern.compile("(?=.{1,253}$)(?![0-9.]+$)(\\*\\.)?(" + LABEL + "\\.)*" + LABEL);
+    private static final String OCTET = "(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])";
+    private static final Pattern IPV4 = Pattern.compile("(" + OCTET + "\\.){3}" + OCTET);
 
     public CertificateNames {
         names = List.copyOf(names);
@@ -44,6 +52,45 @@ public record CertificateNames(List<String> names) {
             throw new IOException("the names in the certificate cannot be read: " + e.getMessage(), e);
         }
         return new CertificateNames(names);
+    }
+
+    /** The alternative names that are not addresses. */
+    static List<String> dnsNames(X509Certificate certificate) throws CertificateParsingException {
+        Collection<List<?>> alternatives = certificate.getSubjectAlternativeNames();
+        return alternatives == null
+                ? List.of()
+                : alternatives.stream()
+                        .filter(each -> each.get(0).equals(DNS_NAME))
+                        .map(each -> each.get(1).toString())
+                        .toList();
+    }
+
+    /** Who signed it, for people: without the {@code CN=} where that is all. */
+    public static String issuer(X509Certificate certificate) {
+        return certificate.getIssuerX500Principal().getName().replaceFirst("^CN=([^=]*)$", "$1");
+    }
+
+    /** Whether a certificate can have this as the name of a host, perhaps with {@code *} as its first label. */
+    public static boolean isDnsName(String text) {
+        return NAME.matcher(text).matches();
+    }
+
+    /** Whether it is such a name, or an address. */
+    public static boolean isHost(String text) {
+        return isDnsName(text) || address(text).isPresent();
+    }
+
+    /** The address that a text spells out. No name server is asked. */
+    public static Optional<InetAddress> address(String text) {
+        if (!IPV4.matcher(text).matches() && !text.contains(":")) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(
+                    InetAddress.getByName(text.contains(":") && !text.startsWith("[") ? "[" + text + "]" : text));
+        } catch (UnknownHostException | IllegalArgumentException none) {
+            return Optional.empty();
+        }
     }
 
     /** @param host a name or an address, as in a URL */

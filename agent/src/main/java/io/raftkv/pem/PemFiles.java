@@ -1,5 +1,7 @@
 package io.raftkv.pem;
 
+import io.raftkv.check.Check.InvariantViolation;
+import io.raftkv.check.Sha256;
 import io.raftkv.disk.TextFile;
 import io.raftkv.disk.TextFile.EncodingException;
 import java.io.ByteArrayInputStream;
@@ -29,7 +31,7 @@ public final class PemFiles {
     private static final List<String> CERTIFICATES = List.of("CERTIFICATE", "X509 CERTIFICATE", "PKCS7");
     private static final String ENCRYPTED = "ENCRYPTED";
     private static final String CONVERT = "convert the key with openssl pkcs8 -topk8 -nocrypt";
-    private static final int DER_SEQUENCE = 0x30;
+    private static final int LINE_CHARS = 64;
     private static final List<String> KEY_ALGORITHMS = List.of("RSA", "EC", "Ed25519");
 
     private PemFiles() {}
@@ -42,7 +44,7 @@ public final class PemFiles {
     /** @param saved what the file holds, which may be on another machine */
     public static List<X509Certificate> certificates(Path file, byte[] saved) throws IOException {
         byte[] content = saved;
-        if (content.length > 0 && content[0] != DER_SEQUENCE) {
+        if (content.length > 0 && content[0] != Der.SEQUENCE) {
             StringBuilder blocks = new StringBuilder();
             for (Block block : blocks(file, content)) {
                 if (CERTIFICATES.contains(block.label())) {
@@ -89,6 +91,40 @@ public final class PemFiles {
             }
         }
         throw new IOException(file + " contains no private key (BEGIN PRIVATE KEY, PKCS #8); " + CONVERT);
+    }
+
+    /** @throws IOException if a block begins and does not end, which the methods above pass over */
+    static void requireWhole(Path file) throws IOException {
+        String text = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
+        if (BLOCK.matcher(text).replaceAll("").contains("-----BEGIN")) {
+            throw new IOException(file + " is not complete: a block in it has no END line");
+        }
+    }
+
+    public static String text(X509Certificate certificate) {
+        return text("CERTIFICATE", encoded(certificate));
+    }
+
+    public static String text(PrivateKey key) {
+        return text("PRIVATE KEY", key.getEncoded());
+    }
+
+    /** The SHA-256 of a certificate, as {@code openssl x509 -fingerprint -sha256} computes it. */
+    public static String fingerprint(X509Certificate certificate) {
+        return Sha256.of(encoded(certificate));
+    }
+
+    private static String text(String label, byte[] content) {
+        String body = Base64.getMimeEncoder(LINE_CHARS, new byte[] {'\n'}).encodeToString(content);
+        return "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n";
+    }
+
+    private static byte[] encoded(X509Certificate certificate) {
+        try {
+            return certificate.getEncoded();
+        } catch (GeneralSecurityException e) {
+            throw new InvariantViolation("a certificate that was read has its bytes", e);
+        }
     }
 
     /** Whether a certificate was made for this key. */

@@ -1,13 +1,10 @@
 package io.raftkv.pem;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
 /** Private keys of the older forms, put into PKCS #8 (RFC 5208), the only form that the JDK reads. */
 final class Pkcs8 {
-    private static final int OCTET_STRING = 0x04;
-    private static final int SEQUENCE = 0x30;
     private static final int EC_PARAMETERS = 0xA0;
     private static final byte[] VERSION = HexFormat.of().parseHex("020100");
     private static final byte[] RSA = HexFormat.of().parseHex("300d06092a864886f70d0101010500");
@@ -17,7 +14,7 @@ final class Pkcs8 {
 
     /** @param key RSAPrivateKey of PKCS #1 (RFC 8017) */
     static byte[] ofRsa(byte[] key) {
-        return der(SEQUENCE, VERSION, RSA, der(OCTET_STRING, key));
+        return Der.sequence(VERSION, RSA, Der.octets(key));
     }
 
     /**
@@ -25,11 +22,11 @@ final class Pkcs8 {
      * @throws IllegalArgumentException if it is damaged or does not name its curve
      */
     static byte[] ofEc(byte[] key) {
-        return der(SEQUENCE, VERSION, der(SEQUENCE, EC, curve(key)), der(OCTET_STRING, key));
+        return Der.sequence(VERSION, Der.sequence(EC, curve(key)), Der.octets(key));
     }
 
     private static byte[] curve(byte[] key) {
-        ByteBuffer elements = ByteBuffer.wrap(element(ByteBuffer.wrap(key), SEQUENCE));
+        ByteBuffer elements = ByteBuffer.wrap(element(ByteBuffer.wrap(key), Der.SEQUENCE));
         while (elements.hasRemaining()) {
             int tag = elements.get(elements.position()) & 0xFF;
             byte[] value = element(elements, tag);
@@ -58,25 +55,5 @@ final class Pkcs8 {
         byte[] value = new byte[length];
         in.get(value);
         return value;
-    }
-
-    private static byte[] der(int tag, byte[]... parts) {
-        ByteArrayOutputStream value = new ByteArrayOutputStream();
-        for (byte[] part : parts) {
-            value.writeBytes(part);
-        }
-        int length = value.size();
-        ByteArrayOutputStream element = new ByteArrayOutputStream();
-        element.write(tag);
-        if (length >= 0x80) {
-            int bytes = length < 0x100 ? 1 : length < 0x10000 ? 2 : 3;
-            element.write(0x80 | bytes);
-            for (int i = bytes - 1; i > 0; i--) {
-                element.write(length >> (8 * i));
-            }
-        }
-        element.write(length);
-        element.writeBytes(value.toByteArray());
-        return element.toByteArray();
     }
 }

@@ -4,7 +4,6 @@ import io.raftkv.check.Check;
 import io.raftkv.disk.Disk;
 import io.raftkv.raft.EngineOptions.BindAddress;
 import io.raftkv.raft.EngineOptions.EngineListener;
-import io.raftkv.raft.EngineOptions.RaftTls;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.store.Changes;
 import io.raftkv.store.StateHeader;
@@ -45,7 +44,6 @@ public record EngineOptions(
         Duration electionTimeout,
         long entryBytesMax,
         long snapshotBandwidthBytes,
-        Optional<RaftTls> tls,
         RecoveredWal wal,
         Compaction compaction,
         ReplicatedState state,
@@ -77,16 +75,6 @@ public record EngineOptions(
             Check.argument(port > 0 && port < 65536, "port out of range: %s", port);
         }
     }
-
-    /**
-     * Mutual TLS between members: both sides present a certificate that the authority signed. The Raft port checks no
-     * host names, so the authority must sign members of this cluster only.
-     *
-     * @param certificate PEM, the node's certificate and its chain
-     * @param key PEM, PKCS #8, unencrypted
-     * @param authority PEM, the certificates that sign members
-     */
-    public record RaftTls(Path certificate, Path key, Path authority) {}
 
     /**
      * Events that the engine reports to the node. Called on engine threads, the first three on the apply thread: be

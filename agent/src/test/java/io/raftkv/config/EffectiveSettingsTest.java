@@ -87,6 +87,7 @@ final class EffectiveSettingsTest {
                         "raft.tls.certificate",
                         "raft.tls.key",
                         "raft.tls.ca",
+                        "raft.tls.peer_name",
                         "auth.jwt_secret",
                         "auth.jwt_secret_also",
                         "auth.jwt_audience",

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.config.ConfigLoader.ConfigSources;
+import io.raftkv.config.ConfigLoader.LoadedConfig;
+import io.raftkv.pem.TestAuthority;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -58,6 +60,29 @@ class RefusedStartTest {
     }
 
     @Test
+    void shouldRefuseAMemberWithoutTheNameOfMembersAndWarnWhileThereIsNone() throws Exception {
+        TestAuthority authority = TestAuthority.named("shared");
+        Path ca = TestAuthority.put(directory.resolve("shared.pem"), authority.pem());
+        TestAuthority.put(directory.resolve("member.pem"), authority.member().pem());
+        flags.putAll(Map.of("raft.enabled", "true", "raft.advertise_addr", "127.0.0.1:7000"));
+        flags.put("raft.tls.peer_name", "member.raftkv");
+        assertProblem("raft.tls.peer_name: is set, but raft.tls.enabled is false");
+        flags.putAll(Map.of("raft.tls.ca", ca.toString(), "tls.ca", ca.toString(), "tls.client_auth", "true"));
+        tls("raft.tls", "member.pem", "member.pem");
+        tls("tls", "member.pem", "member.pem");
+        assertThat(load().warnings()).noneMatch(warning -> warning.contains("act as a member"));
+
+        flags.put("raft.advertise_addr", "127.0.0.2:7000");
+        assertProblem("member.pem lacks the name 127.0.0.2");
+        flags.put("raft.tls.peer_name", "*.db.corp");
+        assertProblem("member.pem lacks the name *.db.corp");
+        flags.put("raft.tls.peer_name", "CN=member");
+        assertProblem("raft.tls.peer_name: must be a DNS name");
+        flags.remove("raft.tls.peer_name");
+        assertThat(load().warnings()).anyMatch(warning -> warning.contains("Set raft.tls.peer_name"));
+    }
+
+    @Test
     void shouldRefuseADataDirectoryBelowAFile() {
         flags.put("storage.data_dir", directory.resolve("node.pem/data").toString());
         assertProblem("storage.data_dir: " + directory.resolve("node.pem") + " is a file, not a directory");
@@ -84,8 +109,8 @@ class RefusedStartTest {
         flags.put(section + ".key", directory.resolve(key).toString());
     }
 
-    private void load() throws InvalidConfigException {
-        ConfigLoader.load(new ConfigSources(flags, Map.of(), Optional.empty()), new TestHost());
+    private LoadedConfig load() throws InvalidConfigException {
+        return ConfigLoader.load(new ConfigSources(flags, Map.of(), Optional.empty()), new TestHost());
     }
 
     private void assertProblem(String fragment) {

@@ -87,6 +87,7 @@ final class ApiDocumentTest {
         routes.addAll(Routes.cluster(new ClusterEndpoints(null)));
         routes.addAll(Routes.lease(new LeaseEndpoints(null)));
         routes.addAll(Routes.tokens(new TokenEndpoints(null)));
+        routes.addAll(Routes.access(exchange -> {}));
         routes.addAll(Routes.audit(new AuditEndpoint("", null)));
         routes.addAll(Routes.drain(new DrainEndpoints(null, null, null, null)));
         routes.addAll(Routes.backup(new BackupEndpoint(null, null)));

@@ -33,11 +33,17 @@ final class TestServer implements AutoCloseable {
     boolean publicStats = true;
 
     Duration idleTimeout = Duration.ofSeconds(20);
+    private PortCertificates certificates;
     private HttpServer server;
 
     TestServer start() throws IOException {
+        certificates = PortCertificates.watch(config());
         server = HttpServer.start(
-                loaded(), new HttpServer.Services(kv, cluster, leases, tokens, node), authenticator, metrics);
+                loaded(),
+                new HttpServer.Services(kv, cluster, leases, tokens, node),
+                authenticator,
+                certificates,
+                metrics);
         return this;
     }
 
@@ -59,7 +65,16 @@ final class TestServer implements AutoCloseable {
                 new AgentConfig.Wal(true, 100, Duration.ofMillis(10), 1 << 20, 64 << 20, true, 100),
                 new AgentConfig.Cache(true, 10_000, Duration.ZERO, 64 << 20),
                 new AgentConfig.Raft(
-                        false, "node1", any, "127.0.0.1:7000", List.of(), false, 0, Duration.ofSeconds(1), tls),
+                        false,
+                        "node1",
+                        any,
+                        "127.0.0.1:7000",
+                        List.of(),
+                        false,
+                        0,
+                        Duration.ofSeconds(1),
+                        tls,
+                        Optional.empty()),
                 new AgentConfig.Auth(
                         authenticator.enabled(),
                         List.of(),
@@ -104,6 +119,7 @@ final class TestServer implements AutoCloseable {
     public void close() {
         if (server != null) {
             server.close();
+            certificates.close();
         }
     }
 }

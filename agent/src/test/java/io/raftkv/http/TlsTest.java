@@ -82,7 +82,7 @@ final class TlsTest {
         try (TestServer server = new TestServer()) {
             server.tls = tls("ec.pem", "ec.key", null, false);
             server.start();
-            assertThat(TlsSetup.load(server.tls)).isNotNull();
+            assertThat(TlsSetup.of(server.tls)).isPresent();
         }
     }
 

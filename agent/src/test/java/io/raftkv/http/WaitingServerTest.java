@@ -25,7 +25,7 @@ final class WaitingServerTest {
     @Test
     void shouldSayWhatItWaitsForAndServeNothingElse() throws Exception {
         int port = FreePorts.next();
-        try (WaitingServer server = new WaitingServer(config(port))) {
+        try (WaitingServer server = new WaitingServer(config(port), Optional.empty())) {
             assertThatThrownBy(() -> RawClient.connect(port)).isInstanceOf(IOException.class);
             server.say("joining", "asks node1");
             server.say("joining", "node1 answered 503");

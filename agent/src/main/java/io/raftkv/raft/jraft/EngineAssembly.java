@@ -59,7 +59,11 @@ final class EngineAssembly {
     }
 
     static NodeOptions nodeOptions(
-            EngineOptions options, JraftLogStorage log, JraftTermStorage term, JraftStateMachine stateMachine) {
+            EngineOptions options,
+            JraftLogStorage log,
+            JraftTermStorage term,
+            JraftStateMachine stateMachine,
+            Optional<MemberTls> tls) {
         int electionTimeoutMillis = Math.toIntExact(options.electionTimeout().toMillis());
         NodeOptions node = new NodeOptions();
         node.setInitialConf(Peers.toEngine(options.initialMembership()));
@@ -88,7 +92,7 @@ final class EngineAssembly {
         node.setSharedVoteTimer(true);
         node.setSharedStepDownTimer(true);
         node.setSharedSnapshotTimer(true);
-        node.setServiceFactory(new OwnServices(log, term, options.reached()));
+        node.setServiceFactory(new OwnServices(log, term, options.reached(), tls));
         tune(node.getRaftOptions(), electionTimeoutMillis);
         node.getRaftOptions()
                 .setMaxReplicatorInflightMsgs(unansweredMessages(
@@ -136,16 +140,26 @@ final class EngineAssembly {
         raft.setOpenStatistics(false);
     }
 
-    /** What the engine asks us for: storages for log and term, and what we know of its voters. */
+    /** What the engine asks us for: storages for log and term, what we know of its voters, and how to call them. */
     static final class OwnServices extends DefaultJRaftServiceFactory {
         private final JraftLogStorage log;
         private final JraftTermStorage term;
         private final ToLongFunction<PeerAddress> reached;
+        private final Optional<MemberTls> tls;
 
-        OwnServices(JraftLogStorage log, JraftTermStorage term, ToLongFunction<PeerAddress> reached) {
+        OwnServices(
+                JraftLogStorage log,
+                JraftTermStorage term,
+                ToLongFunction<PeerAddress> reached,
+                Optional<MemberTls> tls) {
             this.log = log;
             this.term = term;
             this.reached = reached;
+            this.tls = tls;
+        }
+
+        Optional<MemberTls> tls() {
+            return tls;
         }
 
         /** See {@link EngineOptions}. */

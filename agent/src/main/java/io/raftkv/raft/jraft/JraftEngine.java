@@ -14,6 +14,8 @@ import com.alipay.sofa.jraft.rpc.impl.AbstractClientService;
 import com.alipay.sofa.jraft.storage.LogManager;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandGroup;
+import io.raftkv.disk.AtomicFile;
+import io.raftkv.pem.WatchedFiles;
 import io.raftkv.raft.EngineOptions;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
@@ -128,12 +130,13 @@ public final class JraftEngine implements RaftEngine {
     /**
      * Starts the engine: it reads its files, applies what is committed, listens, and may lead at once when alone.
      *
+     * @param credentials for mutual TLS with the other members; empty for none
      * @throws IOException if the port cannot be bound, or log, snapshot and vote on disk do not fit together
      */
-    public static RaftEngine start(EngineOptions options) throws IOException {
+    public static RaftEngine start(EngineOptions options, Optional<WatchedFiles> credentials) throws IOException {
         JraftEngine engine = new JraftEngine(options);
         try {
-            engine.begin();
+            engine.begin(credentials.map(MemberTls::new));
             return engine;
         } catch (IOException | RuntimeException e) {
             engine.close();
@@ -141,21 +144,22 @@ public final class JraftEngine implements RaftEngine {
         }
     }
 
-    private void begin() throws IOException {
+    private void begin(Optional<MemberTls> tls) throws IOException {
         term.load();
         Optional<SnapshotMeta> snapshot = new JraftFiles(options.disk(), options.raftDirectory()).placed();
         EngineAssembly.checkFit(options.wal().wal(), snapshot);
-        if (options.tls().isPresent()) {
-            PeerTls.enable(
-                    options.disk(), options.raftDirectory(), options.tls().get());
+        if (tls.isPresent()) {
+            // Versions 1.0 and 1.1 kept a copy of the private key there.
+            new AtomicFile(options.disk(), options.raftDirectory().resolve("tls.p12")).delete();
+            tls.get().rehearse();
         }
         RpcServer port = options.bind().isPresent()
-                ? RaftPort.open(options.bind().get(), threads, this::lastEntry, grantedNanos)
+                ? RaftPort.open(options.bind().get(), tls, threads, this::lastEntry, grantedNanos)
                 : null;
         String groupId = EngineAssembly.groupId(options);
         PeerId self = Peers.toEngine(options.self());
-        service =
-                new RaftGroupService(groupId, self, EngineAssembly.nodeOptions(options, log, term, stateMachine), port);
+        service = new RaftGroupService(
+                groupId, self, EngineAssembly.nodeOptions(options, log, term, stateMachine, tls), port);
         try {
             node = (NodeImpl) service.start(false);
         } catch (IllegalStateException e) {

@@ -1,15 +1,19 @@
 package io.raftkv.raft.jraft;
 
-import com.alipay.remoting.ExtendedNettyChannelHandler;
 import com.alipay.remoting.config.BoltClientOption;
 import com.alipay.remoting.rpc.RpcClient;
+import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.option.RpcOptions;
 import com.alipay.sofa.jraft.rpc.impl.BoltRaftRpcFactory;
 import com.alipay.sofa.jraft.util.SPI;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerAdapter;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.epoll.EpollChannelOption;
+import io.raftkv.raft.jraft.EngineAssembly.OwnServices;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * How a member connects to the others. If data is not acknowledged for some seconds, the connection is closed and
@@ -28,22 +32,28 @@ public final class PeerConnections extends BoltRaftRpcFactory {
     public com.alipay.sofa.jraft.rpc.RpcClient createRpcClient(
             ConfigHelper<com.alipay.sofa.jraft.rpc.RpcClient> helper) {
         RpcClient bolt = new RpcClient();
-        bolt.option(BoltClientOption.EXTENDED_NETTY_CHANNEL_HANDLER, new ExtendedNettyChannelHandler() {
-            @Override
-            public List<ChannelHandler> frontChannelHandlers() {
-                return List.of(new UserTimeout());
-            }
-
-            @Override
-            public List<ChannelHandler> backChannelHandlers() {
-                return List.of();
-            }
-        });
+        bolt.option(
+                BoltClientOption.EXTENDED_NETTY_CHANNEL_HANDLER, MemberTls.inFront(() -> List.of(new UserTimeout())));
         DialingClient client = new DialingClient(bolt);
         if (helper != null) {
             helper.config(client);
         }
         return client;
+    }
+
+    /** The engine applies this to a member's client before it makes the first connection; its own is none. */
+    @Override
+    public ConfigHelper<com.alipay.sofa.jraft.rpc.RpcClient> defaultJRaftClientConfigHelper(RpcOptions options) {
+        // With other options this fails, and does not connect without TLS.
+        Optional<MemberTls> tls = ((OwnServices) ((NodeOptions) options).getServiceFactory()).tls();
+        return client -> tls.ifPresent(members -> ((DialingClient) client)
+                .getRpcClient()
+                .option(BoltClientOption.EXTENDED_NETTY_CHANNEL_HANDLER, MemberTls.inFront(() -> secured(members))));
+    }
+
+    private static List<ChannelHandler> secured(MemberTls tls) {
+        return Stream.concat(Stream.of(new UserTimeout()), tls.calling().stream())
+                .toList();
     }
 
     /** Without epoll, this option is unknown, and connections wait as long as TCP does. */

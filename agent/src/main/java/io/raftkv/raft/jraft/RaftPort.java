@@ -1,5 +1,6 @@
 package io.raftkv.raft.jraft;
 
+import com.alipay.remoting.config.BoltServerOption;
 import com.alipay.remoting.rpc.RpcServer;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.rpc.ProtobufMsgFactory;
@@ -12,6 +13,7 @@ import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import io.raftkv.raft.EngineOptions.BindAddress;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -39,11 +41,18 @@ final class RaftPort {
      * @throws IOException if the address cannot be bound
      */
     static BoltRpcServer open(
-            BindAddress bind, EngineThreads threads, Supplier<LogId> lastEntry, AtomicLong grantedNanos)
+            BindAddress bind,
+            Optional<MemberTls> tls,
+            EngineThreads threads,
+            Supplier<LogId> lastEntry,
+            AtomicLong grantedNanos)
             throws IOException {
         Executor executor = threads.requests();
         String host = bind.host().isEmpty() ? ANY_INTERFACE : bind.host();
-        BoltRpcServer server = new BoltRpcServer(new RpcServer(host, bind.port(), true));
+        RpcServer transport = new RpcServer(host, bind.port(), true);
+        tls.ifPresent(members -> transport.option(
+                BoltServerOption.EXTENDED_NETTY_CHANNEL_HANDLER, MemberTls.inFront(members::accepting)));
+        BoltRpcServer server = new BoltRpcServer(transport);
         server.registerProcessor(new AppendEntriesProcessor(threads.entries()));
         server.registerProcessor(new GetFileRequestProcessor(executor));
         server.registerProcessor(new InstallSnapshotRequestProcessor(threads.installs()));

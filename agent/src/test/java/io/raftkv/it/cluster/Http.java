@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -33,16 +34,22 @@ public final class Http {
 
     /** From now on {@code https} URLs are answered by whom this authority signed. */
     public static void trust(Path authority) {
+        encrypted = client().sslContext(trusting(authority)).build();
+    }
+
+    /** Trusts all in this file, and shows no certificate. */
+    public static SSLContext trusting(Path authority) {
         try (InputStream in = Files.newInputStream(authority)) {
             KeyStore trusted = KeyStore.getInstance("PKCS12");
             trusted.load(null, new char[0]);
-            trusted.setCertificateEntry(
-                    "ca", CertificateFactory.getInstance("X.509").generateCertificate(in));
+            for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+                trusted.setCertificateEntry("ca-" + trusted.size(), each);
+            }
             TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
             factory.init(trusted);
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(null, factory.getTrustManagers(), null);
-            encrypted = client().sslContext(context).build();
+            return context;
         } catch (IOException | GeneralSecurityException e) {
             throw new IllegalArgumentException(authority + " is no authority", e);
         }

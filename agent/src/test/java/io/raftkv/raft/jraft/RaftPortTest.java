@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.alipay.remoting.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.CliRequests.RemovePeerRequest;
-import io.raftkv.disk.LocalDisk;
-import io.raftkv.raft.EngineOptions.RaftTls;
+import io.raftkv.pem.PortFiles;
+import io.raftkv.pem.WatchedFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -15,18 +15,17 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,11 +36,6 @@ final class RaftPortTest {
 
     @TempDir
     Path directory;
-
-    @AfterEach
-    void forgetTls() {
-        PeerTls.disable();
-    }
 
     @Test
     void shouldCloseOnGarbageAndChangeNothing() throws Exception {
@@ -144,7 +138,7 @@ final class RaftPortTest {
     @Test
     void shouldReplicateOverMutualTlsAndTurnAwayWhoHasNoCertificate() throws Exception {
         Path authority = authority("authority");
-        RaftTls tls = certificate("node", authority);
+        WatchedFiles tls = new WatchedFiles(certificate("node", authority));
         try (TestCluster cluster = new TestCluster(directory)) {
             TestMember founder = cluster.addMember();
             founder.tls(tls);
@@ -167,17 +161,23 @@ final class RaftPortTest {
 
     @Test
     void shouldRefuseCertificatesThatDoNotFit() throws Exception {
-        RaftTls right = certificate("node", authority("authority"));
-        RaftTls other = certificate("other", authority("another"));
-        Files.createDirectories(directory.resolve("raft"));
+        PortFiles right = certificate("node", authority("authority"));
+        PortFiles other = certificate("other", authority("another"));
 
-        assertRefused(new RaftTls(right.certificate(), other.key(), right.authority()), "does not belong to");
-        assertRefused(new RaftTls(right.certificate(), right.key(), other.authority()), "is not signed by");
-        assertRefused(new RaftTls(right.certificate(), right.certificate(), right.authority()), "PKCS #8");
+        assertRefused(
+                PortFiles.ofMembers(right.certificate(), other.key(), right.ca().get(), Optional.empty()),
+                "does not belong to");
+        assertRefused(
+                PortFiles.ofMembers(right.certificate(), right.key(), other.ca().get(), Optional.empty()),
+                "is not signed by");
+        assertRefused(
+                PortFiles.ofMembers(
+                        right.certificate(), right.certificate(), right.ca().get(), Optional.empty()),
+                "PKCS #8");
     }
 
-    private void assertRefused(RaftTls tls, String reason) {
-        assertThatThrownBy(() -> PeerTls.enable(new LocalDisk(), directory.resolve("raft"), tls))
+    private void assertRefused(PortFiles tls, String reason) {
+        assertThatThrownBy(() -> new WatchedFiles(tls))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(reason);
     }
@@ -265,7 +265,7 @@ final class RaftPortTest {
         return directory.resolve(name + ".pem");
     }
 
-    private RaftTls certificate(String name, Path authority) throws Exception {
+    private PortFiles certificate(String name, Path authority) throws Exception {
         String signer = authority.getFileName().toString().replace(".pem", "");
         openssl(
                 "req",
@@ -295,7 +295,8 @@ final class RaftPortTest {
                 "-CAcreateserial",
                 "-out",
                 name + ".pem");
-        return new RaftTls(directory.resolve(name + ".pem"), directory.resolve(name + ".key"), authority);
+        return PortFiles.ofMembers(
+                directory.resolve(name + ".pem"), directory.resolve(name + ".key"), authority, Optional.empty());
     }
 
     private void openssl(String... arguments) throws Exception {

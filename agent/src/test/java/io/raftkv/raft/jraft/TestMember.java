@@ -9,13 +9,13 @@ import io.raftkv.command.Space;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.node.StoredState;
+import io.raftkv.pem.WatchedFiles;
 import io.raftkv.raft.Await;
 import io.raftkv.raft.EngineFiles;
 import io.raftkv.raft.EngineFiles.TermAndVote;
 import io.raftkv.raft.EngineOptions;
 import io.raftkv.raft.EngineOptions.BindAddress;
 import io.raftkv.raft.EngineOptions.EngineListener;
-import io.raftkv.raft.EngineOptions.RaftTls;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.RaftEngine;
@@ -60,7 +60,7 @@ final class TestMember implements EngineListener {
     private final List<SnapshotManifest> installed = new ArrayList<>();
     private final AtomicReference<Throwable> fatal = new AtomicReference<>();
 
-    private Optional<RaftTls> tls = Optional.empty();
+    private Optional<WatchedFiles> tls = Optional.empty();
     private Duration electionTimeout = EngineOptions.DEFAULT_ELECTION_TIMEOUT;
     private DisposableState state;
     private SnapshotStore snapshots;
@@ -80,7 +80,7 @@ final class TestMember implements EngineListener {
         electionTimeout = timeout;
     }
 
-    void tls(RaftTls files) {
+    void tls(WatchedFiles files) {
         tls = Optional.of(files);
     }
 
@@ -168,24 +168,25 @@ final class TestMember implements EngineListener {
                 snapshots,
                 new SnapshotOrigin(clusterId, epoch, "test", TestMember::members),
                 SNAPSHOTS_KEPT);
-        engine = JraftEngine.start(new EngineOptions(
-                disk,
-                raftDirectory(),
-                clusterId,
-                epoch,
-                foundingIndex,
-                address,
-                Optional.of(new BindAddress("127.0.0.1", address.port())),
-                initial,
-                electionTimeout,
-                1 << 20,
-                0,
-                tls,
-                wal,
-                new EngineOptions.Compaction(true, MARGIN_ENTRIES),
-                replicated,
-                peer -> 0,
-                this));
+        engine = JraftEngine.start(
+                new EngineOptions(
+                        disk,
+                        raftDirectory(),
+                        clusterId,
+                        epoch,
+                        foundingIndex,
+                        address,
+                        Optional.of(new BindAddress("127.0.0.1", address.port())),
+                        initial,
+                        electionTimeout,
+                        1 << 20,
+                        0,
+                        wal,
+                        new EngineOptions.Compaction(true, MARGIN_ENTRIES),
+                        replicated,
+                        peer -> 0,
+                        this),
+                tls);
     }
 
     private SnapshotManifest founded(SnapshotManifest from, long epoch) {

@@ -1,0 +1,136 @@
+package io.raftkv.http;
+
+import io.raftkv.api.AccessResponse;
+import io.raftkv.api.AccessResponse.CertificateInUse;
+import io.raftkv.api.Problem;
+import io.raftkv.check.Daemon;
+import io.raftkv.config.AgentConfig;
+import io.raftkv.metrics.Metrics;
+import io.raftkv.metrics.MetricsCatalogue;
+import io.raftkv.pem.CertificateNames;
+import io.raftkv.pem.PemFiles;
+import io.raftkv.pem.PortFiles;
+import io.raftkv.pem.WatchedFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** The certificates of both ports: keeps them up to date, and tells operators about them. */
+public final class PortCertificates implements AutoCloseable {
+    private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+
+    private final Optional<TlsSetup> http;
+    private final Optional<WatchedFiles> members;
+    private final List<WatchedFiles> all;
+    /** Of its own, because a file system may hang. There is none without TLS. */
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(Daemon.named("certificates"));
+
+    private PortCertificates(Optional<TlsSetup> http, Optional<WatchedFiles> members) {
+        this.http = http;
+        this.members = members;
+        this.all = Stream.concat(http.map(TlsSetup::files).stream(), members.stream())
+                .toList();
+    }
+
+    /** @throws IOException if the files of a port cannot be used */
+    public static PortCertificates watch(AgentConfig config) throws IOException {
+        PortCertificates ports = new PortCertificates(TlsSetup.of(config.tls()), ofMembers(config.raft()));
+        long millis = LOOK_EVERY.toMillis();
+        for (WatchedFiles port : ports.all) {
+            ports.thread.scheduleWithFixedDelay(port::look, millis, millis, TimeUnit.MILLISECONDS);
+        }
+        return ports;
+    }
+
+    private static Optional<WatchedFiles> ofMembers(AgentConfig.Raft raft) throws IOException {
+        AgentConfig.Tls tls = raft.tls();
+        if (!raft.enabled() || !tls.enabled()) {
+            return Optional.empty();
+        }
+        return Optional.of(new WatchedFiles(PortFiles.ofMembers(
+                tls.certificate().orElseThrow(),
+                tls.key().orElseThrow(),
+                tls.ca().orElseThrow(),
+                raft.peerName())));
+    }
+
+    public Optional<TlsSetup> http() {
+        return http;
+    }
+
+    /** For the Raft port. */
+    public Optional<WatchedFiles> members() {
+        return members;
+    }
+
+    /** For {@code /health}. Ports that share their files have one problem. */
+    List<Problem> problems() {
+        return all.stream()
+                .flatMap(port -> port.problem().stream())
+                .distinct()
+                .map(reason -> new Problem(
+                        Problem.CERTIFICATE,
+                        "new files for TLS cannot be used, so the old ones stay in use: " + reason,
+                        "correct the files before this node is restarted; it reads them again by itself"))
+                .toList();
+    }
+
+    /** One series for each file. If only one of its ports has taken a new certificate, the earlier end counts. */
+    void register(Metrics metrics) {
+        for (Path file :
+                all.stream().map(port -> port.files().certificate()).distinct().toList()) {
+            metrics.gauge(MetricsCatalogue.TLS_NOT_AFTER, () -> firstEndSeconds(file), file.toString());
+        }
+    }
+
+    private long firstEndSeconds(Path file) {
+        return all.stream()
+                .filter(port -> port.files().certificate().equals(file))
+                .mapToLong(port ->
+                        port.current().certificate().getNotAfter().toInstant().getEpochSecond())
+                .min()
+                .orElseThrow();
+    }
+
+    AccessResponse inUse(String nodeId) {
+        return new AccessResponse(
+                nodeId, all.stream().map(PortCertificates::inUse).toList());
+    }
+
+    private static CertificateInUse inUse(WatchedFiles port) {
+        return described(port.port(), port.files().certificate(), port.current().certificate(), port.problem());
+    }
+
+    private static CertificateInUse described(
+            String port, Path file, X509Certificate certificate, Optional<String> problem) {
+        return new CertificateInUse(
+                port,
+                file.toString(),
+                PemFiles.fingerprint(certificate),
+                CertificateNames.issuer(certificate),
+                names(certificate),
+                certificate.getNotAfter().getTime(),
+                problem.orElse(null));
+    }
+
+    private static List<String> names(X509Certificate certificate) {
+        try {
+            return CertificateNames.of(certificate).names();
+        } catch (IOException unreadable) {
+            return List.of();
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}

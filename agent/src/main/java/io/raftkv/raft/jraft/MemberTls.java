@@ -1,0 +1,164 @@
+package io.raftkv.raft.jraft;
+
+import com.alipay.remoting.ExtendedNettyChannelHandler;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslHandler;
+import io.raftkv.pem.Credentials;
+import io.raftkv.pem.WatchedFiles;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Mutual TLS on the Raft port. The transport's own stays off: it wants the private key in a file of its own, for the whole
+ * process, and checks no names. These handlers stand before the transport's on each connection, and take the credentials
+ * that are current then. On the wire both are the same, so members of versions 1.0 and 1.1 notice nothing.
+ */
+final class MemberTls {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberTls.class);
+    /** Anybody can be refused as often as he likes, and a member calls ten times a second. */
+    private static final long BETWEEN_WARNINGS_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final int HANDSHAKE_TURNS = 3;
+
+    private final WatchedFiles files;
+    private final AtomicLong callerWarnedNanos = new AtomicLong(System.nanoTime() - BETWEEN_WARNINGS_NANOS);
+    private final AtomicLong calledWarnedNanos = new AtomicLong(System.nanoTime() - BETWEEN_WARNINGS_NANOS);
+
+    MemberTls(WatchedFiles files) {
+        this.files = files;
+    }
+
+    /** @param front made anew for each connection; the transport names them by their classes */
+    static ExtendedNettyChannelHandler inFront(Supplier<List<ChannelHandler>> front) {
+        return new ExtendedNettyChannelHandler() {
+            @Override
+            public List<ChannelHandler> frontChannelHandlers() {
+                return front.get();
+            }
+
+            @Override
+            public List<ChannelHandler> backChannelHandlers() {
+                return List.of();
+            }
+        };
+    }
+
+    /** For a connection that the Raft port has accepted. */
+    List<ChannelHandler> accepting() {
+        return List.of(new SslHandler(server()), new Refusal("caller of the raft port refused", callerWarnedNanos));
+    }
+
+    /** For a connection that this member is about to make. */
+    List<ChannelHandler> calling() {
+        return List.of(new Call(), new Refusal("tls with a member failed", calledWarnedNanos));
+    }
+
+    /**
+     * One handshake in memory. The first of a process loads so much code that it can take longer than the engine waits for
+     * a connection.
+     */
+    void rehearse() {
+        EmbeddedChannel accepted = new EmbeddedChannel(new SslHandler(server()));
+        EmbeddedChannel caller = new EmbeddedChannel(
+                new SslHandler(client(files.current().context().createSSLEngine())));
+        try {
+            for (int turn = 0; turn < HANDSHAKE_TURNS; turn++) {
+                deliver(caller, accepted);
+                deliver(accepted, caller);
+            }
+            caller.finishAndReleaseAll();
+            accepted.finishAndReleaseAll();
+        } catch (RuntimeException e) {
+            LOG.warn("this member would refuse its own certificate reason=\"{}\"", e.getMessage());
+        }
+    }
+
+    private static void deliver(EmbeddedChannel from, EmbeddedChannel to) {
+        for (Object bytes = from.readOutbound(); bytes != null; bytes = from.readOutbound()) {
+            to.writeInbound(bytes);
+        }
+    }
+
+    private SSLEngine server() {
+        SSLEngine engine = files.current().context().createSSLEngine();
+        engine.setUseClientMode(false);
+        engine.setNeedClientAuth(true);
+        engine.setEnabledProtocols(Credentials.PROTOCOLS.toArray(String[]::new));
+        return engine;
+    }
+
+    private static SSLEngine client(SSLEngine engine) {
+        engine.setUseClientMode(true);
+        engine.setEnabledProtocols(Credentials.PROTOCOLS.toArray(String[]::new));
+        return engine;
+    }
+
+    /** Without {@code raft.tls.peer_name}, the certificate of a member need not name its host. */
+    private SSLEngine clientOf(InetSocketAddress member) {
+        if (files.files().peerName().isEmpty()) {
+            return client(files.current().context().createSSLEngine());
+        }
+        SSLEngine engine = client(files.current().context().createSSLEngine(member.getHostString(), member.getPort()));
+        SSLParameters parameters = engine.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        engine.setSSLParameters(parameters);
+        return engine;
+    }
+
+    /** Gives way to TLS in the only call that knows the name of the host. Nothing can be sent before that call. */
+    private final class Call extends ChannelOutboundHandlerAdapter {
+        @Override
+        public void connect(
+                ChannelHandlerContext context, SocketAddress remote, SocketAddress local, ChannelPromise connected) {
+            context.pipeline().replace(this, "tls", new SslHandler(clientOf((InetSocketAddress) remote)));
+            context.connect(remote, local, connected);
+        }
+    }
+
+    /** Ends a connection on which TLS failed, and says why. With TLS 1.3, a caller learns it only after its handshake. */
+    private static final class Refusal extends ChannelInboundHandlerAdapter {
+        private final String event;
+        private final AtomicLong warnedNanos;
+
+        Refusal(String event, AtomicLong warnedNanos) {
+            this.event = event;
+            this.warnedNanos = warnedNanos;
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable problem) {
+            if (!(problem.getCause() instanceof SSLException failure)) {
+                context.fireExceptionCaught(problem);
+                return;
+            }
+            long last = warnedNanos.get();
+            long now = System.nanoTime();
+            if (now - last >= BETWEEN_WARNINGS_NANOS && warnedNanos.compareAndSet(last, now)) {
+                LOG.warn("{} remote={} reason=\"{}\"", event, context.channel().remoteAddress(), reason(failure));
+            }
+            context.close();
+        }
+
+        /** A library's words may have what the other side sent. */
+        private static String reason(SSLException failure) {
+            return failure instanceof NotSslRecordException
+                    ? "it does not speak TLS"
+                    : String.valueOf(failure.getMessage()).replaceAll("[\\p{Cntrl}\"]", "?");
+        }
+    }
+}
