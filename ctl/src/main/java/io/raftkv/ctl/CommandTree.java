@@ -49,6 +49,7 @@ import io.raftkv.ctl.status.StatusCommand;
 import io.raftkv.ctl.status.TopCommand;
 import io.raftkv.ctl.status.WaitCommand;
 import io.raftkv.ctl.status.WaitCommand.WaitCondition;
+import io.raftkv.ctl.tls.TlsCommand;
 import io.raftkv.ctl.upgrade.UpgradeCommand;
 import io.raftkv.ctl.upgrade.UpgradeKind;
 import java.nio.file.Path;
@@ -109,7 +110,8 @@ final class CommandTree {
                     List.of(
                             new Entry("login", LoginCommand::new),
                             new Entry("whoami", WhoAmICommand::new),
-                            new Entry("token", TokenCommand::new))),
+                            new Entry("token", TokenCommand::new),
+                            new Entry("tls", TlsCommand::new))),
             new Group(
                     "Set-up and rehearsal",
                     List.of(

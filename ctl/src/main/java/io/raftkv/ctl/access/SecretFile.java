@@ -17,7 +17,7 @@ import java.nio.file.attribute.PosixFileAttributes;
  * A secret on its way into a file. It is on the disk before the cluster hears of it, and takes the place of what is there only
  * when the cluster has taken it: so neither a full disk nor a refusal leaves somebody without a valid token.
  */
-final class SecretFile implements AutoCloseable {
+public final class SecretFile implements AutoCloseable {
     private final Path file;
     private final Path next;
 
@@ -27,7 +27,7 @@ final class SecretFile implements AutoCloseable {
     }
 
     /** Only its owner may read it. A file that it replaces keeps its owner and mode, because a program reads it. */
-    static SecretFile prepare(Path wanted, String secret) throws IOException {
+    public static SecretFile prepare(Path wanted, String secret) throws IOException {
         boolean replaces = Files.exists(wanted);
         if (replaces && !Files.isRegularFile(wanted)) {
             throw new CtlException(ExitCode.USAGE, wanted + " is not a file", "name a file for the secret");
@@ -54,7 +54,7 @@ final class SecretFile implements AutoCloseable {
         }
     }
 
-    void putInPlace() throws IOException {
+    public void putInPlace() throws IOException {
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
         new LocalDisk().syncDirectory(file.getParent());
     }

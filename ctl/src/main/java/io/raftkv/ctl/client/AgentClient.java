@@ -1,5 +1,6 @@
 package io.raftkv.ctl.client;
 
+import io.raftkv.api.AccessResponse;
 import io.raftkv.api.AuditResponse;
 import io.raftkv.api.ClusterApi.JoinRequest;
 import io.raftkv.api.ClusterApi.JoinResponse;
@@ -177,6 +178,11 @@ public final class AgentClient implements Closeable {
     /** What is in force on the agent that answers. */
     public ConfigResponse config() {
         return get("/admin/config", ConfigResponse.class);
+    }
+
+    /** The certificates that the agent uses; versions 1.0 and 1.1 do not know the route. */
+    public AccessResponse access() {
+        return get("/admin/access", AccessResponse.class);
     }
 
     public SnapshotResponse snapshot() {

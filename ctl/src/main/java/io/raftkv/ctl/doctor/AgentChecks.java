@@ -274,7 +274,7 @@ final class AgentChecks {
                     "its certificate " + file
                             + (left.isNegative() ? " has expired" : " expires in " + HumanDuration.of(left)),
                     "clients and members refuse it from then on",
-                    "put a renewed one in its place, then: raftkvctl node restart " + id,
+                    "put a renewed one in its place; with the CA of raftkvctl: raftkvctl tls renew " + id,
                     "CertificateExpiresSoon"));
         }
     }

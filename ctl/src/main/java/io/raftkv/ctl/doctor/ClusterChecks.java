@@ -129,8 +129,7 @@ final class ClusterChecks {
                 node,
                 "its certificate has expired",
                 "clients and members refuse it",
-                "put a renewed one in its place, then: raftkvctl node stop " + node
-                        + " --accept-outage; then: raftkvctl node start " + node,
+                "put a renewed one in its place; with the CA of raftkvctl: raftkvctl tls renew " + node,
                 "CertificateExpiresSoon");
     }
 

@@ -13,6 +13,7 @@ import io.raftkv.ctl.member.MemberChange.Installation;
 import io.raftkv.ctl.member.MemberChange.JoiningNode;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.setup.ConfigEdit;
+import io.raftkv.ctl.tls.FirstCertificate;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -99,6 +100,11 @@ final class HostSetup implements NodeSetup {
                             .write(marked(NodeVariables.without(saved)), Rights.OF_SETTINGS));
         }
         text = marked(ConfigEdit.apply(entry.id() + ": " + CONFIGURATION, text, outfit.edits()));
+        if (outfit.source() != null) {
+            ConfigFile settings = ConfigFile.read(CONFIGURATION, text.getBytes(StandardCharsets.UTF_8));
+            FirstCertificate.of(invocation, NodeArgument.entry(invocation.context(), outfit.source()), settings, entry)
+                    .ifPresent(certificate -> certificate.put(settings, mark));
+        }
         List<String> problems = configuration.problemsWith(
                 text, Rights.OF_SETTINGS, invocation.hosts().service(entry).software());
         if (!problems.isEmpty()) {
@@ -121,6 +127,8 @@ final class HostSetup implements NodeSetup {
     @Override
     public void takeConfigurationBack() {
         run(TAKE_BACK, "take back the configuration");
+        host.require(host.privileged(
+                "sh", "-c", TAKE_BACK, "take back the certificate", mark, FirstCertificate.path(invocation, entry)));
     }
 
     /** @param what it does, for messages */

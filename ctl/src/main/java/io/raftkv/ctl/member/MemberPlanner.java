@@ -29,6 +29,7 @@ import io.raftkv.ctl.output.Progress;
 import io.raftkv.ctl.playground.PlaygroundService;
 import io.raftkv.ctl.restore.StartInstructions;
 import io.raftkv.ctl.setup.ConfigEdit;
+import io.raftkv.ctl.tls.FirstCertificate;
 import io.raftkv.move.DataPlace;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -142,10 +143,13 @@ final class MemberPlanner {
                     addresses(status.members().stream().filter(NodeStatus::isUp).toList()));
             requireWayFromMembers(List.of(address, authority(complete.http())));
             survey.requireSameTime(modelHost);
-            survey.requireCertificates(
-                    modelHost,
-                    model.configuration(),
-                    Endpoint.parse(complete.http()).host());
+            if (FirstCertificate.of(invocation, model.entry(), model.configuration(), complete)
+                    .isEmpty()) {
+                survey.requireCertificates(
+                        modelHost,
+                        model.configuration(),
+                        Endpoint.parse(complete.http()).host());
+            }
             bytes = usedBytes(invocation.cluster().node(model.entry()));
             Long reserve = model.node().diskReserveBytes();
             survey.requireRoom(

@@ -1,0 +1,174 @@
+package io.raftkv.ctl.tls;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.check.ProblemWords;
+import io.raftkv.config.ConfigFile;
+import io.raftkv.config.EffectiveSettings.EffectiveSetting;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.hosts.Host;
+import io.raftkv.ctl.hosts.HostCommand;
+import io.raftkv.ctl.hosts.RemoteFile;
+import io.raftkv.ctl.hosts.RemoteFile.Rights;
+import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.playground.PlaygroundService;
+import io.raftkv.pem.CertificateMaker.Issued;
+import io.raftkv.pem.CertificateNames;
+import io.raftkv.pem.PemFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * {@code tls/} beside the configuration of a node, on its host. {@code node.pem} has certificate and key, so that both are
+ * exchanged at the same moment; {@code ca.pem} has whom the node trusts. No agent has to run for any of this.
+ */
+final class TlsDirectory {
+    private static final Path PACKAGED = Path.of("/etc/raftkv");
+    private static final List<String> ADDRESSES =
+            List.of("server.advertise_http", "server.http_addr", "raft.advertise_addr", "raft.raft_addr");
+    private static final String MAKE = "[ -d \"$1\" ] || { mkdir -m 755 -- \"$1\" && sync -- \"$1/..\"; }";
+
+    private final Invocation invocation;
+    private final NodeEntry node;
+    private final Host host;
+    private final boolean playground;
+    private final Path home;
+
+    TlsDirectory(Invocation invocation, NodeEntry node) {
+        this.invocation = invocation;
+        this.node = node;
+        this.host = invocation.hosts().host(node);
+        this.playground = node.isLocal() && PlaygroundService.of(node).isPresent();
+        this.home = playground ? node.dataDirectory().toAbsolutePath().getParent() : PACKAGED;
+    }
+
+    NodeEntry node() {
+        return node;
+    }
+
+    RemoteFile nodeFile() {
+        return file("tls/node.pem");
+    }
+
+    RemoteFile caFile() {
+        return file("tls/" + Authority.CERTIFICATE);
+    }
+
+    /** @param path absolute, or from the directory of the configuration */
+    RemoteFile file(String path) {
+        return new RemoteFile(host, home.resolve(path).toString());
+    }
+
+    /** What its file says; that of no file has the defaults. */
+    ConfigFile configuration() {
+        RemoteFile file = file("config.yaml");
+        return ConfigFile.read(file.path(), file.bytesIfAny().orElse(new byte[0]));
+    }
+
+    static Optional<String> value(ConfigFile configuration, String key) {
+        return configuration.settings().stream()
+                .filter(setting -> setting.key().equals(key))
+                .findFirst()
+                .flatMap(EffectiveSetting::value)
+                .filter(value -> !value.isBlank());
+    }
+
+    /** @return empty where there is no such file */
+    List<X509Certificate> certificates(RemoteFile file) {
+        Optional<byte[]> saved = file.bytesIfAny();
+        try {
+            return saved.isEmpty() ? List.of() : PemFiles.certificates(Path.of(file.path()), saved.get());
+        } catch (IOException e) {
+            throw new CtlException(ExitCode.REFUSED, node.id() + ": " + ProblemWords.of(e), setAside(file), e);
+        }
+    }
+
+    /**
+     * The certificate that a new one would replace.
+     *
+     * @throws CtlException if another CA has signed it: the other members may trust only that one
+     */
+    Optional<X509Certificate> replaced(Authority authority) {
+        Optional<X509Certificate> own = certificates(nodeFile()).stream().findFirst();
+        if (own.isPresent() && !authority.hasSigned(own.get())) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    node.id() + ": " + nodeFile().path() + " is signed by " + CertificateNames.issuer(own.get())
+                            + ", which is not the CA in " + authority.directory(),
+                    "renew it where it was made, or change to this CA: raftkvctl runbook certificates");
+        }
+        return own;
+    }
+
+    private String setAside(RemoteFile file) {
+        return invocation.hosts().byHand(node, "mv " + file.path() + " " + file.path() + ".damaged")
+                + "; then: raftkvctl tls add " + node.id();
+    }
+
+    /** By which the node is known, and all that it had so far. */
+    NodeNames names(ConfigFile configuration, Optional<X509Certificate> replaced) {
+        NodeNames names = new NodeNames(node.id()).add(node);
+        ADDRESSES.forEach(key -> value(configuration, key).ifPresent(names::addHostOf));
+        // A node that advertises no address goes by this name.
+        names.add(host.require(HostCommand.of("uname", "-n")).text().strip());
+        try {
+            if (replaced.isPresent()) {
+                CertificateNames.of(replaced.get()).names().forEach(names::add);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return names;
+    }
+
+    /** The CA comes first, and beside those that the node trusts already: without it, the agent refuses the certificate. */
+    void put(Authority authority, Issued issued) {
+        Rights rights = rights();
+        if (!certificates(caFile()).contains(authority.own().certificate())) {
+            String others = caFile().bytesIfAny().isPresent() ? trusted() : "";
+            write(caFile(), others + PemFiles.text(authority.own().certificate()), readable(rights));
+        }
+        write(nodeFile(), issued.pem(), rights);
+    }
+
+    /** The certificates of {@code ca.pem}, and nothing else that may stand in it. */
+    String trusted() {
+        return String.join(
+                "", certificates(caFile()).stream().map(PemFiles::text).toList());
+    }
+
+    static Rights readable(Rights rights) {
+        return new Rights("644", rights.owner());
+    }
+
+    /** Of {@code node.pem}: those that it has, else such that the agent and nobody else can read it. */
+    Rights rights() {
+        if (exists(nodeFile())) {
+            return nodeFile().rights();
+        }
+        if (playground) {
+            return new Rights("600", file("config.yaml").rights().owner());
+        }
+        if (!host.run(HostCommand.of("getent", "group", "raftkv")).isSuccess() || !exists(file("."))) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    node.id() + ": the package raftkv-agent is not installed there",
+                    "install it first, or get the file and bring it there yourself: raftkvctl tls add " + node.id()
+                            + " --out " + node.id() + ".pem");
+        }
+        return Rights.OF_SETTINGS;
+    }
+
+    void write(RemoteFile file, String text, Rights rights) {
+        host.require(host.privileged("sh", "-c", MAKE, "make", file("tls").path()));
+        (exists(file) ? file.followed() : file).write(text, rights);
+    }
+
+    boolean exists(RemoteFile file) {
+        return host.run(host.privileged("test", "-e", file.path())).isSuccess();
+    }
+}

@@ -1,0 +1,142 @@
+package io.raftkv.ctl.tls;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.cli.Plan;
+import io.raftkv.ctl.cluster.AtOnce;
+import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.output.Report;
+import io.raftkv.ctl.output.Report.Table;
+import io.raftkv.pem.CertificateMaker.Issued;
+import io.raftkv.pem.PemFiles;
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkvctl tls renew}. Old and new certificates take each other, so it can stop anywhere, and be repeated. */
+@Command(
+        name = "renew",
+        description = {
+            "Give the nodes new certificates with the same names. None is restarted, and none has to run.",
+            "It ends with exit code 3 if a node is not known to use its new one."
+        })
+final class TlsRenewCommand extends CtlCommand {
+    @Parameters(paramLabel = "NODE", arity = "0..*", description = "Only these nodes (default: all of the inventory).")
+    private List<String> ids = List.of();
+
+    @Mixin
+    private ChangeOptions change;
+
+    private record Due(TlsDirectory there, List<String> hosts, Uptake uptake) {
+        String id() {
+            return there.node().id();
+        }
+    }
+
+    /** @param sha256 {@code null}, as is {@code notAfterMs}, if it got none */
+    private record Outcome(String node, String sha256, Long notAfterMs, boolean inUse, String problem) {
+        static Outcome failed(String node, CtlException e) {
+            String remedy = e.remedy().map(text -> ". Remedy: " + text).orElse("");
+            return new Outcome(node, null, null, false, node + " was not renewed: " + e.getMessage() + remedy);
+        }
+    }
+
+    private record Renewal(List<Outcome> nodes) {}
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        Authority authority = Authority.of(invocation);
+        List<Due> due = new ArrayList<>();
+        List<Outcome> outcomes = new ArrayList<>();
+        List<NodeEntry> nodes = ids.isEmpty()
+                ? NodeArgument.all(invocation.context())
+                : ids.stream()
+                        .distinct()
+                        .map(id -> NodeArgument.entry(invocation.context(), id))
+                        .toList();
+        for (NodeEntry node : nodes) {
+            try {
+                due.add(examine(invocation, authority, node));
+            } catch (CtlException e) {
+                if (outcomes.size() == nodes.size() - 1) {
+                    outcomes.forEach(other -> invocation.warn(other.problem()));
+                    throw e; // nothing can be done, which is not a part of it
+                }
+                outcomes.add(Outcome.failed(node.id(), e));
+            }
+        }
+        if (!new Confirmation(invocation, change).permitsEveryday(plan(invocation, due, outcomes))) {
+            return ExitCode.OK;
+        }
+        outcomes.addAll(AtOnce.each(due, node -> renew(authority, node)));
+        outcomes.sort(Comparator.comparing(Outcome::node));
+        return conclude(invocation, outcomes);
+    }
+
+    private static Due examine(Invocation invocation, Authority authority, NodeEntry node) {
+        TlsDirectory there = new TlsDirectory(invocation, node);
+        Optional<X509Certificate> replaced = there.replaced(authority);
+        if (replaced.isEmpty()) {
+            throw new CtlException(
+                    ExitCode.NOT_FOUND,
+                    node.id() + ": there is no " + there.nodeFile().path(),
+                    "raftkvctl tls add " + node.id());
+        }
+        return new Due(there, there.names(there.configuration(), replaced).all(), new Uptake(invocation, there));
+    }
+
+    private static Plan plan(Invocation invocation, List<Due> due, List<Outcome> leftOut) {
+        return new Plan(
+                "Renew the certificates of " + invocation.context().name(),
+                due.stream()
+                        .map(node -> node.id() + ": replace "
+                                + node.there().nodeFile().path() + ", for " + String.join(", ", node.hosts()))
+                        .toList(),
+                leftOut.stream().map(Outcome::problem).toList());
+    }
+
+    private static Outcome renew(Authority authority, Due node) {
+        Issued issued = authority.forNode(node.id(), node.hosts());
+        try {
+            node.there().put(authority, issued);
+        } catch (CtlException e) {
+            return Outcome.failed(node.id(), e);
+        }
+        Optional<String> obstacle = node.uptake().await(issued.certificate());
+        return new Outcome(
+                node.id(),
+                PemFiles.fingerprint(issued.certificate()),
+                TlsCommand.endMillis(issued.certificate()),
+                obstacle.isEmpty(),
+                obstacle.orElse(null));
+    }
+
+    private static ExitCode conclude(Invocation invocation, List<Outcome> outcomes) {
+        Table table = Table.withHeadings("NODE", "NEW CERTIFICATE", "IN USE");
+        for (Outcome each : outcomes) {
+            table.row(
+                    each.node(),
+                    each.notAfterMs() == null ? "none" : "until " + TlsCommand.day(each.notAfterMs()),
+                    each.inUse() ? "yes" : each.notAfterMs() == null ? "no" : "not confirmed");
+        }
+        invocation.print(Report.of("Renewal", new Renewal(outcomes))
+                .table(table)
+                .names(outcomes.stream()
+                        .filter(Outcome::inUse)
+                        .map(Outcome::node)
+                        .toList()));
+        outcomes.stream().filter(each -> !each.inUse()).forEach(each -> invocation.warn(each.problem()));
+        return outcomes.stream().allMatch(Outcome::inUse) ? ExitCode.OK : ExitCode.PARTIAL;
+    }
+}

@@ -1,0 +1,150 @@
+package io.raftkv.ctl.tls;
+
+import io.raftkv.api.AccessResponse.CertificateInUse;
+import io.raftkv.api.ExitCode;
+import io.raftkv.config.ConfigFile;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.client.AgentClient;
+import io.raftkv.ctl.cluster.AtOnce;
+import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.output.Palette.Style;
+import io.raftkv.ctl.output.Report;
+import io.raftkv.ctl.output.Report.Cell;
+import io.raftkv.ctl.output.Report.Table;
+import io.raftkv.pem.CertificateNames;
+import io.raftkv.pem.PemFiles;
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import picocli.CommandLine.Command;
+
+/** {@code raftkvctl tls show}. */
+@Command(
+        name = "show",
+        description = {
+            "Show the certificates that the nodes use, whoever signed them.",
+            "For a node that does not tell, it shows the files on its host. It ends with exit code 3 if it has neither."
+        })
+final class TlsShowCommand extends CtlCommand {
+    private static final Duration SOON = Duration.ofDays(14);
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
+
+    /**
+     * @param source {@code agent} or {@code files}; {@code null} if nothing is known
+     * @param problem why the agent is not the source
+     */
+    private record NodeCertificates(String node, String source, List<CertificateInUse> certificates, String problem) {}
+
+    private record Shown(List<NodeCertificates> nodes) {}
+
+    @Override
+    protected ExitCode run(Invocation invocation) {
+        AgentClient agents =
+                invocation.client().withTimeout(invocation.givenTimeout().orElse(ANSWER_MAX));
+        Map<String, String> urls = new TreeMap<>();
+        invocation.context().nodes().forEach(node -> urls.put(node.id(), node.http()));
+        try {
+            agents.nodes().nodes().stream()
+                    .filter(member -> member.http() != null)
+                    .forEach(member -> urls.putIfAbsent(member.id(), member.http()));
+        } catch (CtlException e) {
+            if (urls.isEmpty()) {
+                throw e;
+            }
+        }
+        List<NodeCertificates> nodes = AtOnce.each(urls.keySet(), id -> of(invocation, id, agents.at(urls.get(id))));
+        Table table = Table.withHeadings("NODE", "PORT", "SIGNED BY", "UNTIL", "NAMES");
+        nodes.forEach(node -> addRows(table, node));
+        invocation.print(
+                Report.of("CertificateList", new Shown(nodes)).table(table).names(List.copyOf(urls.keySet())));
+        nodes.forEach(node -> warn(invocation, node));
+        return nodes.stream().allMatch(node -> node.source() != null) ? ExitCode.OK : ExitCode.PARTIAL;
+    }
+
+    private static NodeCertificates of(Invocation invocation, String id, AgentClient agent) {
+        String problem;
+        try {
+            return new NodeCertificates(id, "agent", agent.access().certificates(), null);
+        } catch (CtlException e) {
+            problem = Uptake.isOfOlderVersion(e) ? "its version is too old for that" : e.getMessage();
+        }
+        Optional<NodeEntry> entry = invocation.context().node(id);
+        try {
+            return entry.isEmpty()
+                    ? new NodeCertificates(id, null, List.of(), problem)
+                    : new NodeCertificates(id, "files", inFiles(new TlsDirectory(invocation, entry.get())), problem);
+        } catch (CtlException | IOException e) {
+            return new NodeCertificates(id, null, List.of(), problem + "; " + e.getMessage());
+        }
+    }
+
+    private static List<CertificateInUse> inFiles(TlsDirectory there) throws IOException {
+        ConfigFile configuration = there.file("config.yaml").settings();
+        List<CertificateInUse> found = new ArrayList<>();
+        for (String port : List.of("http", "raft")) {
+            Optional<String> file =
+                    TlsDirectory.value(configuration, port.equals("http") ? "tls.certificate" : "raft.tls.certificate");
+            if (file.isPresent()) {
+                X509Certificate own = there.certificates(there.file(file.get())).stream()
+                        .findFirst()
+                        .orElseThrow(() -> new IOException("there is no " + file.get() + " on its host"));
+                found.add(new CertificateInUse(
+                        port,
+                        file.get(),
+                        PemFiles.fingerprint(own),
+                        CertificateNames.issuer(own),
+                        CertificateNames.of(own).names(),
+                        TlsCommand.endMillis(own),
+                        null));
+            }
+        }
+        return found;
+    }
+
+    private static void addRows(Table table, NodeCertificates node) {
+        List<CertificateInUse> ports = node.certificates();
+        boolean shared =
+                ports.size() == 2 && ports.get(0).sha256().equals(ports.get(1).sha256());
+        if (ports.isEmpty()) {
+            table.row(node.node(), node.source() == null ? "unknown" : "no TLS", "-", "-", "-");
+        }
+        for (CertificateInUse port : shared ? ports.subList(0, 1) : ports) {
+            table.row(
+                    node.node(),
+                    shared ? "both" : port.port(),
+                    port.issuer(),
+                    end(port.notAfterMs()),
+                    String.join(", ", port.names()));
+        }
+    }
+
+    private static Cell end(long millis) {
+        Duration left = Duration.ofMillis(millis - System.currentTimeMillis());
+        if (left.isNegative()) {
+            return Cell.of(TlsCommand.day(millis) + " (expired)", Style.BAD);
+        }
+        String text = TlsCommand.day(millis)
+                + (left.toDays() < 2 ? " (in " + left.toHours() + " h)" : " (in " + left.toDays() + " days)");
+        return left.compareTo(SOON) < 0 ? Cell.of(text, Style.WARNING) : Cell.of(text);
+    }
+
+    private static void warn(Invocation invocation, NodeCertificates node) {
+        if (node.problem() != null) {
+            invocation.warn(node.node() + " does not tell what it uses"
+                    + (node.source() == null ? "" : ", so its files are shown") + ": " + node.problem());
+        }
+        node.certificates().stream()
+                .map(CertificateInUse::problem)
+                .filter(Objects::nonNull)
+                .distinct()
+                .forEach(problem -> invocation.warn(node.node() + " cannot use its new files: " + problem));
+    }
+}

@@ -1,0 +1,114 @@
+package io.raftkv.ctl.tls;
+
+import io.raftkv.api.AccessResponse.CertificateInUse;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.client.AgentClient;
+import io.raftkv.ctl.client.AgentException;
+import io.raftkv.ctl.client.Deadline;
+import io.raftkv.ctl.output.CtlException;
+import io.raftkv.pem.PemFiles;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Asks an agent whether it uses the certificate that was put on its host. A renewed file proves nothing: a process may go
+ * on with the old one until that expires.
+ */
+final class Uptake {
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
+    private static final Duration LOOK_EVERY = Duration.ofMillis(200);
+
+    private final AgentClient agent;
+    private final Duration patience;
+    private final String id;
+    private final String file;
+
+    Uptake(Invocation invocation, TlsDirectory there) {
+        this.agent = invocation.client().at(there.node().http()).withTimeout(ANSWER_MAX);
+        this.patience = invocation.timeout();
+        this.id = there.node().id();
+        this.file = there.nodeFile().path();
+    }
+
+    /** Whether the agent answers, and says that a port has its certificate from that file. */
+    boolean readsTheFile() {
+        try {
+            return agent.access().certificates().stream()
+                    .anyMatch(port -> port.file().equals(file));
+        } catch (CtlException silent) {
+            return false;
+        }
+    }
+
+    /** @return why it does not use it, or is not known to, with what helps; empty once it does */
+    Optional<String> await(X509Certificate certificate) {
+        Deadline end = Deadline.in(patience);
+        while (true) {
+            Optional<Obstacle> obstacle = obstacle(PemFiles.fingerprint(certificate));
+            if (obstacle.isEmpty() || obstacle.get().lasts() || end.isOver()) {
+                return obstacle.map(Obstacle::words);
+            }
+            end.pause(LOOK_EVERY);
+        }
+    }
+
+    /** @param lasts whether waiting is of no use */
+    private record Obstacle(String words, boolean lasts) {}
+
+    private Optional<Obstacle> obstacle(String sha256) {
+        List<CertificateInUse> ports;
+        try {
+            ports = agent.access().certificates().stream()
+                    .filter(port -> port.file().equals(file) || port.sha256().equals(sha256))
+                    .toList();
+        } catch (CtlException e) {
+            return Optional.of(unanswered(e));
+        }
+        if (ports.isEmpty()) {
+            return Optional.of(new Obstacle(
+                    id + " does not use its new certificate: it was not started with " + file
+                            + ". See: raftkvctl tls show",
+                    true));
+        }
+        if (ports.stream().allMatch(port -> port.sha256().equals(sha256))) {
+            return Optional.empty();
+        }
+        String reason = ports.stream()
+                .map(CertificateInUse::problem)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse("it has not read the file yet. See: raftkvctl tls show");
+        return Optional.of(new Obstacle(id + " does not use its new certificate: " + reason, false));
+    }
+
+    /** Whether this is how versions 1.0 and 1.1 answer the question. */
+    static boolean isOfOlderVersion(CtlException e) {
+        return e instanceof AgentException answer && answer.errorCode() == ErrorCode.UNKNOWN_PATH;
+    }
+
+    /** One whose certificate has expired can be asked again as soon as it has read the new one. */
+    private Obstacle unanswered(CtlException e) {
+        if (e instanceof AgentException && e.exitCode() == ExitCode.ACCESS_DENIED) {
+            return new Obstacle(
+                    id
+                            + " has a new certificate, but tells only an administrator whether it uses it: raftkvctl login --host "
+                            + id + "; then: raftkvctl tls show",
+                    true);
+        }
+        if (isOfOlderVersion(e)) {
+            return new Obstacle(
+                    id + " runs a version that reads its new certificate only when it starts: raftkvctl node restart "
+                            + id,
+                    true);
+        }
+        return new Obstacle(
+                id + " has a new certificate, but does not say whether it uses it (" + e.getMessage()
+                        + "). If it is down: raftkvctl node start " + id,
+                false);
+    }
+}
