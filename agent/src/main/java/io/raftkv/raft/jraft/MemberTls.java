@@ -83,7 +83,7 @@ final class MemberTls {
             }
             caller.finishAndReleaseAll();
             accepted.finishAndReleaseAll();
-        } catch (RuntimeException e) {
+        } catch (Exception e) { // the channel also throws checked ones, without declaring them
             LOG.warn("this member would refuse its own certificate reason=\"{}\"", e.getMessage());
         }
     }

@@ -137,6 +137,7 @@ final class TlsAddCommand extends CtlCommand {
     private ExitCode onHost(Invocation invocation, Authority authority) throws IOException {
         TlsDirectory there = new TlsDirectory(invocation, NodeArgument.entry(invocation.context(), node));
         List<String> hosts = completed(there.names(there.configuration(), there.replaced(authority)));
+        Uptake uptake = new Uptake(invocation, there);
         String file = there.nodeFile().path();
         String ca = there.caFile().path();
         List<String> steps = List.of(
@@ -148,7 +149,6 @@ final class TlsAddCommand extends CtlCommand {
         Issued issued = authority.forNode(node, hosts);
         there.put(authority, issued);
         invocation.print(Added.of(node, file, ca, issued, hosts).report());
-        Uptake uptake = new Uptake(invocation, there);
         if (!uptake.readsTheFile()) {
             invocation.say(node + " does not say that it runs with this file. To switch TLS on: raftkvctl runbook"
                     + " certificates");
