@@ -44,8 +44,9 @@ public final class PeerConnections extends BoltRaftRpcFactory {
     /** The engine applies this to a member's client before it makes the first connection; its own is none. */
     @Override
     public ConfigHelper<com.alipay.sofa.jraft.rpc.RpcClient> defaultJRaftClientConfigHelper(RpcOptions options) {
-        // With other options this fails, and does not connect without TLS.
-        Optional<MemberTls> tls = ((OwnServices) ((NodeOptions) options).getServiceFactory()).tls();
+        Optional<MemberTls> tls = options instanceof NodeOptions member
+                ? ((OwnServices) member.getServiceFactory()).tls()
+                : Optional.empty();
         return client -> tls.ifPresent(members -> ((DialingClient) client)
                 .getRpcClient()
                 .option(BoltClientOption.EXTENDED_NETTY_CHANNEL_HANDLER, MemberTls.inFront(() -> secured(members))));
