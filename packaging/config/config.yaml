@@ -46,7 +46,7 @@ raft:
 auth:
   enabled: false               # on: needs RAFTKV_JWT_SECRET in /etc/raftkv/raftkv.env
   public_stats: true           # /stats needs no token
-  # public_metrics: true       # /metrics needs no token
+  public_metrics: true         # /metrics needs no token
 
 tls:
   enabled: false               # HTTPS instead of HTTP

@@ -43,7 +43,7 @@ final class ConfigKeys {
             "server.names",
             "any",
             text -> text,
-            "names that the `Host` header of a request without a token may have, against DNS rebinding; `auto`: IP addresses,"
+            "names that the `Host` header of a request that needs no token may have, against DNS rebinding; `auto`: IP addresses,"
                     + " names without a dot, and those of this cluster's nodes");
 
     static final ConfigKey<Duration> IDLE_TIMEOUT = key(
