@@ -16,6 +16,7 @@ final class ExitCodeTest {
             Map.entry(ErrorCode.FORBIDDEN, 5),
             Map.entry(ErrorCode.KEY_NOT_FOUND, 4),
             Map.entry(ErrorCode.NODE_NOT_FOUND, 4),
+            Map.entry(ErrorCode.TOKEN_NOT_FOUND, 4),
             Map.entry(ErrorCode.UNKNOWN_PATH, 1),
             Map.entry(ErrorCode.METHOD_NOT_ALLOWED, 1),
             Map.entry(ErrorCode.CONFLICT, 6),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.check.Check.InvariantViolation;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -31,7 +32,7 @@ final class ClientSocketTasksTest {
     @BeforeEach
     void connect() throws Exception {
         ServerConnector connector =
-                JettySetup.connector(server, new TestServer().loaded().config(), null);
+                JettySetup.connector(server, new TestServer().loaded().config(), Optional.empty());
         server.addConnector(connector);
         server.setHandler(new Handler.Abstract.NonBlocking() {
             @Override
