@@ -102,7 +102,7 @@ public final class PortCertificates implements AutoCloseable {
 
     AccessResponse inUse(String nodeId) {
         return new AccessResponse(
-                nodeId, all.stream().map(PortCertificates::inUse).toList());
+                nodeId, all.stream().map(PortCertificates::inUse).toList(), List.of(), 0);
     }
 
     private static CertificateInUse inUse(WatchedFiles port) {
