@@ -34,8 +34,12 @@ record Authority(Path directory, Issued own) {
     private static final Duration BACKDATED = Duration.ofHours(1);
 
     static Path directory(Invocation invocation) {
+        return directory(invocation, invocation.context().name());
+    }
+
+    static Path directory(Invocation invocation, String context) {
         Path contexts = invocation.contextStore().writable().path().toAbsolutePath();
-        return contexts.resolveSibling("ca").resolve(invocation.context().name());
+        return contexts.resolveSibling("ca").resolve(context);
     }
 
     /** Whole or not at all, and never in place of another. */
@@ -68,11 +72,15 @@ record Authority(Path directory, Issued own) {
 
     /** @throws CtlException when there is none, or it cannot sign */
     static Authority of(Invocation invocation) {
-        Path directory = directory(invocation);
+        return of(invocation, invocation.context().name());
+    }
+
+    static Authority of(Invocation invocation, String context) {
+        Path directory = directory(invocation, context);
         if (!Files.exists(directory)) {
             throw new CtlException(
                     ExitCode.NOT_FOUND,
-                    "context " + invocation.context().name() + " has no CA on this machine: there is no " + directory,
+                    "context " + context + " has no CA on this machine: there is no " + directory,
                     "copy that directory from the machine that has it; for a first CA: raftkvctl tls init");
         }
         try {
@@ -113,6 +121,13 @@ record Authority(Path directory, Issued own) {
 
     boolean hasSigned(X509Certificate certificate) {
         return PemFiles.isSigned(certificate, List.of(own.certificate()));
+    }
+
+    /** Whether less than a third of its life is left, and a new one would last longer. */
+    boolean wouldProlong(X509Certificate certificate, Instant now) {
+        Instant end = certificate.getNotAfter().toInstant();
+        Duration life = Duration.between(certificate.getNotBefore().toInstant(), end);
+        return now.plus(life.dividedBy(3)).isAfter(end) && maker().until().isAfter(end.plusSeconds(1));
     }
 
     Issued forNode(String id, List<String> hosts) {

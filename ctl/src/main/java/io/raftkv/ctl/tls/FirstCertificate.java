@@ -36,8 +36,7 @@ public final class FirstCertificate {
             return Optional.empty();
         }
         Authority authority = Authority.of(invocation);
-        return model.certificates(model.nodeFile()).stream()
-                .findFirst()
+        return model.own()
                 .filter(authority::hasSigned)
                 .map(signed -> new FirstCertificate(authority, model, there));
     }

@@ -87,13 +87,22 @@ final class TlsDirectory {
         }
     }
 
+    /** The certificate of the node itself. */
+    Optional<X509Certificate> own() {
+        return certificates(nodeFile()).stream().findFirst();
+    }
+
+    boolean trusts(X509Certificate authority) {
+        return certificates(caFile()).contains(authority);
+    }
+
     /**
      * The certificate that a new one would replace.
      *
      * @throws CtlException if another CA has signed it: the other members may trust only that one
      */
     Optional<X509Certificate> replaced(Authority authority) {
-        Optional<X509Certificate> own = certificates(nodeFile()).stream().findFirst();
+        Optional<X509Certificate> own = own();
         if (own.isPresent() && !authority.hasSigned(own.get())) {
             throw new CtlException(
                     ExitCode.REFUSED,
@@ -128,7 +137,7 @@ final class TlsDirectory {
     /** The CA comes first, and beside those that the node trusts already: without it, the agent refuses the certificate. */
     void put(Authority authority, Issued issued) {
         Rights rights = rights();
-        if (!certificates(caFile()).contains(authority.own().certificate())) {
+        if (!trusts(authority.own().certificate())) {
             String others = caFile().bytesIfAny().isPresent() ? trusted() : "";
             write(caFile(), others + PemFiles.text(authority.own().certificate()), readable(rights));
         }
