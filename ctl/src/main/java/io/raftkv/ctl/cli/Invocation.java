@@ -107,6 +107,21 @@ public final class Invocation implements Closeable {
         context = null;
     }
 
+    /** The stored context has changed: from now on, {@link #context} and {@link #client} follow it. */
+    public void readContextAgain() {
+        if (client != null) {
+            client.close();
+        }
+        client = null;
+        context = null;
+    }
+
+    /** From now on this context counts, although no file has it. */
+    public void useContext(Context unstored) {
+        readContextAgain();
+        context = unstored;
+    }
+
     /**
      * This command may replace the cluster that the context names with another one, or find another one there: from now
      * on, {@link #client} talks to whichever cluster answers.

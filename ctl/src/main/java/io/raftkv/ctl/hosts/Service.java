@@ -1,6 +1,7 @@
 package io.raftkv.ctl.hosts;
 
 import io.raftkv.check.Check;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
@@ -11,6 +12,8 @@ import java.util.function.Consumer;
  * to start what runs and to stop what is down does nothing.
  */
 public interface Service {
+    Path PACKAGED_SETTINGS = Path.of("/etc/raftkv");
+
     /** Starts it and returns when the agent answers. */
     void start(Duration timeout);
 
@@ -26,6 +29,11 @@ public interface Service {
 
     /** @param starts whether its machine shall start it when it boots; what runs now stays as it is */
     default void startAtBoot(boolean starts) {}
+
+    /** Where its {@code config.yaml}, {@code raftkv.env} and {@code tls/} are. */
+    default Path settingsDirectory() {
+        return PACKAGED_SETTINGS;
+    }
 
     /** The program that it starts. */
     Software software();

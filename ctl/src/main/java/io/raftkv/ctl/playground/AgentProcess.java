@@ -1,5 +1,6 @@
 package io.raftkv.ctl.playground;
 
+import io.raftkv.config.EnvironmentFile;
 import io.raftkv.ctl.hosts.ChildProcess.OwnSession;
 import io.raftkv.ctl.hosts.ProcessIdentity;
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The operating system's process of one node: started, signalled, and known again by a later {@code raftkvctl}. */
@@ -52,7 +54,7 @@ final class AgentProcess {
 
     /**
      * Starts the agent in a session of its own, so that neither Ctrl-C nor the end of this terminal reaches it, and
-     * with its configuration file alone: variables that configure an agent are not handed on.
+     * with its own files alone: of the variables that configure an agent, it gets only those in its {@code raftkv.env}.
      */
     void start(Path agent) throws IOException {
         List<String> command = new ArrayList<>(List.of(agent.toString()));
@@ -63,6 +65,7 @@ final class AgentProcess {
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.log().toFile()))
                 .redirectErrorStream(true);
         builder.environment().keySet().removeIf(name -> name.startsWith("RAFTKV_"));
+        builder.environment().putAll(EnvironmentFile.beside(Optional.of(directory.config()), Map.of()));
         builder.environment().merge("JAVA_OPTS", SHORT_LIVED, (users, ours) -> ours + " " + users);
         Process process = builder.start();
         Optional<ProcessIdentity> identity = ProcessIdentity.of(process.pid());

@@ -1,5 +1,8 @@
 package io.raftkv.ctl.playground;
 
+import io.raftkv.config.ConfigFile;
+import io.raftkv.ctl.context.Context;
+import io.raftkv.ctl.context.Context.TlsFiles;
 import io.raftkv.ctl.hosts.ProcessIdentity;
 import io.raftkv.ctl.playground.PlaygroundPlan.PlaygroundNode;
 import java.io.IOException;
@@ -7,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -61,6 +66,26 @@ record NodeDirectory(Path path) {
         }
         lines.addAll(List.of("limits:", "  memory: 512MiB"));
         Files.write(config(), lines);
+    }
+
+    /** How the node is reached with the configuration that it has now: by TLS once it has been closed. */
+    Context contextOf(PlaygroundNode node) {
+        Map<String, Optional<String>> settings = new HashMap<>();
+        try {
+            ConfigFile.read(config().toString(), Files.readAllBytes(config()))
+                    .settings()
+                    .forEach(setting -> settings.put(setting.key(), setting.value()));
+        } catch (IOException removed) {
+            // Then nothing answers there.
+        }
+        if (!Optional.of("true").equals(settings.get("tls.enabled"))) {
+            return Context.of(node.id(), List.of(node.url()));
+        }
+        return Context.of(node.id(), List.of("https://" + node.httpAddress()))
+                .withTls(new TlsFiles(
+                        settings.get("tls.ca").map(Path::of),
+                        settings.get("tls.certificate").map(Path::of),
+                        settings.get("tls.key").map(Path::of)));
     }
 
     /** @return the process that was started last, whether or not it still runs; empty when that is not known */

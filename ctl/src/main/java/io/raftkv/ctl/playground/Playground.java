@@ -100,7 +100,7 @@ final class Playground {
             views.add(new NodeView(
                     node.id(),
                     stateOf(node),
-                    node.url(),
+                    files.contextOf(node).endpoints().get(0),
                     processOf(node).pid().orElse(null),
                     files.data().toString(),
                     files.log().toString()));

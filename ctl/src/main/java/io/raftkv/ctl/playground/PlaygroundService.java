@@ -92,6 +92,11 @@ public final class PlaygroundService implements Service {
     }
 
     @Override
+    public Path settingsDirectory() {
+        return playground.filesOf(node).path();
+    }
+
+    @Override
     public Software software() {
         return new PlaygroundSoftware(playground, node);
     }

@@ -34,12 +34,12 @@ final class Readiness {
 
     /** @throws CtlException when the agent ended, or is not ready in time; with the end of its log */
     void await(PlaygroundNode node) throws IOException {
-        await(node, Readiness::isReady);
+        await(node, this::isReady);
     }
 
     /** The same, for an agent that answers at all: without a majority none is ever ready. */
     void awaitAnswer(PlaygroundNode node) throws IOException {
-        await(node, Readiness::answers);
+        await(node, this::answers);
     }
 
     /**
@@ -82,8 +82,8 @@ final class Readiness {
     }
 
     /** @return empty as long as it does not answer */
-    private static <T> Optional<T> ask(PlaygroundNode node, Function<AgentClient, T> question) {
-        Context itself = Context.of(node.id(), List.of(node.url()));
+    private <T> Optional<T> ask(PlaygroundNode node, Function<AgentClient, T> question) {
+        Context itself = playground.filesOf(node).contextOf(node);
         try (AgentClient agent = AgentClient.of(itself, Optional.empty(), ANSWER_MAX)) {
             return Optional.of(question.apply(agent));
         } catch (CtlException notYet) {
@@ -91,19 +91,19 @@ final class Readiness {
         }
     }
 
-    static boolean isReady(PlaygroundNode node) {
+    boolean isReady(PlaygroundNode node) {
         return ask(node, AgentClient::isReady).orElse(false);
     }
 
     /** Why it will never be ready, however long anybody waits. */
-    private static Optional<String> fence(PlaygroundNode node) {
+    private Optional<String> fence(PlaygroundNode node) {
         return ask(node, AgentClient::health).map(EarlierAgents::problems).orElse(List.of()).stream()
                 .filter(Readmission::isNeeded)
                 .map(Readmission::fact)
                 .findFirst();
     }
 
-    private static boolean answers(PlaygroundNode node) {
+    private boolean answers(PlaygroundNode node) {
         return ask(node, agent -> node.id().equals(agent.health().nodeId())).orElse(false);
     }
 

@@ -10,8 +10,8 @@ import io.raftkv.ctl.hosts.Host;
 import io.raftkv.ctl.hosts.HostCommand;
 import io.raftkv.ctl.hosts.RemoteFile;
 import io.raftkv.ctl.hosts.RemoteFile.Rights;
+import io.raftkv.ctl.hosts.Service;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.playground.PlaygroundService;
 import io.raftkv.pem.CertificateMaker.Issued;
 import io.raftkv.pem.CertificateNames;
 import io.raftkv.pem.PemFiles;
@@ -27,7 +27,6 @@ import java.util.Optional;
  * exchanged at the same moment; {@code ca.pem} has whom the node trusts. No agent has to run for any of this.
  */
 final class TlsDirectory {
-    private static final Path PACKAGED = Path.of("/etc/raftkv");
     private static final List<String> ADDRESSES =
             List.of("server.advertise_http", "server.http_addr", "raft.advertise_addr", "raft.raft_addr");
     private static final String MAKE = "[ -d \"$1\" ] || { mkdir -m 755 -- \"$1\" && sync -- \"$1/..\"; }";
@@ -42,8 +41,8 @@ final class TlsDirectory {
         this.invocation = invocation;
         this.node = node;
         this.host = invocation.hosts().host(node);
-        this.playground = node.isLocal() && PlaygroundService.of(node).isPresent();
-        this.home = playground ? node.dataDirectory().toAbsolutePath().getParent() : PACKAGED;
+        this.home = invocation.hosts().service(node).settingsDirectory();
+        this.playground = !home.equals(Service.PACKAGED_SETTINGS);
     }
 
     NodeEntry node() {

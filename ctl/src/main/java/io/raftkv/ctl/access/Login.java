@@ -1,0 +1,156 @@
+package io.raftkv.ctl.access;
+
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.Role;
+import io.raftkv.api.TokenApi.CreateRequest;
+import io.raftkv.api.TokenApi.Grant;
+import io.raftkv.api.TokenApi.RotateRequest;
+import io.raftkv.api.TokenApi.Token;
+import io.raftkv.api.TokenApi.WhoAmI;
+import io.raftkv.api.TokenSecret;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.client.AgentClient;
+import io.raftkv.ctl.client.AgentException;
+import io.raftkv.ctl.context.Context;
+import io.raftkv.ctl.hosts.Software;
+import io.raftkv.ctl.journal.Operator;
+import io.raftkv.ctl.output.CtlException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Gives the context of an invocation a token, and stores it there together with the files for TLS that were given. */
+public final class Login {
+    private static final Duration PERSONAL = Duration.ofDays(30);
+    /** Of the JWT, which is all there is while no leader can store a token. */
+    private static final Duration MEANWHILE = Duration.ofHours(12);
+
+    private static final Set<ErrorCode> NO_TOKENS_NOW =
+            Set.of(ErrorCode.NO_LEADER, ErrorCode.NOT_READY, ErrorCode.CONFLICT);
+    private static final List<Grant> ADMIN = List.of(Grant.of(Role.ADMIN));
+    private static final int NAME_CHARS_MAX = 64;
+
+    private final Invocation invocation;
+    private final Context stored;
+
+    /** @throws CtlException if the context is in no file */
+    public Login(Invocation invocation) {
+        this.invocation = invocation;
+        this.stored = stored(invocation);
+    }
+
+    static Context stored(Invocation invocation) {
+        String name = invocation.context().name();
+        return invocation.contextStore().contexts().stream()
+                .filter(context -> context.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new CtlException(
+                        ExitCode.USAGE,
+                        "a token is stored for a context, and none is chosen",
+                        "raftkvctl context add NAME --endpoints URL"));
+    }
+
+    /** Where the token is kept. */
+    public Path file() {
+        return invocation
+                .contextStore()
+                .writable()
+                .path()
+                .toAbsolutePath()
+                .resolveSibling("tokens")
+                .resolve(stored.name());
+    }
+
+    /** @return who the cluster takes its holder for; if that is anybody, nothing was stored */
+    WhoAmI with(String token) throws IOException {
+        return store(token, false);
+    }
+
+    /** The same with an administrator's token, which root on the host of that node vouches for. */
+    public WhoAmI throughHostOf(String node) throws IOException {
+        return store(signedOnHost(node), true);
+    }
+
+    private WhoAmI store(String token, boolean exchange) throws IOException {
+        try (AgentClient agents = AgentClient.of(invocation.context(), Optional.of(token), invocation.timeout())) {
+            WhoAmI who = agents.whoAmI();
+            if (who.isAnybody()) {
+                return who;
+            }
+            Path file = file();
+            Files.createDirectories(file.getParent());
+            Optional<WhoAmI> personal = exchange ? storePersonal(agents, who.name(), file) : Optional.empty();
+            if (personal.isEmpty()) {
+                try (SecretFile secret = SecretFile.prepare(file, token)) {
+                    secret.putInPlace();
+                }
+            }
+            invocation
+                    .contextStore()
+                    .writable()
+                    .with(stored.withTokenFile(file)
+                            .withTls(invocation.context().tls().absolute()))
+                    .save();
+            return personal.orElse(who);
+        }
+    }
+
+    private String signedOnHost(String node) {
+        Software agent = invocation
+                .hosts()
+                .service(NodeArgument.entry(invocation.context(), node))
+                .software();
+        Operator self = Operator.of(invocation.environment());
+        String name = ((self.sudoUser() == null ? self.user() : self.sudoUser()) + "@" + self.host())
+                .replaceAll("[^A-Za-z0-9._@-]", "_")
+                .replaceFirst("^[^A-Za-z0-9]+", "");
+        return agent.signToken(name.substring(0, Math.min(name.length(), NAME_CHARS_MAX)), MEANWHILE);
+    }
+
+    /**
+     * Exchanges the JWT for a token that is listed, and can be revoked by itself. An earlier one of this name ends.
+     *
+     * @return empty if the cluster cannot store tokens now
+     */
+    private Optional<WhoAmI> storePersonal(AgentClient agents, String name, Path file) throws IOException {
+        String secret = TokenSecret.random();
+        String hash = TokenSecret.hash(secret);
+        long end = Instant.now().plus(PERSONAL).toEpochMilli();
+        List<Token> administrators = agents.tokens(false).tokens().stream()
+                .filter(token -> token.grants().containsAll(ADMIN))
+                .toList();
+        boolean known = administrators.stream().anyMatch(token -> token.name().equals(name));
+        try (SecretFile next = SecretFile.prepare(file, secret)) {
+            Spread.of(
+                    invocation,
+                    agents,
+                    () -> known
+                            ? agents.rotateToken(new RotateRequest(name, hash, 0L, end))
+                            : agents.createToken(new CreateRequest(name, hash, ADMIN, end)));
+            next.putInPlace();
+        } catch (AgentException e) {
+            if (!NO_TOKENS_NOW.contains(e.errorCode())) {
+                throw e;
+            }
+            invocation.warn("you get a JWT for " + MEANWHILE.toHours()
+                    + " hours, because the cluster cannot store a token now: " + e.getMessage());
+            return Optional.empty();
+        }
+        List<String> others = administrators.stream()
+                .map(Token::name)
+                .filter(other -> !other.equals(name))
+                .toList();
+        if (!others.isEmpty()) {
+            invocation.say("other administrators: " + String.join(", ", others)
+                    + ". If one of these tokens is lost: raftkvctl token revoke NAME");
+        }
+        return Optional.of(new WhoAmI(name, "token", ADMIN, end, false));
+    }
+}
