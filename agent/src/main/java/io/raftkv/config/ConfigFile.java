@@ -1,5 +1,6 @@
 package io.raftkv.config;
 
+import java.util.Optional;
 import io.raftkv.config.ConfigKeys.ConfigKey;
 import io.raftkv.config.EffectiveSettings.EffectiveSetting;
 import io.raftkv.config.InvalidConfigException.ConfigProblem;
@@ -29,6 +30,15 @@ public record ConfigFile(List<EffectiveSetting> settings, Set<String> notKnown, 
         settings = List.copyOf(settings);
         notKnown = Set.copyOf(notKnown);
         problems = List.copyOf(problems);
+    }
+
+    /** Empty where a key has none, or a blank one. */
+    public Optional<String> value(String key) {
+        return settings.stream()
+                .filter(setting -> setting.key().equals(key))
+                .findFirst()
+                .flatMap(EffectiveSetting::value)
+                .filter(value -> !value.isBlank());
     }
 
     /** Whether the value of a key must not be shown to anybody. */

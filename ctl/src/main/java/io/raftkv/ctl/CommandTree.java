@@ -1,5 +1,8 @@
 package io.raftkv.ctl;
 
+import io.raftkv.ctl.access.AccessCommand;
+import io.raftkv.ctl.access.RoundKind;
+import io.raftkv.ctl.access.SecretKind;
 import io.raftkv.ctl.Completion.CompletionCommand;
 import io.raftkv.ctl.Completion.CompletionScript;
 import io.raftkv.ctl.access.LoginCommand;
@@ -108,7 +111,8 @@ final class CommandTree {
             new Group(
                     "Access",
                     List.of(
-                            new Entry("login", LoginCommand::new),
+                            new Entry("access", AccessCommand::new),
+ new Entry("login", LoginCommand::new),
                             new Entry("whoami", WhoAmICommand::new),
                             new Entry("token", TokenCommand::new),
                             new Entry("tls", TlsCommand::new))),
@@ -131,7 +135,9 @@ final class CommandTree {
                     new MembershipKind(invocation),
                     new ClusterKind(invocation),
                     new UpgradeKind(invocation),
-                    new ConfigApply(invocation)));
+                    new ConfigApply(invocation),
+ new RoundKind(invocation),
+ new SecretKind(invocation)));
 
     private CommandTree() {}
 

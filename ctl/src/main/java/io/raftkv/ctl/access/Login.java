@@ -38,12 +38,11 @@ public final class Login {
     private static final int NAME_CHARS_MAX = 64;
 
     private final Invocation invocation;
-    private final Context stored;
 
     /** @throws CtlException if the context is in no file */
     public Login(Invocation invocation) {
         this.invocation = invocation;
-        this.stored = stored(invocation);
+        stored(invocation);
     }
 
     static Context stored(Invocation invocation) {
@@ -65,7 +64,7 @@ public final class Login {
                 .path()
                 .toAbsolutePath()
                 .resolveSibling("tokens")
-                .resolve(stored.name());
+                .resolve(invocation.context().name());
     }
 
     /** @return who the cluster takes its holder for; if that is anybody, nothing was stored */
@@ -73,9 +72,34 @@ public final class Login {
         return store(token, false);
     }
 
-    /** The same with an administrator's token, which root on the host of that node vouches for. */
+    /** The same with an administrator's token, which root on the host of that node vouches for. If that node has TLS, the context learns of it first. */
     public WhoAmI throughHostOf(String node) throws IOException {
+        new ContextTls(invocation).follow(NodeArgument.entry(invocation.context(), node));
         return store(signedOnHost(node), true);
+    }
+
+    /** Logs in through that host, unless this command has an administrator's token that is not about to end. */
+    void ensureAdministrator(String node) throws IOException {
+        if (isAdministrator()) {
+            return;
+        }
+        WhoAmI who = throughHostOf(node);
+        invocation.readContextAgain();
+        if (!isAdministrator()) {
+            throw new CtlException(
+                    ExitCode.ACCESS_DENIED,
+                    "the token that was given would not be taken after the next round",
+                    "the context has a good one now: leave out --token-file, RAFTKVCTL_TOKEN_FILE and RAFTKVCTL_TOKEN");
+        }
+        invocation.say("you are logged in as " + who.name() + ", " + Lifetime.until(who.expiresMs()));
+    }
+
+    private boolean isAdministrator() {
+        if (!invocation.hasToken()) {
+            return false;
+        }
+        WhoAmI who = invocation.client().whoAmI();
+        return !who.isAnybody() && who.isAdministrator() && !who.superseded();
     }
 
     private WhoAmI store(String token, boolean exchange) throws IOException {
@@ -95,7 +119,7 @@ public final class Login {
             invocation
                     .contextStore()
                     .writable()
-                    .with(stored.withTokenFile(file)
+                    .with(stored(invocation).withTokenFile(file)
                             .withTls(invocation.context().tls().absolute()))
                     .save();
             return personal.orElse(who);

@@ -77,6 +77,10 @@ public record Protection(Stage http, Stage raft, Stage tokens) {
         return raft == null ? Stream.of(http) : Stream.of(http, raft);
     }
 
+    Stream<Stage> parts() {
+        return Stream.concat(ports(), Stream.of(tokens));
+    }
+
     /** Whether it serves clients that the last round of closing would refuse. */
     boolean isLenient() {
         return http == Stage.ABLE || http == Stage.CHANGING || tokens == Stage.CHANGING;

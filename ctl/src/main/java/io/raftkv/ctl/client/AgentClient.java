@@ -60,6 +60,9 @@ public final class AgentClient implements Closeable {
 
     public static final String OPERATION = "X-Raftkv-Operation";
 
+    /** How this program names itself in {@code User-Agent}. */
+    public static final String PROGRAM = "raftkvctl";
+
     private static final String TOKENS = "/admin/tokens";
     private static final String LEASE = "X-Raftkv-Lease";
     /** If nothing arrives for this long, nothing will. */

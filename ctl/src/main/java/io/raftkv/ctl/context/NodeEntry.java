@@ -50,6 +50,11 @@ public record NodeEntry(
         return new NodeEntry(id, http, Optional.empty(), Optional.empty(), Optional.of(dataDir), false);
     }
 
+    /** The same node under another URL. */
+    public NodeEntry at(String url) {
+        return new NodeEntry(id, url, ssh, service, dataDir, sudo);
+    }
+
     public String serviceName() {
         return service.orElse(SERVICE);
     }

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.node;
 
+import java.time.Duration;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
@@ -167,6 +168,11 @@ public record RollingChange(
     }
 
     public List<String> consequences(NodeEdit edit) {
+        return consequences(edit.trial());
+    }
+
+    /** @param trial see {@link NodeEdit#trial} */
+    public List<String> consequences(Duration trial) {
         List<String> words = new ArrayList<>();
         if (outageAccepted) {
             words.add("OUTAGE: " + cluster + " has too few voters to do without one: nothing can be written,"
@@ -175,8 +181,8 @@ public record RollingChange(
             words.add("the other nodes keep serving; this is checked before each node is touched");
             words.add("writes pause for a moment while leadership is transferred");
         }
-        if (!edit.trial().isZero()) {
-            words.add("each node has to serve well for " + HumanDuration.of(edit.trial())
+        if (!trial.isZero()) {
+            words.add("each node has to serve well for " + HumanDuration.of(trial)
                     + " before the next one is touched");
             words.add("a node that does not gets back what it had, and the operation stops there");
         }

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.setup;
 
+import io.raftkv.ctl.setup.EditedFiles.NodeFile;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
@@ -24,9 +25,6 @@ import java.util.stream.Collectors;
 
 /** {@code config apply}: the same keys changed in the files of many nodes, one node after another. */
 public final class ConfigApply implements OperationKind {
-    /** Where the text of before is kept, beside each file. */
-    private static final String BEFORE = ".before";
-
     private final Invocation invocation;
 
     public ConfigApply(Invocation invocation) {
@@ -37,13 +35,6 @@ public final class ConfigApply implements OperationKind {
     public String name() {
         return "config";
     }
-
-    /**
-     * The file that one node is started with.
-     *
-     * @param sha256 of what it was when the operation began
-     */
-    record NodeFile(String node, String path, String sha256) {}
 
     /** As stored in the journal. */
     private record Parameters(JsonNode nodes, List<ConfigEdit> edits, List<NodeFile> files) {
@@ -73,26 +64,16 @@ public final class ConfigApply implements OperationKind {
      * @throws CtlException when one of them would not start with it; nothing was changed then
      */
     Procedure procedure(RollingChange rolling, List<ConfigEdit> edits) {
-        List<NodeFile> files = new ArrayList<>();
+        List<NodeFile> files = rolling.ids().stream()
+                .map(node -> NodeFile.ofConfiguration(invocation, node, invocation.client().at(entry(node).http()).config().file()))
+                .toList();
+        Parameters parameters = new Parameters(rolling.toJson(), edits, files);
         for (String node : rolling.ids()) {
-            String path = Optional.ofNullable(
-                            invocation.client().at(entry(node).http()).config().file())
-                    .orElseThrow(() -> new CtlException(
-                            ExitCode.REFUSED,
-                            node + " was started without a configuration file",
-                            "its settings are on its command line, or in its environment"));
-            RemoteFile there = new RemoteFile(invocation.hosts().host(entry(node)), path);
-            byte[] saved = there.bytes();
-            List<String> problems = there.problemsWith(
-                    ConfigEdit.apply(node + ": " + path, there.decoded(saved), edits),
-                    there.rights(),
-                    invocation.hosts().service(entry(node)).software());
-            if (!problems.isEmpty()) {
-                throw new CtlException(ExitCode.REFUSED, node + " would not start with that: " + problems.get(0));
-            }
-            files.add(new NodeFile(node, path, Sha256.of(saved)));
+            new Files(parameters).objection(node).ifPresent(objection -> {
+                throw objection;
+            });
         }
-        return procedure(new Parameters(rolling.toJson(), edits, files));
+        return procedure(parameters);
     }
 
     private Procedure procedure(Parameters parameters) {
@@ -102,7 +83,7 @@ public final class ConfigApply implements OperationKind {
                 parameters.edits().stream().map(ConfigEdit::words).toList());
         consequences.addAll(rolling.consequences(edit));
         consequences.add("each file is kept as it was, beside the new one: "
-                + parameters.files().get(0).path() + BEFORE);
+                + parameters.files().get(0).path() + EditedFiles.BEFORE);
         return new Procedure(
                 name(),
                 "Change the configuration of " + String.join(", ", rolling.ids()) + " of " + rolling.cluster(),
@@ -137,10 +118,11 @@ public final class ConfigApply implements OperationKind {
     }
 
     /** The configuration files of all nodes, changed in the same way. */
-    private final class Files implements NodeEdit {
+    private final class Files extends EditedFiles {
         private final Parameters parameters;
 
         Files(Parameters parameters) {
+            super(invocation, parameters.files());
             this.parameters = parameters;
         }
 
@@ -149,59 +131,9 @@ public final class ConfigApply implements OperationKind {
             return "change its configuration";
         }
 
-        private NodeFile begunWith(String node) {
-            return parameters.files().stream()
-                    .filter(each -> each.node().equals(node))
-                    .findFirst()
-                    .orElseThrow();
-        }
-
-        private RemoteFile file(String node) {
-            return new RemoteFile(
-                    invocation.hosts().host(entry(node)), begunWith(node).path());
-        }
-
-        private boolean isOfBefore(String node, byte[] saved) {
-            return Sha256.of(saved).equals(begunWith(node).sha256());
-        }
-
-        private String changed(String node, String text) {
-            return ConfigEdit.apply(node + ": " + begunWith(node).path(), text, parameters.edits());
-        }
-
         @Override
-        public boolean isMade(String node) {
-            String now = file(node).text();
-            return changed(node, now).equals(now);
-        }
-
-        @Override
-        public void make(String node) {
-            RemoteFile file = file(node);
-            byte[] now = file.bytes();
-            if (isOfBefore(node, now)) {
-                file.beside(BEFORE).write(now, file.rights());
-            }
-            file.followed().write(changed(node, file.decoded(now)), file.rights());
-        }
-
-        @Override
-        public boolean isTakenBack(String node) {
-            return isOfBefore(node, file(node).bytes());
-        }
-
-        @Override
-        public void takeBack(String node) {
-            RemoteFile file = file(node);
-            byte[] before = file.beside(BEFORE).bytes();
-            if (!isOfBefore(node, before)) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
-                        node + ": somebody has changed " + file.path() + BEFORE
-                                + ", which held the configuration of before",
-                        "put the configuration right by hand, then: raftkvctl node restart " + node);
-            }
-            file.followed().write(before, file.rights());
+        protected String changed(NodeFile file, String text) {
+            return ConfigEdit.apply(file.node() + ": " + file.path(), text, parameters.edits());
         }
     }
 }

@@ -40,7 +40,9 @@ import picocli.CommandLine.Parameters;
             "If it is interrupted, resume it or roll it back: raftkvctl op resume, raftkvctl op abort."
         })
 final class ConfigApplyCommand extends CtlCommand {
-    private static final Set<String> ALL_AT_ONCE = Set.of("tls.enabled", "raft.tls.enabled");
+    /** Nodes that differ in these may not understand each other. */
+    private static final Set<String> OF_STAGES =
+            Set.of("tls.enabled", "tls.plain", "raft.tls.enabled", "raft.tls.plain", "auth.anonymous");
 
     @Parameters(
             arity = "0..1",
@@ -121,24 +123,23 @@ final class ConfigApplyCommand extends CtlCommand {
                     ExitCode.REFUSED,
                     "with auth.enabled, every request needs a token from then on, and this context has none: neither you"
                             + " nor your clients could use the cluster",
-                    "make tokens first (deployment.md, Tokens and TLS), then give yours with --token-file");
+                    "raftkvctl access close does all that is needed; with --plain it leaves out TLS");
         }
         return edits;
     }
 
     private static void requireFit(ConfigEdit edit, List<String> ids) {
-        if (ALL_AT_ONCE.contains(edit.key())) {
+        if (OF_STAGES.contains(edit.key())) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    edit.key() + " cannot be changed on one node after another: nodes with and without it do not"
-                            + " understand each other",
-                    "change it in the file on every host, then restart all at the same time (runbook page configure)");
+                    edit.key() + " cannot be changed by itself: nodes or clients would not understand each other",
+                    "raftkvctl access close, or raftkvctl access open");
         }
         if (ConfigFile.isSecret(edit.key())) {
             throw new CtlException(
                     ExitCode.USAGE,
                     edit.key() + " is a secret, which must not stand on a command line",
-                    "it is set in /etc/raftkv/raftkv.env on each host: raftkvctl runbook show secret");
+                    "it is set in /etc/raftkv/raftkv.env on each host, and changed with: raftkvctl access rotate");
         }
         boolean perNode = ConfigFile.read("", new byte[0]).settings().stream()
                 .anyMatch(setting -> setting.key().equals(edit.key()) && setting.perNode());

@@ -1,0 +1,152 @@
+package io.raftkv.ctl.access;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.Plan;
+import io.raftkv.ctl.client.Endpoint;
+import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.journal.Step;
+import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.output.HumanDuration;
+import io.raftkv.ctl.output.Report;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code raftkvctl access close}. */
+@Command(
+        name = "close",
+        description = {
+            "Switch on TLS and tokens while the cluster serves. It makes the certificates and the secret, and logs you in.",
+            "It first stops where clients are served with and without them, and lists those without (exit 3). Run it again when"
+                    + " they have changed over: then it closes.",
+            "If it is interrupted: raftkvctl op resume, then this command again."
+        })
+final class AccessCloseCommand extends CtlCommand {
+    @Option(names = "--anyway", description = "Close now, and lock out the clients that have not changed over.")
+    private boolean anyway;
+
+    @Option(
+            names = "--quiet-for",
+            paramLabel = "TIME",
+            description = "Close only if no client has come unprotected for this long (default: 25h, to include nightly jobs).")
+    private String quietFor = "25h";
+
+    @Option(names = "--plain", description = "Only tokens, no TLS: for a network that encrypts, and keeps strangers from the Raft port.")
+    private boolean plain;
+
+    @Option(
+            names = "--peer-name",
+            paramLabel = "NAME",
+            description = "With certificates of your company's CA: a DNS name that only those of the members have.")
+    private String peerName;
+
+    @Mixin
+    private ChangeOptions change;
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        Duration wanted = quietWanted();
+        ClusterAccess cluster = ClusterAccess.toChange(invocation);
+        boolean exposed = !plain && cluster.protections().stream().anyMatch(node -> node.http() == Stage.OPEN)
+                && cluster.members().stream().anyMatch(member -> member.config().value(SecretKind.KEY).isPresent());
+        List<Round> rounds = new ArrayList<>(Round.toClose(cluster.protections(), !plain));
+        Outfit outfit = Outfit.of(invocation, cluster, !plain, Optional.ofNullable(peerName));
+        Rounds.requirePossible(invocation, cluster, rounds, outfit);
+        boolean waits = !anyway
+                && !rounds.isEmpty()
+                && concernsClients(cluster)
+                && (rounds.size() > 1 || Stragglers.of(cluster).quiet().compareTo(wanted) < 0);
+        if (waits) {
+            rounds.remove(rounds.size() - 1);
+        }
+        if (!rounds.isEmpty() && !Rounds.arePermitted(invocation, change, cluster, plan(invocation, cluster, rounds, outfit, waits))) {
+            return ExitCode.OK;
+        }
+        if (!change.dryRun()) {
+            cluster = follow(invocation, cluster, cluster.protections());
+        }
+        for (Round round : rounds) {
+            new RoundKind(invocation).carryOut(cluster, round, round.equals(rounds.get(0)) ? outfit : Outfit.NONE);
+            cluster = follow(invocation, cluster, cluster.protections().stream().map(round::after).toList());
+        }
+        Stragglers stragglers = Stragglers.of(cluster);
+        Report report = AccessCommand.report(invocation, cluster, stragglers);
+        if (exposed) {
+            report.line("the token of the members has crossed the network unencrypted so far; once closed: raftkvctl access rotate");
+        }
+        invocation.print(waits ? whatIsLeft(invocation, report, stragglers, wanted) : report);
+        return waits ? ExitCode.PARTIAL : ExitCode.OK;
+    }
+
+    private Duration quietWanted() {
+        try {
+            Duration wanted = HumanDuration.parse(quietFor);
+            if (wanted.compareTo(Stragglers.KEPT) > 0) {
+                throw new CtlException(ExitCode.USAGE, "--quiet-for: nodes remember clients for " + HumanDuration.of(Stragglers.KEPT));
+            }
+            return wanted;
+        } catch (IllegalArgumentException e) {
+            throw new CtlException(ExitCode.USAGE, "--quiet-for: " + e.getMessage(), null, e);
+        }
+    }
+
+    /** Where only the Raft port changes, no client has anything to do. */
+    private boolean concernsClients(ClusterAccess cluster) {
+        return cluster.protections().stream().anyMatch(node -> node.closedTo(Stage.CHANGING, !plain).isLenient());
+    }
+
+    private Plan plan(Invocation invocation, ClusterAccess cluster, List<Round> rounds, Outfit outfit, boolean waits) {
+        List<String> steps = new ArrayList<>(outfit.steps(invocation).stream().map(Step::name).toList());
+        rounds.forEach(round -> steps.add(Rounds.step(cluster, round.words())));
+        String name = invocation.context().name();
+        String needs = plain ? "a token" : "https, the CA and a token";
+        List<String> consequences = new ArrayList<>();
+        consequences.add(waits
+                ? "no client is locked out yet: that takes this command once more"
+                : "LOCKED OUT from then on: every client without " + needs);
+        if (rounds.get(0).stage() != Stage.CLOSED) {
+            consequences.add("context " + name + " gets " + needs);
+        }
+        return new Plan("Close " + name, steps, consequences);
+    }
+
+    /**
+     * Gives the context what all nodes take by now, TLS first, so that its token never crosses the network without.
+     *
+     * @param nodes what they run with now
+     * @return the cluster as that context sees it
+     */
+    private ClusterAccess follow(Invocation invocation, ClusterAccess before, List<Protection> nodes) throws IOException {
+        if (nodes.stream().noneMatch(node -> node.http() == Stage.OPEN)) {
+            for (String id : before.ids()) {
+                NodeEntry node = invocation.context().node(id).orElseThrow();
+                if (!Endpoint.parse(node.http()).secure()) {
+                    new ContextTls(invocation).follow(node);
+                }
+            }
+        }
+        if (nodes.stream().allMatch(node -> node.tokens() != Stage.OPEN && (plain || node.http() != Stage.OPEN))) {
+            new Login(invocation).ensureAdministrator(before.ids().get(0));
+        }
+        return ClusterAccess.toChange(invocation);
+    }
+
+    private Report whatIsLeft(Invocation invocation, Report report, Stragglers stragglers, Duration wanted) {
+        report.line("give each client a token: raftkvctl token create NAME --role write");
+        if (!plain) {
+            report.line("let it use https", invocation.context().tls().ca().map(ca -> ", and trust " + ca).orElse(""));
+        }
+        Duration left = wanted.minus(stragglers.quiet());
+        return report.line(
+                "then run this command again",
+                left.isNegative() ? "" : ", in " + HumanDuration.of(left) + " at the earliest; or close now, with --anyway");
+    }
+}

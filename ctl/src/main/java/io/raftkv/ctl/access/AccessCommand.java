@@ -1,0 +1,90 @@
+package io.raftkv.ctl.access;
+
+import io.raftkv.api.AccessResponse.Unprotected;
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.access.AccessCommand.AccessShowCommand;
+import io.raftkv.ctl.access.ClusterAccess.Member;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.output.Report;
+import io.raftkv.ctl.output.Report.Table;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+/** {@code raftkvctl access}. */
+@Command(
+        name = "access",
+        description = "Close a running cluster to strangers, open it again, or change its secret.",
+        subcommands = {AccessShowCommand.class, AccessCloseCommand.class, AccessOpenCommand.class, AccessRotateCommand.class})
+public final class AccessCommand extends GroupCommand {
+    /** @param state {@code open}, {@code changing}, {@code closed}, or {@code partly closed} */
+    private record Access(
+            String cluster, String state, List<NodeAccess> nodes, List<String> silent, List<Unprotected> unprotected, long watchedMs) {}
+
+    private record NodeAccess(String id, Stage http, Stage raft, Stage tokens) {}
+
+    /** How all of these commands end, except {@code rotate}. */
+    static Report report(Invocation invocation, ClusterAccess cluster, Stragglers stragglers) {
+        String name = invocation.context().name();
+        List<Protection> all = cluster.protections();
+        String state = state(all);
+        List<NodeAccess> nodes = cluster.members().stream()
+                .map(member -> new NodeAccess(member.id(), member.protection().http(), member.protection().raft(), member.protection().tokens()))
+                .toList();
+        Report report = Report.of("Access", new Access(name, state, nodes, cluster.silent(), stragglers.clients(), stragglers.watchedMs()))
+                .name(state);
+        Table table = Table.withHeadings("NODE", "HTTP PORT", "RAFT PORT", "TOKEN");
+        for (Member member : cluster.members()) {
+            Protection node = member.protection();
+            table.row(member.id(), portWords(node.http()), node.raft() == null ? "-" : portWords(node.raft()), tokenWords(node.tokens()));
+        }
+        cluster.silent().forEach(id -> table.row(id, "no answer", "", ""));
+        report.line(name, " is ", switch (state) {
+                    case "open" -> "open: whoever reaches it can read and change everything";
+                    case "closed" -> "closed: both ports take only TLS, and clients need a token";
+                    case "changing" -> "changing over, and not closed yet";
+                    default -> "partly closed";
+                })
+                .table(table);
+        return all.stream().anyMatch(Protection::isLenient) ? stragglers.addTo(report) : report;
+    }
+
+    private static String state(List<Protection> nodes) {
+        List<Stage> stages = nodes.stream().flatMap(Protection::parts).distinct().toList();
+        if (stages.contains(Stage.ABLE) || stages.contains(Stage.CHANGING)) {
+            return "changing";
+        }
+        return stages.size() == 1 ? stages.get(0).word() : "partly closed";
+    }
+
+    private static String portWords(Stage port) {
+        return switch (port) {
+            case OPEN -> "no TLS";
+            case ABLE -> "both, calls without TLS";
+            case CHANGING -> "both, calls with TLS";
+            case CLOSED -> "only TLS";
+        };
+    }
+
+    private static String tokenWords(Stage tokens) {
+        return switch (tokens) {
+            case OPEN -> "ignored";
+            case ABLE, CHANGING -> "optional";
+            case CLOSED -> "needed";
+        };
+    }
+
+    /** {@code raftkvctl access show}. */
+    @Command(
+            name = "show",
+            description = "Show how far each node is closed and, while it changes over, which clients still come without TLS or a token.")
+    static final class AccessShowCommand extends CtlCommand {
+        @Override
+        protected ExitCode run(Invocation invocation) {
+            ClusterAccess cluster = ClusterAccess.look(invocation);
+            invocation.print(report(invocation, cluster, Stragglers.of(cluster)));
+            return cluster.silent().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
+        }
+    }
+}

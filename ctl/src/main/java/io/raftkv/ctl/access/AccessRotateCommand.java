@@ -1,0 +1,135 @@
+package io.raftkv.ctl.access;
+
+import static io.raftkv.ctl.hosts.SecretsFile.SECOND_SECRET;
+import static io.raftkv.ctl.hosts.SecretsFile.SECRET;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.access.ClusterAccess.Member;
+import io.raftkv.ctl.access.SecretKind.Turn;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.Plan;
+import io.raftkv.ctl.cluster.AtOnce;
+import io.raftkv.ctl.hosts.SecretsFile;
+import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.output.Report;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code raftkvctl access rotate}. */
+@Command(
+        name = "rotate",
+        description = {
+            "Give the cluster a new secret while it serves. The secret signs JWTs, and lets members know each other.",
+            "JWTs of the old secret stay valid until you add --finish (exit 3 until then). Stored tokens are not touched.",
+            "If it is interrupted: raftkvctl op resume, then this command again."
+        })
+final class AccessRotateCommand extends CtlCommand {
+    private static final String BY_HAND = "change it by hand: raftkvctl runbook show secret";
+
+    @Option(names = "--finish", description = "End the old secret and its JWTs. If no change was begun, make a whole one.")
+    private boolean finish;
+
+    @Mixin
+    private ChangeOptions change;
+
+    private record Rotated(String cluster, boolean finished) {}
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        ClusterAccess cluster = ClusterAccess.toChange(invocation);
+        cluster.members().forEach(member -> requireSecretInFile(invocation, member));
+        SecretKind kind = new SecretKind(invocation);
+        List<String> files = AtOnce.each(cluster.ids(), node -> kind.fileOf(node).text());
+        int number = nextNumber(files);
+        List<Turn> turns = Stream.of(Turn.values())
+                .filter(turn -> finish || turn != Turn.FORGET)
+                .filter(turn -> !files.stream().allMatch(text -> turn.isMadeIn(text, number)))
+                .toList();
+        if (!turns.isEmpty() && !Rounds.arePermitted(invocation, change, cluster, plan(invocation, cluster, turns))) {
+            return ExitCode.OK;
+        }
+        for (Turn turn : turns) {
+            if (turn == Turn.FORGET && cluster.protections().stream().noneMatch(node -> node.tokens() == Stage.OPEN)) {
+                new Login(invocation).ensureAdministrator(cluster.ids().get(0));
+            }
+            kind.carryOut(ClusterAccess.toChange(invocation), turn, number);
+        }
+        String name = invocation.context().name();
+        Report report = Report.of("SecretRotated", new Rotated(name, finish)).name(name);
+        if (finish) {
+            report.line(name, " has a new secret; the old one and its JWTs are worthless");
+        } else {
+            report.line(name, " uses a new secret, and still accepts JWTs of the old one")
+                    .line("sign new ones on a node's host: sudo raftkv-agent token NAME --role ROLE")
+                    .line("then, or at once if nobody uses JWTs: raftkvctl access rotate --finish");
+        }
+        if (cluster.members().stream().anyMatch(AccessRotateCommand::hasOwnClusterToken)) {
+            invocation.warn("auth.cluster_token is set, so it does not follow the secret; " + BY_HAND);
+        }
+        invocation.print(report);
+        return finish ? ExitCode.OK : ExitCode.PARTIAL;
+    }
+
+    private static void requireSecretInFile(Invocation invocation, Member member) {
+        if (member.config().value(SecretKind.KEY).isEmpty()) {
+            throw new CtlException(ExitCode.REFUSED, member.id() + " has no secret", "raftkvctl access close gives it one");
+        }
+        String origin = member.setting(SecretKind.KEY).orElseThrow().origin();
+        SecretsFile file = new SecretKind(invocation).fileOf(member.id());
+        if (!origin.equals(SECRET) || file.value(SECRET).isEmpty()) {
+            throw new CtlException(
+                    ExitCode.REFUSED, member.id() + " has its secret from " + origin + ", and not from " + file.file().path(), BY_HAND);
+        }
+    }
+
+    private static boolean hasOwnClusterToken(Member member) {
+        return member.setting("auth.cluster_token").filter(setting -> !setting.source().equals("default")).isPresent();
+    }
+
+    /** Of the secret that the files are on their way to, or else of the next one. */
+    static int nextNumber(List<String> files) {
+        int highest = files.stream()
+                .flatMap(text -> Stream.of(SECRET, SECOND_SECRET).map(name -> SecretsFile.valueIn(text, name)))
+                .flatMap(Optional::stream)
+                .mapToInt(ClusterSecret::number)
+                .max()
+                .orElse(0);
+        List<String> withTwo = files.stream()
+                .filter(text -> SecretsFile.valueIn(text, SECOND_SECRET).isPresent())
+                .toList();
+        if (withTwo.isEmpty()) {
+            return highest + 1;
+        }
+        // A secret without a number is the old one only beside the first numbered one.
+        boolean ours = withTwo.stream().allMatch(text -> Stream.of(SECRET, SECOND_SECRET)
+                .map(name -> SecretsFile.valueIn(text, name).map(ClusterSecret::number).orElse(0))
+                .sorted()
+                .toList()
+                .equals(List.of(highest - 1, highest)));
+        if (!ours) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "somebody is changing the secret by hand, so it is not known which of the two is the new one",
+                    "finish that first: raftkvctl runbook show secret");
+        }
+        return highest;
+    }
+
+    private Plan plan(Invocation invocation, ClusterAccess cluster, List<Turn> turns) {
+        return new Plan(
+                "Change the secret of " + invocation.context().name(),
+                turns.stream().map(turn -> Rounds.step(cluster, turn.words())).toList(),
+                List.of(
+                        finish
+                                ? "LOCKED OUT from then on: every client with a JWT of the old secret"
+                                : "JWTs of the old secret stay valid until: raftkvctl access rotate --finish",
+                        "stored tokens stay valid"));
+    }
+}

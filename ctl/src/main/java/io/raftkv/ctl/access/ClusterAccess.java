@@ -1,0 +1,129 @@
+package io.raftkv.ctl.access;
+
+import io.raftkv.api.NodeApi.ConfigResponse.Setting;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.NodeApi.ConfigResponse;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.cli.Operations;
+import io.raftkv.ctl.client.AgentClient;
+import io.raftkv.ctl.cluster.AtOnce;
+import io.raftkv.ctl.cluster.ClusterStatus;
+import io.raftkv.ctl.cluster.NodeStatus;
+import io.raftkv.ctl.context.Context;
+import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.journal.Operator;
+import io.raftkv.ctl.output.CtlException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the members of a cluster run with, as far as they answer.
+ *
+ * @param silent ids of the others
+ */
+record ClusterAccess(ClusterStatus status, List<Member> members, List<String> silent) {
+    record Member(String id, AgentClient agent, ConfigResponse config) {
+        Protection protection() {
+            return Protection.of(config);
+        }
+
+        Optional<Setting> setting(String key) {
+            return config.settings().stream().filter(each -> each.key().equals(key)).findFirst();
+        }
+    }
+
+    static ClusterAccess look(Invocation invocation) {
+        invocation.client().nodes(); // says why, if nobody answers
+        ClusterStatus status = invocation.survey().takeTwice();
+        List<Member> members = AtOnce.each(status.members().stream().filter(NodeStatus::isUp).toList(), node -> {
+            AgentClient agent = invocation
+                    .client()
+                    .at(invocation.context().node(node.id()).map(NodeEntry::http).orElse(node.http()));
+            return new Member(node.id(), agent, agent.config());
+        });
+        return new ClusterAccess(
+                status,
+                members,
+                status.members().stream().filter(node -> !node.isUp()).map(NodeStatus::id).toList());
+    }
+
+    /**
+     * Before rounds of restarts.
+     *
+     * @throws CtlException unless every member answers, is new enough, and has a host in the context
+     */
+    static ClusterAccess toChange(Invocation invocation) throws IOException {
+        Operations.store(invocation.environment()).requireFree("context " + invocation.context().name());
+        ClusterAccess cluster = look(invocation);
+        if (!cluster.silent.isEmpty()) {
+            String node = cluster.silent.get(0);
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    node + " does not answer, and would be cut off if the others changed without it",
+                    "raftkvctl node start " + node + "; if it is gone for good: raftkvctl remove " + node);
+        }
+        for (Member member : cluster.members) {
+            if (member.config().value(Protection.ANONYMOUS).isEmpty()) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        "the agent of " + member.id() + " is too old to change over while the cluster serves",
+                        "upgrade all nodes first: raftkvctl runbook show upgrade");
+            }
+        }
+        return cluster.requireHosts(invocation);
+    }
+
+    /** A single node on this machine needs no context yet: {@link #storeContext} gives it one. */
+    private ClusterAccess requireHosts(Invocation invocation) {
+        Context context = invocation.context();
+        if (!context.name().equals(Context.LOCAL.name()) || isStored(invocation)) {
+            if (!Login.stored(invocation).endpoints().equals(context.endpoints())) {
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        "this changes the addresses in context " + context.name() + ", and has to use them",
+                        "leave out --endpoints and RAFTKVCTL_ENDPOINTS");
+            }
+        }
+        if (members.size() == 1 && context.nodes().isEmpty()) {
+            boolean sudo = !Operator.of(invocation.environment()).user().equals("root");
+            NodeEntry here = new NodeEntry(
+                    members.get(0).id(), context.endpoints().get(0), Optional.empty(), Optional.empty(), Optional.empty(), sudo);
+            if (here.isLocal()) {
+                invocation.useContext(context.withNodes(List.of(here)));
+                return look(invocation);
+            }
+        }
+        entries(invocation);
+        return this;
+    }
+
+    private static boolean isStored(Invocation invocation) {
+        return invocation.contextStore().contexts().stream()
+                .anyMatch(each -> each.name().equals(invocation.context().name()));
+    }
+
+    /** Writes down the host of a single node, so that an operation can be resumed, and a token be stored. */
+    static void storeContext(Invocation invocation) {
+        Context context = invocation.context();
+        if (!isStored(invocation) || Login.stored(invocation).nodes().isEmpty()) {
+            Context known = isStored(invocation) ? Login.stored(invocation) : context;
+            invocation.contextStore().writable().with(known.withNodes(context.nodes())).save();
+        }
+    }
+
+    List<NodeEntry> entries(Invocation invocation) {
+        return members.stream()
+                .map(member -> NodeArgument.entry(invocation.context(), member.id()))
+                .toList();
+    }
+
+    List<String> ids() {
+        return members.stream().map(Member::id).toList();
+    }
+
+    List<Protection> protections() {
+        return members.stream().map(Member::protection).toList();
+    }
+}

@@ -1,0 +1,154 @@
+package io.raftkv.ctl.access;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.config.ConfigFile;
+import io.raftkv.config.EffectiveSettings.EffectiveSetting;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.client.AgentClient;
+import io.raftkv.ctl.client.Endpoint;
+import io.raftkv.ctl.client.Requests;
+import io.raftkv.ctl.context.Context;
+import io.raftkv.ctl.context.Context.TlsFiles;
+import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.hosts.Host;
+import io.raftkv.ctl.hosts.RemoteFile;
+import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.tls.ClusterCertificates;
+import io.raftkv.pem.PemFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/** Makes a stored context follow its cluster to https and back. Whom to trust, it learns over ssh, never over HTTP. */
+final class ContextTls {
+    private final Invocation invocation;
+
+    ContextTls(Invocation invocation) {
+        this.invocation = invocation;
+    }
+
+    /** Does nothing if that node has no TLS, or the context reaches it with TLS already. */
+    void follow(NodeEntry node) throws IOException {
+        Context now = invocation.context();
+        boolean secure = Endpoint.parse(node.http()).secure();
+        if (secure && failure(now, node.http()).filter(Requests::isMistrust).isEmpty()) {
+            return;
+        }
+        Host host = invocation.hosts().host(node);
+        Path home = invocation.hosts().service(node).settingsDirectory();
+        RemoteFile file = new RemoteFile(host, home.resolve("config.yaml").toString());
+        ConfigFile settings = ConfigFile.read(file.path(), file.bytesIfAny().orElse(new byte[0]));
+        if (!settings.value("tls.enabled").equals(Optional.of("true"))) {
+            return;
+        }
+        Optional<String> trusted = settings.value("tls.ca");
+        Optional<Path> ca = trusted.isEmpty()
+                ? now.tls().ca()
+                : Optional.of(authorities(new RemoteFile(host, home.resolve(trusted.get()).toString())));
+        Context trying = now.withTls(new TlsFiles(ca, now.tls().certificate(), now.tls().key()).absolute());
+        Context stored = Login.stored(invocation);
+        List<NodeEntry> nodes = stored.nodes().stream()
+                .map(each -> each.at(address(trying, each)))
+                .toList();
+        List<String> endpoints = stored.endpoints().stream()
+                .flatMap(url -> endpoint(trying, url, stored.nodes(), nodes).stream())
+                .toList();
+        save(stored.withTls(trying.tls())
+                .withNodes(nodes)
+                .withEndpoints(endpoints.isEmpty() ? nodes.stream().map(NodeEntry::http).toList() : endpoints));
+        invocation.say("context " + now.name() + " now uses https" + ca.map(path -> ", and trusts " + path).orElse(""));
+    }
+
+    /** The file of the context's own CA if the node trusts that one; otherwise a copy of the node's file. */
+    private Path authorities(RemoteFile ofNode) throws IOException {
+        List<X509Certificate> trusted = PemFiles.certificates(Path.of(ofNode.path()), ofNode.bytes());
+        Path own = new ClusterCertificates(invocation).caFile();
+        if (Files.exists(own) && !Collections.disjoint(PemFiles.certificates(own), trusted)) {
+            return own;
+        }
+        Path copy = invocation
+                .contextStore()
+                .writable()
+                .path()
+                .toAbsolutePath()
+                .resolveSibling("trusted")
+                .resolve(invocation.context().name() + ".pem");
+        Files.createDirectories(copy.getParent());
+        String text = trusted.stream().map(PemFiles::text).collect(Collectors.joining());
+        try (SecretFile next = SecretFile.prepare(copy, text.strip())) {
+            next.putInPlace();
+        }
+        return copy;
+    }
+
+    /** A node that has no TLS yet keeps its address; one that is down has it when it comes back. */
+    private String address(Context trying, NodeEntry node) {
+        String secure = withScheme(node.http(), true);
+        Optional<CtlException> failure = failure(trying, secure);
+        if (failure.filter(Requests::isMistrust).isPresent()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    node.id() + " cannot be reached with TLS: " + failure.get().getMessage(),
+                    "raftkvctl tls add " + node.id() + " --name " + Endpoint.parse(secure).host(),
+                    failure.get());
+        }
+        return failure.isPresent() && failure(trying, node.http()).isEmpty() ? node.http() : secure;
+    }
+
+    /** That of a load balancer is given up if it cannot do TLS: the token must not go through it. */
+    private Optional<String> endpoint(Context trying, String url, List<NodeEntry> before, List<NodeEntry> after) {
+        for (int i = 0; i < before.size(); i++) {
+            if (Endpoint.parse(before.get(i).http()).equals(Endpoint.parse(url))) {
+                return Optional.of(after.get(i).http());
+            }
+        }
+        String secure = withScheme(url, true);
+        Optional<CtlException> failure = failure(trying, secure);
+        failure.ifPresent(why -> invocation.warn(
+                url + " is no longer an endpoint of the context, because it does not work with TLS: " + why.getMessage()));
+        return failure.isPresent() ? Optional.empty() : Optional.of(secure);
+    }
+
+    private Optional<CtlException> failure(Context context, String url) {
+        try (AgentClient agent = AgentClient.of(context.withEndpoints(List.of(url)), Optional.empty(), invocation.timeout())) {
+            agent.health();
+            return Optional.empty();
+        } catch (CtlException e) {
+            return Optional.of(e);
+        }
+    }
+
+    /** Back to http, and without the token, which would cross the network unencrypted. Its file stays. */
+    void giveUp() {
+        Context stored = Login.stored(invocation);
+        UnaryOperator<String> plain = url -> withScheme(url, false);
+        Context open = new Context(
+                stored.name(),
+                stored.isProtected(),
+                stored.clusterId(),
+                stored.endpoints().stream().map(plain).toList(),
+                Optional.empty(),
+                TlsFiles.NONE,
+                stored.nodes().stream().map(node -> node.at(plain.apply(node.http()))).toList());
+        if (!open.equals(stored)) {
+            save(open);
+            invocation.say("context " + open.name() + " now uses http, and no token");
+        }
+    }
+
+    private void save(Context context) {
+        invocation.contextStore().writable().with(context).save();
+        invocation.readContextAgain();
+    }
+
+    private static String withScheme(String url, boolean secure) {
+        Endpoint now = Endpoint.parse(url);
+        return now.secure() == secure ? url : new Endpoint(secure, now.host(), now.port()).toString();
+    }
+}

@@ -1,0 +1,179 @@
+package io.raftkv.ctl.access;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.access.ClusterAccess.Member;
+import io.raftkv.ctl.access.Protection.Certificates;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.cli.OperationKind;
+import io.raftkv.ctl.cli.Operations;
+import io.raftkv.ctl.cluster.AtOnce;
+import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.journal.Operation;
+import io.raftkv.ctl.journal.Procedure;
+import io.raftkv.ctl.journal.Step;
+import io.raftkv.ctl.node.RollingChange;
+import io.raftkv.ctl.node.RollingChange.ChangedNode;
+import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.output.Report;
+import io.raftkv.ctl.setup.ConfigEdit;
+import io.raftkv.ctl.setup.EditedFiles;
+import io.raftkv.ctl.setup.EditedFiles.NodeFile;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** One {@link Round} of {@code access close} or {@code access open} as an operation: one node after another, while all serve. */
+public final class RoundKind implements OperationKind {
+    /** A node that the others do not understand is noticed at once, and there are up to three rounds. */
+    static final Duration TRIAL = Duration.ofSeconds(3);
+
+    private final Invocation invocation;
+
+    public RoundKind(Invocation invocation) {
+        this.invocation = invocation;
+    }
+
+    @Override
+    public String name() {
+        return "access";
+    }
+
+    /** As stored in the journal. */
+    private record Parameters(
+            Round round, Outfit outfit, RollingChange rolling, List<NodeFile> files, Map<String, Move> moves) {
+        static Parameters of(JsonNode json) {
+            return Procedure.readParameters(json, Parameters.class);
+        }
+    }
+
+    private record Move(List<ConfigEdit> edits, Protection to) {}
+
+    private record Done(String cluster, boolean closing, Stage stage, List<String> nodes) {}
+
+    /** Returns when all nodes that were not there yet have moved. */
+    void carryOut(ClusterAccess cluster, Round round, Outfit outfit) throws IOException {
+        Map<String, Move> moves = new TreeMap<>();
+        List<NodeFile> files = new ArrayList<>();
+        for (Member member : cluster.members()) {
+            Protection now = member.protection();
+            if (!round.after(now).equals(now)) {
+                Certificates certificates = outfit.certificatesOf(invocation, member.id());
+                moves.put(member.id(), new Move(round.edits(member, now, certificates), round.after(now)));
+                files.add(NodeFile.ofConfiguration(invocation, member.id(), member.config().file()));
+            }
+        }
+        RollingChange rolling = RollingChange.plan(invocation, cluster.status(), List.copyOf(moves.keySet()));
+        Operations operations = new Operations(invocation);
+        operations.carryOut(this, procedure(new Parameters(round, outfit, rolling, files, moves)), operations.store().freeId());
+    }
+
+    private Procedure procedure(Parameters parameters) {
+        RollingChange rolling = parameters.rolling();
+        Files edit = new Files(parameters);
+        List<Step> steps = new ArrayList<>(parameters.outfit().steps(invocation));
+        steps.add(new Checked(edit, rolling.ids()));
+        steps.addAll(rolling.steps(invocation.cluster(), edit));
+        return Procedure.ofContext(
+                name(),
+                (parameters.round().closing() ? "Close " : "Open ") + rolling.cluster() + ": " + parameters.round().words(),
+                rolling.cluster(),
+                rolling.clusterId(),
+                parameters,
+                steps,
+                rolling.consequences(edit));
+    }
+
+    @Override
+    public Procedure rebuild(Operation operation) {
+        return procedure(Parameters.of(operation.begun().parameters()));
+    }
+
+    @Override
+    public LeaseCover lease(JsonNode parameters) {
+        return Parameters.of(parameters).rolling().lease();
+    }
+
+    @Override
+    public Report report(Operation done) {
+        Parameters parameters = Parameters.of(done.begun().parameters());
+        Round round = parameters.round();
+        RollingChange rolling = parameters.rolling();
+        Report report = Report.of("AccessRound", new Done(rolling.cluster(), round.closing(), round.stage(), rolling.ids()))
+                .line("all nodes of ", rolling.cluster(), " now ", round.words())
+                .names(rolling.ids());
+        if (round.stage() == Stage.CLOSED || round.stage() == Stage.OPEN) {
+            return report;
+        }
+        return report.line("go on with: raftkvctl access ", round.closing() ? "close" : "open", round.withTls() ? "" : " --plain");
+    }
+
+    private final class Files extends EditedFiles {
+        private final Parameters parameters;
+
+        Files(Parameters parameters) {
+            super(invocation, parameters.files());
+            this.parameters = parameters;
+        }
+
+        @Override
+        public String words(ChangedNode node) {
+            return parameters.round().words();
+        }
+
+        @Override
+        public Duration trial() {
+            return TRIAL;
+        }
+
+        @Override
+        protected String changed(NodeFile file, String text) {
+            return ConfigEdit.apply(file.node() + ": " + file.path(), text, parameters.moves().get(file.node()).edits());
+        }
+
+        @Override
+        public void require(String node) {
+            NodeEntry entry = NodeArgument.entry(invocation.context(), node);
+            if (!Protection.of(invocation.client().at(entry.http()).config()).equals(parameters.moves().get(node).to())) {
+                throw new CtlException(
+                        ExitCode.FAILURE,
+                        node + " does not run with what its file says now: a variable or an option of its service wins",
+                        "raftkvctl config diff");
+            }
+        }
+    }
+
+    /** Only now can the agents tell, because they look at the certificates and the secret too. */
+    private record Checked(Files edit, List<String> nodes) implements Step.Wait {
+        @Override
+        public String name() {
+            return "let each agent check its new configuration";
+        }
+
+        private Optional<CtlException> objection() {
+            return AtOnce.each(nodes, node -> edit.isMade(node) ? Optional.<CtlException>empty() : edit.objection(node)).stream()
+                    .flatMap(Optional::stream)
+                    .findFirst();
+        }
+
+        @Override
+        public boolean isProven() {
+            return objection().isEmpty();
+        }
+
+        @Override
+        public void requireReady() {
+            objection().ifPresent(objection -> {
+                throw objection;
+            });
+        }
+
+        @Override
+        public void act(ProgressListener listener) {}
+    }
+}

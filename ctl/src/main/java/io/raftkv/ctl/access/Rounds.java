@@ -1,0 +1,44 @@
+package io.raftkv.ctl.access;
+
+import io.raftkv.ctl.access.ClusterAccess.Member;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.Plan;
+import io.raftkv.ctl.node.RollingChange;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What the commands that restart all nodes several times have in common: they ask once, before the first round. */
+final class Rounds {
+    private Rounds() {}
+
+    /** @throws io.raftkv.ctl.output.CtlException if a setting could not be changed in one of the rounds */
+    static void requirePossible(Invocation invocation, ClusterAccess cluster, List<Round> rounds, Outfit outfit) {
+        for (Member member : cluster.members()) {
+            Protection now = member.protection();
+            for (Round round : rounds) {
+                round.edits(member, now, outfit.certificatesOf(invocation, member.id()));
+                now = round.after(now);
+            }
+        }
+    }
+
+    /** A line of a plan. */
+    static String step(ClusterAccess cluster, String words) {
+        return "restart " + String.join(", ", cluster.ids()) + (cluster.ids().size() > 1 ? " in turn: " : ": ") + words;
+    }
+
+    /** @return false after a dry run */
+    static boolean arePermitted(Invocation invocation, ChangeOptions change, ClusterAccess cluster, Plan plan) throws IOException {
+        RollingChange rolling = RollingChange.plan(invocation, cluster.status(), cluster.ids());
+        List<String> consequences = new ArrayList<>(plan.consequences());
+        consequences.addAll(rolling.consequences(RoundKind.TRIAL));
+        if (!rolling.isPermitted(new Confirmation(invocation, change), new Plan(plan.title(), plan.steps(), consequences))) {
+            return false;
+        }
+        ClusterAccess.storeContext(invocation);
+        return true;
+    }
+}

@@ -1,0 +1,198 @@
+package io.raftkv.ctl.access;
+
+import static io.raftkv.ctl.hosts.SecretsFile.SECOND_SECRET;
+import static io.raftkv.ctl.hosts.SecretsFile.SECRET;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.cli.OperationKind;
+import io.raftkv.ctl.cli.Operations;
+import io.raftkv.ctl.hosts.SecretsFile;
+import io.raftkv.ctl.journal.Operation;
+import io.raftkv.ctl.journal.Procedure;
+import io.raftkv.ctl.node.RollingChange;
+import io.raftkv.ctl.node.RollingChange.ChangedNode;
+import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.output.Report;
+import io.raftkv.ctl.setup.EditedFiles;
+import io.raftkv.ctl.setup.EditedFiles.NodeFile;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * One round of {@code access rotate} as an operation. The journal has only the number of the new secret: the file of the first
+ * node holds it, and the others get it from there.
+ */
+public final class SecretKind implements OperationKind {
+    static final String KEY = "auth.jwt_secret";
+
+    private final Invocation invocation;
+
+    public SecretKind(Invocation invocation) {
+        this.invocation = invocation;
+    }
+
+    @Override
+    public String name() {
+        return "secret";
+    }
+
+    /** Nodes that are one of these apart take each other's secret. */
+    enum Turn {
+        ACCEPT("accept the new secret too"),
+        USE("use the new secret, and still accept the old one"),
+        FORGET("refuse the old secret");
+
+        private final String words;
+
+        Turn(String words) {
+            this.words = words;
+        }
+
+        String words() {
+            return words;
+        }
+
+        /** Whether a file is past this, on the way to the secret with that number. */
+        boolean isMadeIn(String text, int number) {
+            boolean used = has(text, SECRET, number);
+            return switch (this) {
+                case ACCEPT -> used || has(text, SECOND_SECRET, number);
+                case USE -> used;
+                case FORGET -> used && SecretsFile.valueIn(text, SECOND_SECRET).isEmpty();
+            };
+        }
+
+        private static boolean has(String text, String variable, int number) {
+            return SecretsFile.valueIn(text, variable).map(ClusterSecret::number).equals(Optional.of(number));
+        }
+    }
+
+    /** As stored in the journal. @param members also those that are past this turn */
+    private record Parameters(Turn turn, int number, List<String> members, RollingChange rolling, List<NodeFile> files) {
+        static Parameters of(JsonNode json) {
+            return Procedure.readParameters(json, Parameters.class);
+        }
+    }
+
+    private record Done(String cluster, String done, List<String> nodes) {}
+
+    SecretsFile fileOf(String node) {
+        return new SecretsFile(invocation.hosts(), NodeArgument.entry(invocation.context(), node));
+    }
+
+    /** Returns when all nodes are past that turn. */
+    void carryOut(ClusterAccess cluster, Turn turn, int number) throws IOException {
+        List<String> behind = cluster.ids().stream()
+                .filter(node -> !turn.isMadeIn(fileOf(node).text(), number))
+                .toList();
+        List<NodeFile> files = behind.stream().map(node -> NodeFile.of(node, fileOf(node).file())).toList();
+        RollingChange rolling = RollingChange.plan(invocation, cluster.status(), behind);
+        Operations operations = new Operations(invocation);
+        operations.carryOut(this, procedure(new Parameters(turn, number, cluster.ids(), rolling, files)), operations.store().freeId());
+    }
+
+    private Procedure procedure(Parameters parameters) {
+        RollingChange rolling = parameters.rolling();
+        Files edit = new Files(parameters);
+        return Procedure.ofContext(
+                name(),
+                "Change the secret of " + rolling.cluster() + ": " + parameters.turn().words(),
+                rolling.cluster(),
+                rolling.clusterId(),
+                parameters,
+                rolling.steps(invocation.cluster(), edit),
+                rolling.consequences(edit));
+    }
+
+    @Override
+    public Procedure rebuild(Operation operation) {
+        return procedure(Parameters.of(operation.begun().parameters()));
+    }
+
+    @Override
+    public LeaseCover lease(JsonNode parameters) {
+        return Parameters.of(parameters).rolling().lease();
+    }
+
+    /** No copy of a secret is left lying around. */
+    @Override
+    public void tidy(Operation ended) {
+        new Files(Parameters.of(ended.begun().parameters())).forgetBefore();
+    }
+
+    @Override
+    public Report report(Operation done) {
+        Parameters parameters = Parameters.of(done.begun().parameters());
+        RollingChange rolling = parameters.rolling();
+        Report report = Report.of("SecretRound", new Done(rolling.cluster(), parameters.turn().words(), rolling.ids()))
+                .line("all nodes of ", rolling.cluster(), " now ", parameters.turn().words())
+                .names(rolling.ids());
+        return switch (parameters.turn()) {
+            case ACCEPT -> report.line("go on with: raftkvctl access rotate");
+            case USE -> report.line("when all JWTs are renewed: raftkvctl access rotate --finish");
+            case FORGET -> report;
+        };
+    }
+
+    private final class Files extends EditedFiles {
+        private final Parameters parameters;
+        private String fresh;
+
+        Files(Parameters parameters) {
+            super(invocation, parameters.files());
+            this.parameters = parameters;
+        }
+
+        @Override
+        public String words(ChangedNode node) {
+            return parameters.turn().words();
+        }
+
+        @Override
+        public Duration trial() {
+            return RoundKind.TRIAL;
+        }
+
+        @Override
+        protected String changed(NodeFile file, String text) {
+            if (parameters.turn().isMadeIn(text, parameters.number())) {
+                return text;
+            }
+            return switch (parameters.turn()) {
+                case ACCEPT -> SecretsFile.with(text, SECOND_SECRET, Optional.of(fresh()));
+                case USE -> SecretsFile.with(
+                        SecretsFile.with(text, SECRET, Optional.of(fresh())), SECOND_SECRET, SecretsFile.valueIn(text, SECRET));
+                case FORGET -> SecretsFile.with(text, SECOND_SECRET, Optional.empty());
+            };
+        }
+
+        /** The new secret, from whichever host has it. */
+        private String fresh() {
+            if (fresh == null) {
+                fresh = parameters.members().stream()
+                        .map(node -> fileOf(node).text())
+                        .flatMap(text -> Stream.of(SECRET, SECOND_SECRET).flatMap(name -> SecretsFile.valueIn(text, name).stream()))
+                        .filter(secret -> ClusterSecret.number(secret) == parameters.number())
+                        .findFirst()
+                        .orElseGet(this::made);
+            }
+            return fresh;
+        }
+
+        private String made() {
+            if (parameters.turn() != Turn.ACCEPT) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        "no host has the new secret any more: somebody has changed raftkv.env",
+                        "raftkvctl op abort, then raftkvctl access rotate");
+            }
+            return ClusterSecret.random(parameters.number());
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package io.raftkv.ctl.access;
+
+import io.raftkv.api.AccessResponse;
+import io.raftkv.api.AccessResponse.Lack;
+import io.raftkv.api.AccessResponse.Unprotected;
+import io.raftkv.ctl.client.AgentClient;
+import io.raftkv.ctl.cluster.AtOnce;
+import io.raftkv.ctl.output.HumanDuration;
+import io.raftkv.ctl.output.Report;
+import io.raftkv.ctl.output.Report.Table;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+
+/**
+ * The clients that closing would lock out, as all nodes have seen them.
+ *
+ * @param clients the latest first; of each, the last kind of request
+ * @param watchedMs by the node that started last
+ */
+record Stragglers(List<Unprotected> clients, long watchedMs) {
+    /** For how long a node remembers a client. */
+    static final Duration KEPT = Duration.ofHours(48);
+
+    /** A round goes on for a moment after its last restart, and only then does the context get a token. */
+    private static final Duration END_OF_ROUND = Duration.ofSeconds(30);
+
+    static Stragglers of(ClusterAccess cluster) {
+        return of(AtOnce.each(
+                cluster.members().stream().filter(member -> member.protection().isLenient()).toList(),
+                member -> member.agent().access()));
+    }
+
+    static Stragglers of(List<AccessResponse> answers) {
+        long watched = answers.stream().mapToLong(AccessResponse::watchedMs).min().orElse(0);
+        Map<List<Object>, Unprotected> clients = new LinkedHashMap<>();
+        answers.stream()
+                .flatMap(answer -> answer.unprotected().stream())
+                .filter(seen -> !isOfTheRound(seen, watched))
+                .sorted(Comparator.comparingLong(Unprotected::agoMs))
+                .forEach(seen -> clients.merge(
+                        Arrays.asList(seen.address(), seen.lacks(), seen.program(), seen.token()),
+                        seen,
+                        (last, earlier) -> new Unprotected(
+                                last.address(),
+                                last.lacks(),
+                                last.route(),
+                                last.program(),
+                                last.token(),
+                                last.count() + earlier.count(),
+                                last.agoMs())));
+        return new Stragglers(List.copyOf(clients.values()), watched);
+    }
+
+    private static boolean isOfTheRound(Unprotected seen, long watchedMillis) {
+        return seen.program() != null
+                && seen.program().startsWith(AgentClient.PROGRAM)
+                && seen.route() != null
+                && !seen.route().contains("/keys")
+                && seen.agoMs() > watchedMillis - END_OF_ROUND.toMillis();
+    }
+
+    /** For how long it is known that none came. */
+    Duration quiet() {
+        return Duration.ofMillis(clients.isEmpty() ? watchedMs : Math.min(watchedMs, clients.get(0).agoMs()));
+    }
+
+    /** Names of the tokens and JWTs that anybody on the network could read. */
+    List<String> exposedTokens() {
+        return clients.stream().map(Unprotected::token).filter(Objects::nonNull).distinct().sorted().toList();
+    }
+
+    Report addTo(Report report) {
+        if (clients.isEmpty()) {
+            return report.line("no client has come unprotected in the last ", HumanDuration.of(quiet()));
+        }
+        Table table = Table.withHeadings("CLIENT", "LAST", "CAME WITH", "REQUEST", "PROGRAM");
+        for (Unprotected client : clients) {
+            table.row(
+                    client.address(),
+                    HumanDuration.of(Duration.ofMillis(client.agoMs())) + " ago",
+                    client.lacks().stream().map(Stragglers::words).collect(Collectors.joining(", "))
+                            + (client.token() == null ? "" : ", token " + client.token()),
+                    Objects.requireNonNullElse(client.route(), "-"),
+                    Objects.requireNonNullElse(client.program(), "-"));
+        }
+        report.line("closing would lock these clients out:").table(table);
+        exposedTokens()
+                .forEach(name -> report.line(
+                        "the token of ", name, " crossed the network unencrypted: raftkvctl token rotate ", name));
+        return report;
+    }
+
+    private static String words(Lack lack) {
+        return switch (lack) {
+            case TLS -> "no TLS";
+            case CREDENTIALS -> "no valid token";
+            case HANDSHAKE -> "a failed TLS handshake";
+        };
+    }
+}

@@ -1,0 +1,122 @@
+package io.raftkv.ctl.setup;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.check.Sha256;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.hosts.RemoteFile;
+import io.raftkv.ctl.node.NodeEdit;
+import io.raftkv.ctl.output.CtlException;
+import java.util.List;
+import java.util.Optional;
+
+/** One file of each node gets another text while the node is down. The text of before is kept beside it. */
+public abstract class EditedFiles implements NodeEdit {
+    public static final String BEFORE = ".before";
+
+    private final Invocation invocation;
+    private final List<NodeFile> files;
+
+    protected EditedFiles(Invocation invocation, List<NodeFile> files) {
+        this.invocation = invocation;
+        this.files = files;
+    }
+
+    /**
+     * The file of one node, as a journal has it.
+     *
+     * @param sha256 of what it was when the operation began
+     */
+    public record NodeFile(String node, String path, String sha256) {
+        public static NodeFile of(String node, RemoteFile file) {
+            return new NodeFile(node, file.path(), Sha256.of(file.bytes()));
+        }
+
+        /**
+         * The configuration that a node runs with.
+         *
+         * @param path as the node tells it; {@code null} if it has none
+         */
+        public static NodeFile ofConfiguration(Invocation invocation, String node, String path) {
+            if (path == null) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        node + " was started without a configuration file",
+                        "its settings are on its command line, or in its environment");
+            }
+            return of(node, new RemoteFile(invocation.hosts().host(NodeArgument.entry(invocation.context(), node)), path));
+        }
+    }
+
+    /** What the text of that node's file becomes. Applied to its own result, it changes nothing. */
+    protected abstract String changed(NodeFile file, String text);
+
+    /** Why the node's own agent would not start with the changed file as its configuration. */
+    public Optional<CtlException> objection(String node) {
+        RemoteFile file = file(node);
+        return file
+                .problemsWith(
+                        changed(begunWith(node), file.text()),
+                        file.rights(),
+                        invocation.hosts().service(entry(node)).software())
+                .stream()
+                .findFirst()
+                .map(problem -> new CtlException(ExitCode.REFUSED, node + " would not start with that: " + problem));
+    }
+
+    private NodeEntry entry(String node) {
+        return NodeArgument.entry(invocation.context(), node);
+    }
+
+    private NodeFile begunWith(String node) {
+        return files.stream().filter(each -> each.node().equals(node)).findFirst().orElseThrow();
+    }
+
+    private RemoteFile file(String node) {
+        return new RemoteFile(invocation.hosts().host(entry(node)), begunWith(node).path());
+    }
+
+    private boolean isOfBefore(String node, byte[] saved) {
+        return Sha256.of(saved).equals(begunWith(node).sha256());
+    }
+
+    @Override
+    public boolean isMade(String node) {
+        String now = file(node).text();
+        return changed(begunWith(node), now).equals(now);
+    }
+
+    @Override
+    public void make(String node) {
+        RemoteFile file = file(node);
+        byte[] now = file.bytes();
+        if (isOfBefore(node, now)) {
+            file.beside(BEFORE).write(now, file.rights());
+        }
+        file.followed().write(changed(begunWith(node), file.decoded(now)), file.rights());
+    }
+
+    @Override
+    public boolean isTakenBack(String node) {
+        return isOfBefore(node, file(node).bytes());
+    }
+
+    @Override
+    public void takeBack(String node) {
+        RemoteFile file = file(node);
+        byte[] before = file.beside(BEFORE).bytes();
+        if (!isOfBefore(node, before)) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    node + ": somebody has changed " + file.path() + BEFORE + ", which held the configuration of before",
+                    "put the configuration right by hand, then: raftkvctl node restart " + node);
+        }
+        file.followed().write(before, file.rights());
+    }
+
+    /** Once nothing can be taken back any more. */
+    public void forgetBefore() {
+        files.forEach(each -> file(each.node()).beside(BEFORE).delete());
+    }
+}
