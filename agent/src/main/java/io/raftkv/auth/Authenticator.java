@@ -107,6 +107,11 @@ public final class Authenticator {
                 token.name(), Kind.TOKEN, token.grants(), endsFirst ? secret.untilMs() : token.expiresMs(), superseded);
     }
 
+    /** Whether this node has caught up since its start. */
+    public boolean isCurrent() {
+        return stored.isCurrent();
+    }
+
     /** While this stays the same, no credentials were revoked here. */
     public long changes() {
         return stored.changes();

@@ -18,11 +18,17 @@ public record Caller(String name, Kind kind, List<Grant> grants, Long expiresMil
     /** Everybody, while access control is off. */
     static final Caller UNRESTRICTED = new Caller("anonymous", Kind.NONE, List.of(Grant.of(Role.ADMIN)), null, false);
 
+    /** Somebody without valid credentials, while {@code auth.anonymous} is {@code admin}. */
+    public static final Caller TOLERATED =
+            new Caller("anonymous", Kind.TOLERATED, List.of(Grant.of(Role.ADMIN)), null, false);
+
     static final Caller MEMBER = new Caller("cluster", Kind.CLUSTER_TOKEN, List.of(), null, false);
 
     /** How it proved who it is. */
     public enum Kind {
         NONE,
+        /** Not at all, which a closed node would refuse. */
+        TOLERATED,
         TOKEN,
         JWT,
         CLUSTER_TOKEN

@@ -3,6 +3,7 @@ package io.raftkv.config;
 import static io.raftkv.config.ConfigKeys.*;
 
 import io.raftkv.pem.PeerName;
+import io.raftkv.pem.PlainConnections;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +21,11 @@ public record AgentConfig(
         Limits limits,
         Log log,
         Audit audit) {
+
+    /** Whether it takes only TLS on both ports, and wants credentials. */
+    public boolean isClosed() {
+        return !tls.takesPlain() && !raft.tls().takesPlain() && auth.enabled() && !auth.anonymousAdmin();
+    }
 
     /**
      * @param advertiseHttp base URL that other nodes and clients use, derived when not set
@@ -101,11 +107,13 @@ public record AgentConfig(
     }
 
     /**
+     * @param anonymousAdmin whether a request without valid credentials is served as an administrator's
      * @param jwtSecrets the one in use, and a second one that is accepted while they are changed
      * @param clusterTokens in the same way
      */
     public record Auth(
             boolean enabled,
+            boolean anonymousAdmin,
             List<Secret> jwtSecrets,
             Optional<String> jwtAudience,
             List<Secret> clusterTokens,
@@ -124,7 +132,30 @@ public record AgentConfig(
 
     /** @param clientAuth whether a client must present a certificate that the CA signed */
     public record Tls(
-            boolean enabled, Optional<Path> certificate, Optional<Path> key, Optional<Path> ca, boolean clientAuth) {}
+            boolean enabled,
+            Optional<Path> certificate,
+            Optional<Path> key,
+            Optional<Path> ca,
+            boolean clientAuth,
+            PlainConnections plain) {
+        /** Whether the port takes connections with and without TLS. */
+        public boolean isChangingOver() {
+            return enabled && plain != PlainConnections.REFUSED;
+        }
+
+        public boolean takesPlain() {
+            return !enabled || plain != PlainConnections.REFUSED;
+        }
+
+        public boolean callsPlainly() {
+            return !enabled || plain == PlainConnections.USED;
+        }
+
+        /** Of URLs that name none. */
+        public String scheme() {
+            return callsPlainly() ? "http" : "https";
+        }
+    }
 
     /** @param rateLimitPerSecond requests per second and client address, 0 for none */
     public record Limits(

@@ -1,5 +1,6 @@
 package io.raftkv.config;
 
+import static io.raftkv.config.ConfigKeys.AUTH_ANONYMOUS;
 import static io.raftkv.config.ConfigKeys.AUTH_ENABLED;
 import static io.raftkv.config.ConfigKeys.CLUSTER_TOKEN;
 import static io.raftkv.config.ConfigKeys.CLUSTER_TOKEN_ALSO;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.crypto.Mac;
@@ -32,6 +34,7 @@ record AuthSettings(Settings settings, List<String> warnings) {
     private static final String BYTE_ORDER_MARK = "\uFEFF";
     private static final String ALGORITHM = "HmacSHA256";
     private static final String PURPOSE = "raftkv cluster token, version 1";
+    private static final String CLOSE_IT = "; close it with: raftkvctl access close";
 
     Auth read() {
         Optional<Secret> jwtSecret = secret(JWT_SECRET);
@@ -44,6 +47,7 @@ record AuthSettings(Settings settings, List<String> warnings) {
         }
         Auth auth = new Auth(
                 settings.value(AUTH_ENABLED),
+                settings.value(AUTH_ANONYMOUS).equals("admin"),
                 both(jwtSecret, jwtSecretAlso),
                 settings.optional(JWT_AUDIENCE).filter(audience -> !audience.isBlank()),
                 both(token, tokenAlso),
@@ -57,7 +61,16 @@ record AuthSettings(Settings settings, List<String> warnings) {
         }
         if (!auth.enabled()) {
             warnings.add(
-                    "auth.enabled is false: anyone who can reach the HTTP port can read, write and change the cluster");
+                    "auth.enabled is false: anyone who can reach the HTTP port can read, write and change the cluster"
+                            + CLOSE_IT);
+            if (settings.isSet(AUTH_ANONYMOUS)) {
+                settings.problem(
+                        AUTH_ANONYMOUS, "is set, but auth.enabled is false: nobody would be asked for credentials");
+            }
+        } else if (auth.anonymousAdmin()) {
+            warnings.add(
+                    "auth.anonymous is admin: anyone who can reach the HTTP port can read, write and change the cluster"
+                            + CLOSE_IT);
         }
         return auth;
     }
@@ -74,6 +87,14 @@ record AuthSettings(Settings settings, List<String> warnings) {
         if (config.auth().enabled() && !config.tls().enabled()) {
             gaps.add("auth.enabled is true, but tls.enabled is not: anyone on the network can read the tokens");
         }
+        if (config.tls().isChangingOver()) {
+            gaps.add("tls.plain is " + plain(config.tls()) + ": the HTTP port also takes requests without TLS"
+                    + (config.tls().clientAuth() ? ", and so without a client certificate" : "") + CLOSE_IT);
+        }
+        if (config.raft().enabled() && members.isChangingOver()) {
+            gaps.add("raft.tls.plain is " + plain(members) + ": anyone who can reach the Raft port can act as a member"
+                    + CLOSE_IT);
+        }
         if (config.raft().enabled()
                 && members.enabled()
                 && config.raft().peerName().isEmpty()
@@ -83,6 +104,10 @@ record AuthSettings(Settings settings, List<String> warnings) {
                     + " raft.tls.peer_name to a name that only the certificates of members have");
         }
         return gaps;
+    }
+
+    private static String plain(Tls tls) {
+        return tls.plain().name().toLowerCase(Locale.ROOT);
     }
 
     private static List<X509Certificate> authorities(Tls tls) {

@@ -159,9 +159,19 @@ final class ConfigKeys {
             "DNS name that the certificate of every member must have, such as `member.raftkv` or `*.db.corp`; it must then name the member's host too");
     static final ConfigKey<Boolean> RAFT_TLS_CLIENT_AUTH = key(
             "raft.tls.client_auth", "true", Values::bool, "members must present a certificate; cannot be switched off");
+    static final ConfigKey<String> RAFT_TLS_PLAIN = key(
+            "raft.tls.plain",
+            "refused",
+            oneOf("refused", "accepted", "used"),
+            "connections without TLS while a cluster changes over: `refused`, `accepted`, or `used` by this node too");
 
     static final ConfigKey<Boolean> AUTH_ENABLED =
             key("auth.enabled", "false", Values::bool, "require a token on every route that is not public");
+    static final ConfigKey<String> AUTH_ANONYMOUS = key(
+            "auth.anonymous",
+            "none",
+            oneOf("none", "admin"),
+            "role of a request without valid credentials: `none`, or `admin` while a cluster changes over");
     static final ConfigKey<Secret> JWT_SECRET = derived(
             "auth.jwt_secret",
             "none",
@@ -204,6 +214,11 @@ final class ConfigKeys {
             "tls.ca", "none", Values::path, "PEM file: CAs that this node trusts, for other nodes and for clients");
     static final ConfigKey<Boolean> TLS_CLIENT_AUTH =
             key("tls.client_auth", "false", Values::bool, "clients must present a certificate signed by `tls.ca`");
+    static final ConfigKey<String> TLS_PLAIN = key(
+            "tls.plain",
+            "refused",
+            oneOf("refused", "accepted", "used"),
+            "requests without TLS while a cluster changes over: `refused`, `accepted`, or `used` by this node too");
 
     static final ConfigKey<Long> MAX_REQUEST_SIZE = key(
             "limits.max_request_size",

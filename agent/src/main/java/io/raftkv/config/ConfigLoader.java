@@ -156,7 +156,7 @@ public final class ConfigLoader {
     private AgentConfig config() {
         Addresses addresses = new Addresses(settings, host, warnings);
         Tls tls = TlsSettings.HTTP.read(settings);
-        String scheme = tls.enabled() ? "https" : "http";
+        String scheme = tls.scheme();
         ListenAddress httpAddr = addresses.listen(HTTP_ADDR);
         String advertiseHttp = addresses.advertisedHttp(httpAddr, scheme);
         Storage storage = storage();

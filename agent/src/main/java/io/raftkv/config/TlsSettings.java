@@ -4,6 +4,7 @@ import io.raftkv.config.AgentConfig.Tls;
 import io.raftkv.config.ConfigKeys.ConfigKey;
 import io.raftkv.pem.PeerName;
 import io.raftkv.pem.PemFiles;
+import io.raftkv.pem.PlainConnections;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -13,6 +14,7 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** One of the two TLS sections. A setup that cannot work is an error; the agent never falls back to plain text. */
@@ -21,19 +23,22 @@ record TlsSettings(
         ConfigKey<Path> certificate,
         ConfigKey<Path> key,
         ConfigKey<Path> ca,
-        ConfigKey<Boolean> clientAuth) {
+        ConfigKey<Boolean> clientAuth,
+        ConfigKey<String> plain) {
     static final TlsSettings HTTP = new TlsSettings(
             ConfigKeys.TLS_ENABLED,
             ConfigKeys.TLS_CERTIFICATE,
             ConfigKeys.TLS_KEY,
             ConfigKeys.TLS_CA,
-            ConfigKeys.TLS_CLIENT_AUTH);
+            ConfigKeys.TLS_CLIENT_AUTH,
+            ConfigKeys.TLS_PLAIN);
     static final TlsSettings RAFT = new TlsSettings(
             ConfigKeys.RAFT_TLS_ENABLED,
             ConfigKeys.RAFT_TLS_CERTIFICATE,
             ConfigKeys.RAFT_TLS_KEY,
             ConfigKeys.RAFT_TLS_CA,
-            ConfigKeys.RAFT_TLS_CLIENT_AUTH);
+            ConfigKeys.RAFT_TLS_CLIENT_AUTH,
+            ConfigKeys.RAFT_TLS_PLAIN);
 
     Tls read(Settings settings) {
         Tls tls = new Tls(
@@ -41,11 +46,13 @@ record TlsSettings(
                 settings.optional(certificate),
                 settings.optional(key),
                 settings.optional(ca),
-                settings.value(clientAuth));
+                settings.value(clientAuth),
+                PlainConnections.valueOf(settings.value(plain).toUpperCase(Locale.ROOT)));
         if (!tls.enabled()) {
             refuseHalfSet(settings, certificate);
             refuseHalfSet(settings, key);
             refuseHalfSet(settings, ca);
+            refuseHalfSet(settings, plain);
             return tls;
         }
         require(settings, certificate, tls.certificate());

@@ -21,11 +21,13 @@ final class AccessControl {
     private static final int NETWORK_BYTES_OF_IPV6 = 8;
 
     private final Authenticator authenticator;
+    private final boolean anonymousAdmin;
     private final BrowserGuard browsers;
     private final RateLimiter failures;
 
-    AccessControl(Authenticator authenticator, BrowserGuard browsers, RateLimiter failures) {
+    AccessControl(Authenticator authenticator, boolean anonymousAdmin, BrowserGuard browsers, RateLimiter failures) {
         this.authenticator = authenticator;
+        this.anonymousAdmin = anonymousAdmin;
         this.browsers = browsers;
         this.failures = failures;
     }
@@ -41,8 +43,11 @@ final class AccessControl {
         String authorization = exchange.header(HttpHeader.AUTHORIZATION);
         long changes = authenticator.changes();
         Caller caller = authenticate(exchange, authorization);
+        if (caller.kind() == Caller.Kind.TOLERATED) {
+            browsers.check(exchange.method(), exchange.request().getHeaders());
+        }
         exchange.caller(caller);
-        if (authenticator.enabled() && route.effect() == Route.Effect.READS) {
+        if (authenticator.enabled() && !anonymousAdmin && route.effect() == Route.Effect.READS) {
             exchange.showsOnlyIf(() -> authenticator.changes() == changes || isStill(caller, authorization));
         }
         boolean allowed = switch (route.audience()) {
@@ -72,6 +77,9 @@ final class AccessControl {
         if (!authenticator.enabled()) {
             return authenticator.authenticate(authorization);
         }
+        if (anonymousAdmin) {
+            return provenOrTolerated(authorization);
+        }
         InetSocketAddress network = network(exchange);
         if (failures.isExhausted(network) && authenticator.isCostly(authorization)) {
             throw new ApiException(ErrorCode.RATE_LIMITED, "too many credentials from this address were refused");
@@ -81,6 +89,16 @@ final class AccessControl {
         } catch (AuthException refused) {
             failures.admit(network);
             throw refused;
+        }
+    }
+
+    /** Wrong credentials count as none: an open node served them too. */
+    private Caller provenOrTolerated(String authorization) {
+        try {
+            Caller caller = authenticator.authenticate(authorization);
+            return caller.kind() == Caller.Kind.NONE ? Caller.TOLERATED : caller;
+        } catch (AuthException wrong) {
+            return Caller.TOLERATED;
         }
     }
 

@@ -8,8 +8,12 @@ import io.raftkv.api.ClusterApi.TransferRequest;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.LeaseApi.LeaseRequest;
 import io.raftkv.api.PeerHello;
+import io.raftkv.auth.Caller;
 import io.raftkv.node.member.ClusterService;
 import io.raftkv.node.member.LeaseService;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** {@code /cluster/*}: who belongs to the cluster, and who leads. */
@@ -38,10 +42,35 @@ final class ClusterEndpoints {
         JoinRequest request = exchange.json(JoinRequest.class);
         required(request.nodeId(), "node_id");
         required(request.addr(), "addr");
+        if (exchange.caller().kind() == Caller.Kind.TOLERATED && movesMember(request)) {
+            throw new ApiException(
+                    ErrorCode.UNAUTHENTICATED,
+                    "giving a member an address on another host needs an administrator's credentials, also while"
+                            + " auth.anonymous is admin. Remedy: raftkvctl login --host NODE");
+        }
         OptionalLong lease = LeaseEndpoints.named(exchange);
         if (exchange.handOver()) {
             exchange.answerWhen(
                     cluster.join(request, exchange.isFromMember(), lease), joined -> exchange.answerJson(200, joined));
+        }
+    }
+
+    /** Clients that follow the list of members would take their credentials there. */
+    private boolean movesMember(JoinRequest request) {
+        return hostOf(request.http())
+                .filter(host -> cluster.nodes().nodes().stream()
+                        .anyMatch(member -> member.id().equals(request.nodeId())
+                                && hostOf(member.http())
+                                        .filter(host::equalsIgnoreCase)
+                                        .isEmpty()))
+                .isPresent();
+    }
+
+    private static Optional<String> hostOf(String url) {
+        try {
+            return url == null ? Optional.empty() : Optional.ofNullable(new URI(url).getHost());
+        } catch (URISyntaxException refusedByTheLeader) {
+            return Optional.empty();
         }
     }
 

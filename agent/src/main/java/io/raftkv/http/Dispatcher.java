@@ -20,15 +20,22 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
     private final ServerContext context;
     private final RouteTable table;
     private final AccessControl access;
+    private final UnprotectedRequests unprotected;
     private final Admission admission;
     private final long bodySizeBytesMax;
     private final RequestIds requestIds = new RequestIds();
 
     Dispatcher(
-            ServerContext context, RouteTable table, AccessControl access, Admission admission, long bodySizeBytesMax) {
+            ServerContext context,
+            RouteTable table,
+            AccessControl access,
+            UnprotectedRequests unprotected,
+            Admission admission,
+            long bodySizeBytesMax) {
         this.context = context;
         this.table = table;
         this.access = access;
+        this.unprotected = unprotected;
         this.admission = admission;
         this.bodySizeBytesMax = bodySizeBytesMax;
     }
@@ -58,7 +65,7 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
     }
 
     private void dispatch(Exchange exchange) throws AuthException {
-        exchange.target(RawTarget.parse(target(exchange.request())));
+        exchange.target(RawTarget.parse(exchange.connection().target()));
         Route route = route(exchange);
         if (route == null) {
             return;
@@ -68,6 +75,7 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
             admission.check(exchange.request());
         }
         access.check(exchange, route);
+        unprotected.admitted(exchange);
         if (route.work() != Route.Work.PROBE) {
             exchange.parameters(new QueryParameters(exchange.target().query(), route.parameters()));
         }
@@ -76,10 +84,6 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
         } else {
             serve(exchange);
         }
-    }
-
-    private static String target(Request request) {
-        return ((RawTargetConnection) request.getConnectionMetaData().getConnection()).target();
     }
 
     private Route route(Exchange exchange) {

@@ -86,6 +86,10 @@ final class Exchange implements Callback {
         return request;
     }
 
+    RawTargetConnection connection() {
+        return (RawTargetConnection) request.getConnectionMetaData().getConnection();
+    }
+
     String method() {
         return request.getMethod();
     }
@@ -332,7 +336,7 @@ final class Exchange implements Callback {
         if (Thread.currentThread() == dispatching) {
             sending.run();
         } else {
-            ((RawTargetConnection) request.getConnectionMetaData().getConnection()).execute(sending);
+            connection().execute(sending);
         }
     }
 

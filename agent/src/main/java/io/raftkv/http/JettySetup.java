@@ -10,6 +10,7 @@ import org.eclipse.jetty.http.HttpCompliance;
 import org.eclipse.jetty.io.ManagedSelector;
 import org.eclipse.jetty.io.SocketChannelEndPoint;
 import org.eclipse.jetty.server.ConnectionFactory;
+import org.eclipse.jetty.server.DetectorConnectionFactory;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
@@ -61,7 +62,7 @@ final class JettySetup {
                 new RawTargetConnection.Factory(configuration(config.limits().maxKeySizeBytes()));
         ConnectionFactory[] factories = tls.isEmpty()
                 ? new ConnectionFactory[] {http}
-                : new ConnectionFactory[] {new SslConnectionFactory(tls.get().server(), http.getProtocol()), http};
+                : withTls(tls.get(), config.tls().takesPlain(), http);
         ServerConnector connector = new ServerConnector(server, 1, selectors(), factories) {
             @Override
             protected SocketChannelEndPoint newEndPoint(
@@ -77,6 +78,15 @@ final class JettySetup {
         connector.setIdleTimeout(config.server().idleTimeout().toMillis());
         connector.setAcceptQueueSize(1024);
         return connector;
+    }
+
+    /** The first bytes of a connection tell whether it is TLS. If not, it goes to the factory after the detector. */
+    private static ConnectionFactory[] withTls(TlsSetup tls, boolean takesPlain, ConnectionFactory http) {
+        ConnectionFactory detector =
+                new DetectorConnectionFactory(new SslConnectionFactory(tls.server(), http.getProtocol()));
+        return takesPlain
+                ? new ConnectionFactory[] {detector, http}
+                : new ConnectionFactory[] {detector, new PlainRefusal.Factory(), http};
     }
 
     /** Threads that read requests and write answers. */

@@ -9,6 +9,7 @@ import io.raftkv.http.ClusterEndpoints.LeaseEndpoints;
 import io.raftkv.http.RawTargetConnection.RawTarget;
 import io.raftkv.http.RequestRecorder.AccessLog;
 import io.raftkv.http.Route.RouteTable;
+import io.raftkv.node.member.MemberCalls;
 import io.raftkv.node.write.RequestTrace.Part;
 import java.io.IOException;
 import java.net.URI;
@@ -60,11 +61,13 @@ final class LeaderClient implements AutoCloseable {
             List.of(HttpHeader.ETAG, HttpHeader.RETRY_AFTER, HttpHeader.WWW_AUTHENTICATE, HttpHeader.ALLOW);
 
     private final HttpClient client;
+    private final MemberCalls calls;
     private final ForwardingMark mark;
     private final Duration requestTimeout;
 
-    private LeaderClient(HttpClient client, ForwardingMark mark, Duration requestTimeout) {
+    private LeaderClient(HttpClient client, MemberCalls calls, ForwardingMark mark, Duration requestTimeout) {
         this.client = client;
+        this.calls = calls;
         this.mark = mark;
         this.requestTimeout = requestTimeout;
     }
@@ -77,6 +80,7 @@ final class LeaderClient implements AutoCloseable {
     static LeaderClient start(
             Executor executor,
             SslContextFactory.Client tls,
+            MemberCalls calls,
             ForwardingMark mark,
             Duration requestTimeout,
             int headBytesMax)
@@ -100,7 +104,7 @@ final class LeaderClient implements AutoCloseable {
             throw new IOException("cannot start the client that forwards requests to the leader: " + e, e);
         }
         client.getContentDecoderFactories().clear();
-        return new LeaderClient(client, mark, requestTimeout);
+        return new LeaderClient(client, calls, mark, requestTimeout);
     }
 
     /**
@@ -108,7 +112,9 @@ final class LeaderClient implements AutoCloseable {
      * effect
      */
     void send(Exchange exchange, String leaderHttp, Runnable noEffect) {
-        URI leader = URI.create(leaderHttp);
+        String url = calls.toRecorded(leaderHttp);
+        String proof = calls.showsSecretsTo(url) ? mark.value() : ForwardingMark.UNPROVEN;
+        URI leader = URI.create(url);
         AtomicBoolean begun = new AtomicBoolean();
         long startNanos = System.nanoTime();
         int port = leader.getPort() > 0 ? leader.getPort() : leader.getScheme().equals("https") ? 443 : 80;
@@ -119,7 +125,7 @@ final class LeaderClient implements AutoCloseable {
                 .timeout(remainingMillis(exchange), TimeUnit.MILLISECONDS)
                 // While we wait for an answer, the time limit above applies, which is longer for some routes.
                 .idleTimeout(0, TimeUnit.MILLISECONDS)
-                .headers(headers -> copyHeaders(exchange, headers))
+                .headers(headers -> copyHeaders(exchange, proof, headers))
                 .onRequestBegin(beginning -> {
                     if (exchange.handOver()) {
                         begun.set(true);
@@ -171,7 +177,7 @@ final class LeaderClient implements AutoCloseable {
         return Math.max(1, limit.toMillis() - spentMillis);
     }
 
-    private void copyHeaders(Exchange exchange, HttpFields.Mutable headers) {
+    private static void copyHeaders(Exchange exchange, String proof, HttpFields.Mutable headers) {
         for (HttpHeader header : PASSED_ON) {
             for (String value : exchange.request().getHeaders().getValuesList(header)) {
                 headers.add(header, value);
@@ -184,7 +190,7 @@ final class LeaderClient implements AutoCloseable {
             }
         }
         headers.put(Exchange.REQUEST_ID, exchange.requestId());
-        headers.put(ForwardingMark.HEADER, mark.value());
+        headers.put(ForwardingMark.HEADER, proof);
         headers.put(ForwardedBy.HEADER, ForwardedBy.header(exchange));
     }
 

@@ -1,6 +1,5 @@
 package io.raftkv.http;
 
-import io.raftkv.api.AccessResponse;
 import io.raftkv.api.AccessResponse.CertificateInUse;
 import io.raftkv.api.Problem;
 import io.raftkv.check.Daemon;
@@ -100,9 +99,8 @@ public final class PortCertificates implements AutoCloseable {
                 .orElseThrow();
     }
 
-    AccessResponse inUse(String nodeId) {
-        return new AccessResponse(
-                nodeId, all.stream().map(PortCertificates::inUse).toList(), List.of(), 0);
+    List<CertificateInUse> inUse() {
+        return all.stream().map(PortCertificates::inUse).toList();
     }
 
     private static CertificateInUse inUse(WatchedFiles port) {

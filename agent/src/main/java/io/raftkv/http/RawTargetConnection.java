@@ -9,6 +9,7 @@ import org.eclipse.jetty.http.HttpParser;
 import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.io.ssl.SslConnection;
 import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
@@ -44,6 +45,10 @@ final class RawTargetConnection extends HttpConnection {
     /** See {@link ClientSocket#execute}. */
     void execute(Runnable task) {
         socket.execute(task);
+    }
+
+    boolean isEncrypted() {
+        return getEndPoint() instanceof SslConnection.SslEndPoint;
     }
 
     /** The target of the request being served, as sent. */

@@ -16,6 +16,9 @@ import java.util.stream.Stream;
 
 /** Every route of the agent, once. {@code agent/docs/api.md} describes each. */
 final class Routes {
+    /** Only agents ask this. */
+    static final String HELLO = "/cluster/hello";
+
     /** Membership changes catch a node up or wait for one to go; a client waits with them. */
     private static final Duration MEMBERSHIP_CHANGE = Duration.ofSeconds(60);
 
@@ -61,7 +64,7 @@ final class Routes {
         return List.of(
                 Route.of("GET", "/cluster/nodes", Role.PUBLIC, cluster::nodes).run(IN_POOL),
                 Route.of("GET", "/cluster/leader", Role.PUBLIC, cluster::leader),
-                Route.of("POST", "/cluster/hello", Role.ADMIN, cluster::hello)
+                Route.of("POST", HELLO, Role.ADMIN, cluster::hello)
                         .orClusterMember()
                         .readingBody()
                         .run(IN_POOL),
@@ -114,9 +117,8 @@ final class Routes {
                         .writing());
     }
 
-    static List<Route> access(Endpoint certificates) {
-        return List.of(
-                Route.of("GET", "/admin/access", Role.ADMIN, certificates).run(IN_POOL));
+    static List<Route> access(Endpoint access) {
+        return List.of(Route.of("GET", "/admin/access", Role.ADMIN, access).run(IN_POOL));
     }
 
     static List<Route> audit(AuditEndpoint audit) {

@@ -1,5 +1,6 @@
 package io.raftkv.http;
 
+import io.raftkv.api.AccessResponse;
 import io.raftkv.api.ClusterApi.NodesResponse.NodeView;
 import io.raftkv.api.NodeApi.HealthResponse;
 import io.raftkv.api.Problem;
@@ -27,6 +28,7 @@ import io.raftkv.node.KvService;
 import io.raftkv.node.NodeService;
 import io.raftkv.node.member.ClusterService;
 import io.raftkv.node.member.LeaseService;
+import io.raftkv.node.member.MemberCalls;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,6 +69,7 @@ final class ServerAssembly {
     private final SlowOperations slow;
     private final ForwardingMark mark;
     private final AuditTrail audit;
+    private final UnprotectedRequests unprotected;
 
     ServerAssembly(LoadedConfig loaded, HttpServer.Services services, PortCertificates certificates, Metrics metrics) {
         this.config = loaded.config();
@@ -82,6 +85,7 @@ final class ServerAssembly {
         this.drain = new DrainEndpoints(node, cluster, inFlight, timer);
         this.slow = new SlowOperations(config.log().slowThreshold());
         this.mark = ForwardingMark.of(config.auth().clusterTokens());
+        this.unprotected = new UnprotectedRequests(config, System::nanoTime);
         this.audit = config.audit().enabled()
                 ? new AuditTrail(config.audit(), node.nodeId(), mark, metrics, System::nanoTime)
                 : null;
@@ -106,6 +110,7 @@ final class ServerAssembly {
         LeaderClient client = LeaderClient.start(
                 pool,
                 certificates.http().map(TlsSetup::client).orElse(null),
+                new MemberCalls(config, authenticator::isCurrent),
                 mark,
                 limits.requestTimeout(),
                 JettySetup.forwardedHeadBytesMax(limits.maxKeySizeBytes()));
@@ -122,15 +127,17 @@ final class ServerAssembly {
         ServerConnector connector = JettySetup.connector(server, config, certificates.http());
         ConnectionCount connections = new ConnectionCount(limits.maxConnections());
         connector.addBean(connections);
+        connector.addBean(unprotected);
         server.addConnector(connector);
         server.addBean(new NetworkConnectionLimit(limits.maxConnections() + ConnectionCount.RESERVE, connector));
         Admission admission = new Admission(
                 inFlight, connections, new RateLimiter(limits.rateLimitPerSecond(), System::nanoTime), mark);
         AccessControl access = new AccessControl(
                 authenticator,
+                config.auth().anonymousAdmin(),
                 new BrowserGuard(config.server().names(), this::ownUrls),
                 new RateLimiter(AccessControl.FAILURES_PER_SECOND, System::nanoTime));
-        server.setHandler(new Dispatcher(context, table, access, admission, bodyBytesMax));
+        server.setHandler(new Dispatcher(context, table, access, unprotected, admission, bodyBytesMax));
         server.setErrorHandler(new JettyErrors(context));
         startTimer(connections);
         return connector;
@@ -161,7 +168,7 @@ final class ServerAssembly {
         routes.addAll(Routes.cluster(new ClusterEndpoints(cluster)));
         routes.addAll(Routes.lease(new LeaseEndpoints(leases)));
         routes.addAll(Routes.tokens(tokens));
-        routes.addAll(Routes.access(exchange -> exchange.answerJson(200, certificates.inUse(node.nodeId()))));
+        routes.addAll(Routes.access(exchange -> exchange.answerJson(200, access())));
         routes.addAll(Routes.drain(drain));
         BackupEndpoint backup = new BackupEndpoint(node, metrics.backups());
         parts.add(backup);
@@ -174,6 +181,10 @@ final class ServerAssembly {
                 new MetricsEndpoint(metrics),
                 config.auth()));
         return routes;
+    }
+
+    private AccessResponse access() {
+        return new AccessResponse(node.nodeId(), certificates.inUse(), unprotected.list(), unprotected.watchedMillis());
     }
 
     /** The node's own, and what an operator should know though the node is well. */

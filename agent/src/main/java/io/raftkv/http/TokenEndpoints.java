@@ -27,7 +27,8 @@ final class TokenEndpoints {
 
     void whoAmI(Exchange exchange) {
         Caller caller = exchange.caller();
-        String kind = caller.kind().name().toLowerCase(Locale.ROOT);
+        Caller.Kind proof = caller.kind() == Caller.Kind.TOLERATED ? Caller.Kind.NONE : caller.kind();
+        String kind = proof.name().toLowerCase(Locale.ROOT);
         exchange.answerJson(
                 200, new WhoAmI(caller.name(), kind, caller.grants(), caller.expiresMillis(), caller.superseded()));
     }
@@ -61,6 +62,12 @@ final class TokenEndpoints {
                     ErrorCode.CONFLICT,
                     "access control is off, so everybody may do everything, and tokens mean nothing. Remedy: switch it on"
                             + " first (raftkvctl runbook show tokens)");
+        }
+        if (exchange.caller().kind() == Caller.Kind.TOLERATED) {
+            throw new ApiException(
+                    ErrorCode.UNAUTHENTICATED,
+                    "changing tokens needs an administrator's credentials, also while auth.anonymous is admin. Remedy:"
+                            + " raftkvctl login --host NODE");
         }
         if (exchange.handOver()) {
             exchange.answerWhen(change.get(), changed -> exchange.answerJson(200, changed));

@@ -25,6 +25,7 @@ import io.raftkv.node.NodeFigures.WalFigures;
 import io.raftkv.node.NodeOptions.NodeParts;
 import io.raftkv.node.RunningNode;
 import io.raftkv.node.member.HttpClusterContacts;
+import io.raftkv.node.member.MemberCalls;
 import io.raftkv.node.member.NodeIdentity;
 import io.raftkv.node.member.NodeIdentity.BootId;
 import io.raftkv.node.start.ClusterContacts;
@@ -45,6 +46,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.client.transport.HttpClientTransportOverHTTP;
@@ -91,7 +94,9 @@ final class Agent {
         PortCertificates certificates = PortCertificates.watch(config);
         HttpClient client = startedClient(certificates.http());
         Optional<String> token = config.auth().clusterToken().map(Secret::value);
-        ClusterContacts contacts = throwaway ? ClusterContacts.NOBODY : new HttpClusterContacts(client, token);
+        AtomicReference<BooleanSupplier> caughtUp = new AtomicReference<>(() -> false);
+        MemberCalls calls = new MemberCalls(config, () -> caughtUp.get().getAsBoolean());
+        ClusterContacts contacts = throwaway ? ClusterContacts.NOBODY : new HttpClusterContacts(client, token, calls);
         WalFigures walFigures = new WalFigures();
         Metrics metrics = Metrics.create();
 
@@ -122,11 +127,13 @@ final class Agent {
 
         RunningNode node = RunningNode.start(
                 parts,
-                options -> JraftEngine.start(options, certificates.members()),
+                options -> JraftEngine.start(
+                        options, certificates.members(), config.raft().tls().plain()),
                 contacts,
                 new MeteredNode(metrics),
                 version(self, build),
                 fatal);
+        caughtUp.set(node.access()::isCurrent);
         HttpServer http = HttpServer.start(
                 loaded,
                 new Services(node.keyValues(), node.cluster(), node.leases(), node.tokens(), node.status()),

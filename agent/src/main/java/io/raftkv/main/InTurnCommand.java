@@ -8,6 +8,7 @@ import io.raftkv.config.ConfigLoader;
 import io.raftkv.config.ConfigLoader.ConfigSources;
 import io.raftkv.config.InvalidConfigException;
 import io.raftkv.http.TlsSetup;
+import io.raftkv.node.member.MemberCalls;
 import io.raftkv.turn.Agents;
 import io.raftkv.turn.RestartInTurn;
 import java.io.IOException;
@@ -88,7 +89,10 @@ final class InTurnCommand implements Callable<Integer> {
         }
         AgentConfig config = ConfigLoader.load(sources.get()).config();
         String node = config.raft().nodeId();
-        Optional<Jwts> jwts = config.auth().enabled() ? Optional.of(Agent.jwts(config)) : Optional.empty();
+        boolean signs = config.auth().enabled()
+                && new MemberCalls(config, () -> true)
+                        .showsSecretsTo(config.server().advertiseHttp());
+        Optional<Jwts> jwts = signs ? Optional.of(Agent.jwts(config)) : Optional.empty();
         Agents agents = new Agents(
                 Agent.startedClient(TlsSetup.of(config.tls())),
                 () -> jwts.map(signer -> signer.sign(node, Role.ADMIN, TOKEN_LIFE)));

@@ -251,7 +251,13 @@ public final class RunningNode implements AutoCloseable {
                 this::isClusterSafeWithoutThisNode,
                 fence::deleted);
         PeerVerification askingBack = new PeerVerification(
-                self, directory, client, introductions::mine, introductions::answered, System::nanoTime);
+                self,
+                config.tls().takesPlain(),
+                directory,
+                client,
+                introductions::mine,
+                introductions::answered,
+                System::nanoTime);
         snapshots = new AutomaticSnapshots(
                 engine,
                 state,

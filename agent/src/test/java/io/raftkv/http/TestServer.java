@@ -5,6 +5,7 @@ import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ConfigLoader.LoadedConfig;
 import io.raftkv.config.EffectiveSettings.EffectiveSetting;
 import io.raftkv.metrics.Metrics;
+import io.raftkv.pem.PlainConnections;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,10 +23,12 @@ final class TestServer implements AutoCloseable {
     final FakeNode node = new FakeNode();
     final Metrics metrics = Metrics.create();
     AgentConfig.Limits limits = new AgentConfig.Limits(1 << 20, 4096, 64, Duration.ofSeconds(10), 0, 256 << 20);
-    AgentConfig.Tls tls = new AgentConfig.Tls(false, Optional.empty(), Optional.empty(), Optional.empty(), false);
+    AgentConfig.Tls tls = new AgentConfig.Tls(
+            false, Optional.empty(), Optional.empty(), Optional.empty(), false, PlainConnections.REFUSED);
     AgentConfig.Log log = new AgentConfig.Log("info", "text", Duration.ofMillis(100), false);
     AgentConfig.Audit audit = new AgentConfig.Audit(true, freshDirectory(), 1 << 20, 3);
     Authenticator authenticator = Authenticator.off(List.of());
+    boolean anonymousAdmin;
     Optional<String> clusterToken = Optional.empty();
     List<EffectiveSetting> settings = List.of();
     List<String> names = List.of();
@@ -77,6 +80,7 @@ final class TestServer implements AutoCloseable {
                         Optional.empty()),
                 new AgentConfig.Auth(
                         authenticator.enabled(),
+                        anonymousAdmin,
                         List.of(),
                         Optional.empty(),
                         clusterToken.map(AgentConfig.Secret::new).stream().toList(),

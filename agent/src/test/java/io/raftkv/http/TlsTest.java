@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.config.AgentConfig;
 import io.raftkv.pem.PemFiles;
+import io.raftkv.pem.PlainConnections;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,7 +57,8 @@ final class TlsTest {
                 Optional.of(directory.resolve(certificate)),
                 Optional.of(directory.resolve(key)),
                 Optional.ofNullable(ca).map(directory::resolve),
-                clientAuth);
+                clientAuth,
+                PlainConnections.REFUSED);
     }
 
     @Test

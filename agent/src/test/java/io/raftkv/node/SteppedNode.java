@@ -185,7 +185,7 @@ public final class SteppedNode {
                 self, engine, directory, gate, hashes, reachRecord, peers, fence, intents, () -> null);
         exchange = new PeerExchange(contacts, urls, introductions::mine, introductions::answered);
         PeerVerification askingBack = new PeerVerification(
-                self, directory, contacts, introductions::mine, introductions::answered, clockNanos);
+                self, true, directory, contacts, introductions::mine, introductions::answered, clockNanos);
         service =
                 new MembershipService(null, gate, null, null, null, null, null, null, introductions, askingBack, null);
         keyValues = new KeyValueService(

@@ -32,28 +32,31 @@ public final class HttpClusterContacts implements ClusterContacts {
 
     private final HttpClient client;
     private final Optional<String> clusterToken;
+    private final MemberCalls calls;
 
     /** @param client started, and stopped by its owner */
-    public HttpClusterContacts(HttpClient client, Optional<String> clusterToken) {
+    public HttpClusterContacts(HttpClient client, Optional<String> clusterToken, MemberCalls calls) {
         this.client = client;
         this.clusterToken = clusterToken;
+        this.calls = calls;
     }
 
     @Override
     public CompletableFuture<PeerHello> hello(String baseUrl, PeerHello mine) {
-        return post(baseUrl + "/cluster/hello", mine, HELLO_TIMEOUT)
+        return post(calls.toRecorded(baseUrl) + "/cluster/hello", mine, HELLO_TIMEOUT)
                 .thenApply(answer -> answer.status == 200 ? read(answer, PeerHello.class) : refuse(answer));
     }
 
     @Override
     public CompletableFuture<VersionResponse> version(String baseUrl) {
-        return send(baseUrl + "/version", HELLO_TIMEOUT, request -> {})
+        return send(calls.toNamed(baseUrl) + "/version", HELLO_TIMEOUT, request -> {})
                 .thenApply(answer -> answer.status == 200 ? read(answer, VersionResponse.class) : refuse(answer));
     }
 
     @Override
     public CompletableFuture<JoinAnswer> join(String baseUrl, JoinRequest request) {
-        return post(baseUrl + "/cluster/join", request, JOIN_TIMEOUT).thenApply(HttpClusterContacts::joinAnswer);
+        return post(calls.toNamed(baseUrl) + "/cluster/join", request, JOIN_TIMEOUT)
+                .thenApply(HttpClusterContacts::joinAnswer);
     }
 
     private static JoinAnswer joinAnswer(Answer answer) {
@@ -70,13 +73,14 @@ public final class HttpClusterContacts implements ClusterContacts {
     private record Answer(String url, int status, byte[] content) {}
 
     private CompletableFuture<Answer> post(String url, Object body, Duration timeout) {
+        Optional<String> shown = clusterToken.filter(token -> calls.showsSecretsTo(url));
         return send(
                 url,
                 timeout,
                 request -> request.method(HttpMethod.POST)
                         .body(new BytesRequestContent("application/json", Json.bytes(body)))
-                        .headers(headers -> clusterToken.ifPresent(
-                                token -> headers.put(HttpHeader.AUTHORIZATION, "Bearer " + token))));
+                        .headers(headers ->
+                                shown.ifPresent(token -> headers.put(HttpHeader.AUTHORIZATION, "Bearer " + token))));
     }
 
     private CompletableFuture<Answer> send(String url, Duration timeout, Consumer<Request> filling) {

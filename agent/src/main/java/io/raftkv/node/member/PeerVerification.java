@@ -26,6 +26,7 @@ public final class PeerVerification {
     static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final NodeIdentity self;
+    private final boolean takesPlain;
     private final MemberDirectory directory;
     private final ClusterContacts client;
     private final Supplier<PeerHello> mine;
@@ -34,15 +35,20 @@ public final class PeerVerification {
     // Keyed by member id, so strangers cannot make it grow.
     private final Map<String, Long> askedAtNanos = new ConcurrentHashMap<>();
 
-    /** @param answered hears what the member itself says, on any thread */
+    /**
+     * @param takesPlain whether this node itself serves requests without TLS
+     * @param answered hears what the member itself says, on any thread
+     */
     public PeerVerification(
             NodeIdentity self,
+            boolean takesPlain,
             MemberDirectory directory,
             ClusterContacts client,
             Supplier<PeerHello> mine,
             Consumer<PeerHello> answered,
             LongSupplier nanoClock) {
         this.self = self;
+        this.takesPlain = takesPlain;
         this.directory = directory;
         this.client = client;
         this.mine = mine;
@@ -87,9 +93,9 @@ public final class PeerVerification {
 
     /**
      * Where to ask. A member may have moved to another port or to TLS, and then says so from there. Another host is
-     * believed only if an operator says so, and TLS is never given up.
+     * believed only if an operator says so, and giving up TLS only by a node that does not insist on it either.
      */
-    private static Optional<String> address(MemberRecord member, PeerHello hello) {
+    private Optional<String> address(MemberRecord member, PeerHello hello) {
         Optional<String> recorded = Optional.ofNullable(member.http());
         if (hello.http() == null || recorded.filter(hello.http()::equals).isPresent()) {
             return recorded;
@@ -99,7 +105,7 @@ public final class PeerVerification {
                 : recorded;
     }
 
-    private static boolean isNeighbour(MemberRecord member, String http) {
+    private boolean isNeighbour(MemberRecord member, String http) {
         URI claimed;
         try {
             claimed = new URI(http);
@@ -118,7 +124,7 @@ public final class PeerVerification {
         boolean encrypted = "https".equals(claimed.getScheme());
         boolean plain = "http".equals(claimed.getScheme());
         boolean wasEncrypted = member.http() != null && member.http().startsWith("https:");
-        return sameHost && (encrypted || plain && !wasEncrypted);
+        return sameHost && (encrypted || plain && (takesPlain || !wasEncrypted));
     }
 
     private boolean mayAsk(String nodeId) {

@@ -5,6 +5,7 @@ import io.raftkv.api.PeerHello;
 import io.raftkv.check.Daemon;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.AgentConfig.ListenAddress;
+import io.raftkv.config.AgentConfig.Tls;
 import io.raftkv.node.start.FoundingProbe.PeerAnswers.Finding;
 import io.raftkv.raft.jraft.RaftTraffic;
 import java.io.IOException;
@@ -81,8 +82,7 @@ final class FoundingProbe {
                 window.toMillis());
         long end = System.nanoTime() + window.toNanos();
         try (RaftPortWatch watch = listens
-                ? RaftPortWatch.open(
-                        config.raft().raftAddr(), config.raft().tls().enabled())
+                ? RaftPortWatch.open(config.raft().raftAddr(), config.raft().tls())
                 : null) {
             while (true) {
                 PeerAnswers so = heard(
@@ -187,19 +187,19 @@ final class FoundingProbe {
         private static final int READ_MILLIS = 500;
 
         private final ServerSocket server;
-        private final boolean tls;
+        private final Tls tls;
         private final AtomicReference<String> heardFrom = new AtomicReference<>();
         private final Thread thread;
         private volatile boolean closed;
 
-        private RaftPortWatch(ServerSocket server, boolean tls) {
+        private RaftPortWatch(ServerSocket server, Tls tls) {
             this.server = server;
             this.tls = tls;
             this.thread = Daemon.of("raftkv-founding-watch", this::listen);
         }
 
         /** @throws IOException if the port cannot be bound */
-        static RaftPortWatch open(ListenAddress address, boolean tls) throws IOException {
+        static RaftPortWatch open(ListenAddress address, Tls tls) throws IOException {
             ServerSocket server = new ServerSocket();
             try {
                 server.setReuseAddress(true);
@@ -242,7 +242,7 @@ final class FoundingProbe {
             while (!closed && heardFrom.get() == null) {
                 try (Socket connection = server.accept()) {
                     connection.setSoTimeout(READ_MILLIS);
-                    if (RaftTraffic.isRequest(beginning(connection), tls)) {
+                    if (isRequest(beginning(connection))) {
                         heardFrom.set(connection.getInetAddress().getHostAddress());
                     }
                 } catch (IOException nobodyOrHungUp) {
@@ -250,6 +250,11 @@ final class FoundingProbe {
                     continue;
                 }
             }
+        }
+
+        private boolean isRequest(byte[] beginning) {
+            return tls.enabled() && RaftTraffic.isRequest(beginning, true)
+                    || tls.takesPlain() && RaftTraffic.isRequest(beginning, false);
         }
 
         /** A request may be shorter than the bytes we want to see, and its sender then waits for an answer. */

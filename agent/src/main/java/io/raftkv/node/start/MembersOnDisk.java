@@ -61,9 +61,9 @@ final class MembersOnDisk {
     }
 
     private static String derived(AgentConfig config, String address) {
-        String scheme = config.tls().enabled() ? "https" : "http";
         String host = address.substring(0, address.lastIndexOf(':'));
-        return scheme + "://" + host + ":" + config.server().httpAddr().port();
+        return config.tls().scheme() + "://" + host + ":"
+                + config.server().httpAddr().port();
     }
 
     /** The members of a node's group, as far as its own disk knows. */

@@ -15,6 +15,7 @@ import com.alipay.sofa.jraft.storage.LogManager;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.disk.AtomicFile;
+import io.raftkv.pem.PlainConnections;
 import io.raftkv.pem.WatchedFiles;
 import io.raftkv.raft.EngineOptions;
 import io.raftkv.raft.Membership;
@@ -131,12 +132,14 @@ public final class JraftEngine implements RaftEngine {
      * Starts the engine: it reads its files, applies what is committed, listens, and may lead at once when alone.
      *
      * @param credentials for mutual TLS with the other members; empty for none
+     * @param plain counts only with credentials
      * @throws IOException if the port cannot be bound, or log, snapshot and vote on disk do not fit together
      */
-    public static RaftEngine start(EngineOptions options, Optional<WatchedFiles> credentials) throws IOException {
+    public static RaftEngine start(EngineOptions options, Optional<WatchedFiles> credentials, PlainConnections plain)
+            throws IOException {
         JraftEngine engine = new JraftEngine(options);
         try {
-            engine.begin(credentials.map(MemberTls::new));
+            engine.begin(credentials.map(files -> new MemberTls(files, plain)));
             return engine;
         } catch (IOException | RuntimeException e) {
             engine.close();

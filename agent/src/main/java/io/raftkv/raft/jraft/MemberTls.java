@@ -10,12 +10,11 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.raftkv.pem.Credentials;
+import io.raftkv.pem.PlainConnections;
 import io.raftkv.pem.WatchedFiles;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -29,18 +28,23 @@ import org.slf4j.LoggerFactory;
  * that are current then. On the wire both are the same, so members of versions 1.0 and 1.1 notice nothing.
  */
 final class MemberTls {
+    static final String NO_TLS = "it does not speak TLS";
+
     private static final Logger LOG = LoggerFactory.getLogger(MemberTls.class);
-    /** Anybody can be refused as often as he likes, and a member calls ten times a second. */
-    private static final long BETWEEN_WARNINGS_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final int HANDSHAKE_TURNS = 3;
 
     private final WatchedFiles files;
-    private final AtomicLong callerWarnedNanos = new AtomicLong(System.nanoTime() - BETWEEN_WARNINGS_NANOS);
-    private final AtomicLong calledWarnedNanos = new AtomicLong(System.nanoTime() - BETWEEN_WARNINGS_NANOS);
+    private final PlainConnections plain;
+    private final RefusalLog failedCalls = new RefusalLog("tls with a member failed");
 
-    MemberTls(WatchedFiles files) {
+    MemberTls(WatchedFiles files, PlainConnections plain) {
         this.files = files;
+        this.plain = plain;
+    }
+
+    boolean takesPlain() {
+        return plain != PlainConnections.REFUSED;
     }
 
     /** @param front made anew for each connection; the transport names them by their classes */
@@ -59,13 +63,13 @@ final class MemberTls {
     }
 
     /** For a connection that the Raft port has accepted. */
-    List<ChannelHandler> accepting() {
-        return List.of(new SslHandler(server()), new Refusal("caller of the raft port refused", callerWarnedNanos));
+    SslHandler accepting() {
+        return new SslHandler(server());
     }
 
     /** For a connection that this member is about to make. */
     List<ChannelHandler> calling() {
-        return List.of(new Call(), new Refusal("tls with a member failed", calledWarnedNanos));
+        return plain == PlainConnections.USED ? List.of() : List.of(new Call(), new Refusal(failedCalls));
     }
 
     /**
@@ -131,13 +135,11 @@ final class MemberTls {
     }
 
     /** Ends a connection on which TLS failed, and says why. With TLS 1.3, a caller learns it only after its handshake. */
-    private static final class Refusal extends ChannelInboundHandlerAdapter {
-        private final String event;
-        private final AtomicLong warnedNanos;
+    static final class Refusal extends ChannelInboundHandlerAdapter {
+        private final RefusalLog log;
 
-        Refusal(String event, AtomicLong warnedNanos) {
-            this.event = event;
-            this.warnedNanos = warnedNanos;
+        Refusal(RefusalLog log) {
+            this.log = log;
         }
 
         @Override
@@ -146,18 +148,14 @@ final class MemberTls {
                 context.fireExceptionCaught(problem);
                 return;
             }
-            long last = warnedNanos.get();
-            long now = System.nanoTime();
-            if (now - last >= BETWEEN_WARNINGS_NANOS && warnedNanos.compareAndSet(last, now)) {
-                LOG.warn("{} remote={} reason=\"{}\"", event, context.channel().remoteAddress(), reason(failure));
-            }
+            log.warn(context.channel(), reason(failure));
             context.close();
         }
 
         /** A library's words may have what the other side sent. */
         private static String reason(SSLException failure) {
             return failure instanceof NotSslRecordException
-                    ? "it does not speak TLS"
+                    ? NO_TLS
                     : String.valueOf(failure.getMessage()).replaceAll("[\\p{Cntrl}\"]", "?");
         }
     }

@@ -13,6 +13,7 @@ import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import io.raftkv.raft.EngineOptions.BindAddress;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -50,8 +51,11 @@ final class RaftPort {
         Executor executor = threads.requests();
         String host = bind.host().isEmpty() ? ANY_INTERFACE : bind.host();
         RpcServer transport = new RpcServer(host, bind.port(), true);
-        tls.ifPresent(members -> transport.option(
-                BoltServerOption.EXTENDED_NETTY_CHANNEL_HANDLER, MemberTls.inFront(members::accepting)));
+        Strangers strangers = new Strangers();
+        RefusalLog refusals = new RefusalLog("caller of the raft port refused");
+        transport.option(
+                BoltServerOption.EXTENDED_NETTY_CHANNEL_HANDLER,
+                MemberTls.inFront(() -> List.of(new FirstByte(tls, strangers, refusals))));
         BoltRpcServer server = new BoltRpcServer(transport);
         server.registerProcessor(new AppendEntriesProcessor(threads.entries()));
         server.registerProcessor(new GetFileRequestProcessor(executor));

@@ -18,16 +18,23 @@ public final class RaftTraffic {
 
     /**
      * @param beginning the first bytes of a connection
-     * @param tls whether members use TLS: then only the start of a handshake is visible
+     * @param tls whether to look for a call by TLS, of which only the start of a handshake is visible
      */
     public static boolean isRequest(byte[] beginning, boolean tls) {
         if (beginning.length < 2) {
             return false;
         }
         if (tls) {
-            return beginning[0] == TLS_HANDSHAKE && beginning[1] == TLS_MAJOR_VERSION;
+            return beginsTls(beginning[0]) && beginning[1] == TLS_MAJOR_VERSION;
         }
-        boolean bolt = beginning[0] == BOLT_V1 || beginning[0] == BOLT_V2;
-        return bolt && new String(beginning, StandardCharsets.ISO_8859_1).contains(MESSAGES);
+        return beginsPlain(beginning[0]) && new String(beginning, StandardCharsets.ISO_8859_1).contains(MESSAGES);
+    }
+
+    static boolean beginsTls(byte first) {
+        return first == TLS_HANDSHAKE;
+    }
+
+    static boolean beginsPlain(byte first) {
+        return first == BOLT_V1 || first == BOLT_V2;
     }
 }

@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.raftkv.api.ClusterApi.JoinRequest;
+import io.raftkv.config.AgentConfig;
+import io.raftkv.config.ConfigLoader;
+import io.raftkv.config.ConfigLoader.ConfigSources;
 import io.raftkv.node.start.ClusterContacts.JoinAnswer;
 import io.raftkv.raft.Await;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.Optional;
 import org.eclipse.jetty.client.HttpClient;
 import org.junit.jupiter.api.AfterEach;
@@ -23,11 +27,14 @@ final class HttpClusterContactsTest {
 
     private final HttpClient client = new HttpClient();
     private HttpServer member;
+    private AgentConfig config;
     private int status;
     private String body;
 
     @BeforeEach
     void start() throws Exception {
+        config = ConfigLoader.load(new ConfigSources(Map.of(), Map.of(), Optional.empty()))
+                .config();
         client.start();
         member = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         member.createContext("/cluster/join", exchange -> {
@@ -70,6 +77,7 @@ final class HttpClusterContactsTest {
 
     private java.util.concurrent.CompletableFuture<JoinAnswer> join() {
         String url = "http://127.0.0.1:" + member.getAddress().getPort();
-        return new HttpClusterContacts(client, Optional.empty()).join(url, REQUEST);
+        return new HttpClusterContacts(client, Optional.empty(), new MemberCalls(config, () -> true))
+                .join(url, REQUEST);
     }
 }

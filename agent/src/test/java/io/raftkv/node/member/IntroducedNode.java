@@ -71,7 +71,7 @@ public final class IntroducedNode {
                 new MembershipIntents(SELF, directory, null, null, null, null, () -> false),
                 () -> null);
         PeerVerification askingBack = new PeerVerification(
-                SELF, directory, new World(), introductions::mine, introductions::answered, clockNanos::get);
+                SELF, false, directory, new World(), introductions::mine, introductions::answered, clockNanos::get);
         service =
                 new MembershipService(null, gate, null, null, null, null, null, null, introductions, askingBack, null);
     }

@@ -9,6 +9,7 @@ import io.raftkv.command.Space;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.node.StoredState;
+import io.raftkv.pem.PlainConnections;
 import io.raftkv.pem.WatchedFiles;
 import io.raftkv.raft.Await;
 import io.raftkv.raft.EngineFiles;
@@ -186,7 +187,8 @@ final class TestMember implements EngineListener {
                         replicated,
                         peer -> 0,
                         this),
-                tls);
+                tls,
+                PlainConnections.REFUSED);
     }
 
     private SnapshotManifest founded(SnapshotManifest from, long epoch) {
