@@ -1,5 +1,6 @@
 package io.raftkv.it.clients;
 
+import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -100,17 +101,21 @@ public final class KvClient {
                     ? "/keys/" + first + (staleReads ? "?consistency=stale" : "")
                     : "/keys?values=true&prefix=" + first.substring(0, first.indexOf('/') + 1)
                             + (staleReads ? "&consistency=stale" : "");
-            return Http.send(answerWithin, "GET", node.url(path), null);
+            return send(node, "GET", path, null);
         }
         Request.Write write = (Request.Write) request;
         Request.Change change = write.changes().get(0);
         if (!isSingle(write)) {
             byte[] body = batch(write).getBytes(StandardCharsets.UTF_8);
-            return Http.send(answerWithin, "POST", node.url("/batch"), body, "Content-Type", "application/json");
+            return send(node, "POST", "/batch", body, "Content-Type", "application/json");
         }
         byte[] value = change.value() == null ? null : change.value().getBytes(StandardCharsets.UTF_8);
-        return Http.send(
-                answerWithin, value == null ? "DELETE" : "PUT", node.url("/keys/" + change.key()), value, tags(write));
+        return send(node, value == null ? "DELETE" : "PUT", "/keys/" + change.key(), value, tags(write));
+    }
+
+    private HttpAnswer send(Server node, String method, String path, byte[] body, String... headers) throws IOException {
+        String[] all = Stream.concat(node.headers().stream(), Stream.of(headers)).toArray(String[]::new);
+        return Http.send(answerWithin, method, node.url(path), body, all);
     }
 
     private static boolean isSingle(Request.Write write) {

@@ -1,11 +1,18 @@
 package io.raftkv.it.cluster;
 
+import java.util.List;
+
 /** A node as its clients know it. */
 public interface Server {
     String id();
 
     /** @param path with its leading slash */
     String url(String path);
+
+    /** Names and values that every request to it carries, such as a token. */
+    default List<String> headers() {
+        return List.of();
+    }
 
     /** @param address such as {@code http://127.0.0.1:8080} */
     static Server at(String id, String address) {

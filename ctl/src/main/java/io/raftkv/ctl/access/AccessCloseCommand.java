@@ -147,6 +147,6 @@ final class AccessCloseCommand extends CtlCommand {
         Duration left = wanted.minus(stragglers.quiet());
         return report.line(
                 "then run this command again",
-                left.isNegative() ? "" : ", in " + HumanDuration.of(left) + " at the earliest; or close now, with --anyway");
+                left.isNegative() ? "" : ", not before " + Lifetime.shown(System.currentTimeMillis() + left.toMillis()) + "; or close now, with --anyway");
     }
 }

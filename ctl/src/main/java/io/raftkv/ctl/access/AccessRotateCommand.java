@@ -107,12 +107,10 @@ final class AccessRotateCommand extends CtlCommand {
         if (withTwo.isEmpty()) {
             return highest + 1;
         }
-        // A secret without a number is the old one only beside the first numbered one.
-        boolean ours = withTwo.stream().allMatch(text -> Stream.of(SECRET, SECOND_SECRET)
-                .map(name -> SecretsFile.valueIn(text, name).map(ClusterSecret::number).orElse(0))
-                .sorted()
-                .toList()
-                .equals(List.of(highest - 1, highest)));
+        boolean ours = highest > 0
+                && withTwo.stream().allMatch(text -> Turn.USE.isMadeIn(text, highest)
+                        ? text.contains(SecretKind.SECOND_IS_OLD)
+                        : Turn.ACCEPT.isMadeIn(text, highest));
         if (!ours) {
             throw new CtlException(
                     ExitCode.REFUSED,

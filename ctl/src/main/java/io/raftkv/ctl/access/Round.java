@@ -53,7 +53,7 @@ record Round(boolean closing, boolean withTls, Stage stage) {
         return switch (stage) {
             case OPEN -> "switch TLS and tokens off";
             case ABLE -> !closing ? "call the other members without TLS" : withTls ? "take TLS and tokens too" : "take tokens too";
-            case CHANGING -> closing ? "use TLS and tokens, and still serve clients without" : "serve clients without TLS or a token too";
+            case CHANGING -> closing ? withTls ? "use TLS and tokens, but demand neither" : "take tokens too" : "serve clients without TLS or a token too";
             case CLOSED -> withTls ? "refuse clients without TLS or a token" : "refuse clients without a token";
         };
     }

@@ -77,7 +77,7 @@ public final class RoundKind implements OperationKind {
         RollingChange rolling = parameters.rolling();
         Files edit = new Files(parameters);
         List<Step> steps = new ArrayList<>(parameters.outfit().steps(invocation));
-        steps.add(new Checked(edit, rolling.ids()));
+        steps.add(new Check(edit, rolling.ids()));
         steps.addAll(rolling.steps(invocation.cluster(), edit));
         return Procedure.ofContext(
                 name(),
@@ -149,31 +149,30 @@ public final class RoundKind implements OperationKind {
     }
 
     /** Only now can the agents tell, because they look at the certificates and the secret too. */
-    private record Checked(Files edit, List<String> nodes) implements Step.Wait {
+    private static final class Check implements Step.Wait {
+        private final Files edit;
+        private final List<String> nodes;
+        private boolean passed;
+
+        Check(Files edit, List<String> nodes) {
+            this.edit = edit;
+            this.nodes = nodes;
+        }
+
         @Override
         public String name() {
             return "let each agent check its new configuration";
         }
 
-        private Optional<CtlException> objection() {
-            return AtOnce.each(nodes, node -> edit.isMade(node) ? Optional.<CtlException>empty() : edit.objection(node)).stream()
-                    .flatMap(Optional::stream)
-                    .findFirst();
-        }
-
         @Override
         public boolean isProven() {
-            return objection().isEmpty();
+            return passed || nodes.stream().anyMatch(edit::isMade);
         }
 
         @Override
-        public void requireReady() {
-            objection().ifPresent(objection -> {
-                throw objection;
-            });
+        public void act(ProgressListener listener) {
+            edit.requireValid(nodes);
+            passed = true;
         }
-
-        @Override
-        public void act(ProgressListener listener) {}
     }
 }

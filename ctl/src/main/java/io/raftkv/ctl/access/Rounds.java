@@ -1,5 +1,10 @@
 package io.raftkv.ctl.access;
 
+import io.raftkv.ctl.setup.ConfigEdit;
+import io.raftkv.ctl.setup.EditedFiles.NodeFile;
+import io.raftkv.ctl.hosts.Host;
+import io.raftkv.ctl.hosts.RemoteFile;
+import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.access.ClusterAccess.Member;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
@@ -16,10 +21,17 @@ final class Rounds {
 
     /** @throws io.raftkv.ctl.output.CtlException if a setting could not be changed in one of the rounds */
     static void requirePossible(Invocation invocation, ClusterAccess cluster, List<Round> rounds, Outfit outfit) {
+        if (rounds.isEmpty()) {
+ return;
+ }
         for (Member member : cluster.members()) {
+            NodeFile file = NodeFile.ofConfiguration(invocation, member.id(), member.config().file());
+            Host host = invocation.hosts().host(NodeArgument.entry(invocation.context(), member.id()));
+            String text = new RemoteFile(host, file.path()).text();
             Protection now = member.protection();
             for (Round round : rounds) {
-                round.edits(member, now, outfit.certificatesOf(invocation, member.id()));
+                List<ConfigEdit> edits = round.edits(member, now, outfit.certificatesOf(invocation, member.id()));
+                text = ConfigEdit.apply(member.id() + ": " + file.path(), text, edits);
                 now = round.after(now);
             }
         }

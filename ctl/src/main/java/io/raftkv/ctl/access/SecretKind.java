@@ -30,6 +30,8 @@ import java.util.stream.Stream;
  */
 public final class SecretKind implements OperationKind {
     static final String KEY = "auth.jwt_secret";
+    /** A second secret without a number could otherwise be a new one that somebody has put there by hand. */
+    static final String SECOND_IS_OLD = "# " + SECOND_SECRET + " is the old secret, until: raftkvctl access rotate --finish\n";
 
     private final Invocation invocation;
 
@@ -167,8 +169,8 @@ public final class SecretKind implements OperationKind {
             return switch (parameters.turn()) {
                 case ACCEPT -> SecretsFile.with(text, SECOND_SECRET, Optional.of(fresh()));
                 case USE -> SecretsFile.with(
-                        SecretsFile.with(text, SECRET, Optional.of(fresh())), SECOND_SECRET, SecretsFile.valueIn(text, SECRET));
-                case FORGET -> SecretsFile.with(text, SECOND_SECRET, Optional.empty());
+                        SecretsFile.with(text, SECRET, Optional.of(fresh())), SECOND_SECRET, SecretsFile.valueIn(text, SECRET)) + SECOND_IS_OLD;
+                case FORGET -> SecretsFile.with(text, SECOND_SECRET, Optional.empty()).replace(SECOND_IS_OLD, "");
             };
         }
 

@@ -68,11 +68,7 @@ public final class ConfigApply implements OperationKind {
                 .map(node -> NodeFile.ofConfiguration(invocation, node, invocation.client().at(entry(node).http()).config().file()))
                 .toList();
         Parameters parameters = new Parameters(rolling.toJson(), edits, files);
-        for (String node : rolling.ids()) {
-            new Files(parameters).objection(node).ifPresent(objection -> {
-                throw objection;
-            });
-        }
+        new Files(parameters).requireValid(rolling.ids());
         return procedure(parameters);
     }
 

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.setup;
 
+import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.error.Mark;
 import io.raftkv.api.ExitCode;
 import io.raftkv.config.ConfigFile;
 import io.raftkv.config.EffectiveSettings.EffectiveSetting;
@@ -75,6 +77,9 @@ public record ConfigEdit(String key, String value) {
                 }
                 return String.join("\n", lines);
             }
+            if (next.getFlowStyle() == FlowStyle.FLOW && needsLines(next, path.subList(depth + 1, path.size()))) {
+                return apply(asBlock(text, entry.get(), next));
+            }
             parent = next;
             depth++;
         }
@@ -85,6 +90,32 @@ public record ConfigEdit(String key, String value) {
             insert(lines, line, column, path.subList(depth, path.size()));
         }
         return String.join("\n", lines);
+    }
+
+    /** Whether a key has to be added or taken out there, and not only its value changed. */
+    private boolean needsLines(MappingNode section, List<String> path) {
+        Optional<Node> found = Optional.of(section);
+        for (String name : path) {
+            found = found.filter(MappingNode.class::isInstance)
+                    .flatMap(mapping -> entry((MappingNode) mapping, name))
+                    .map(NodeTuple::getValueNode);
+        }
+        return found.isPresent() == (value == null);
+    }
+
+    /** A section in braces, written with a line for each key. */
+    private static String asBlock(String text, NodeTuple section, MappingNode inBraces) {
+        StringBuilder block = new StringBuilder(text.substring(0, offset(text, inBraces.getStartMark())).stripTrailing());
+        for (NodeTuple each : inBraces.getValue()) {
+            block.append('\n')
+                    .append(" ".repeat(column(section) + INDENT))
+                    .append(text, offset(text, each.getKeyNode().getStartMark()), offset(text, each.getValueNode().getEndMark()));
+        }
+        return block + text.substring(offset(text, inBraces.getEndMark()));
+    }
+
+    private static int offset(String text, Mark mark) {
+        return text.offsetByCodePoints(0, mark.getIndex());
     }
 
     private static Optional<NodeTuple> entry(MappingNode mapping, String name) {
@@ -112,6 +143,9 @@ public record ConfigEdit(String key, String value) {
             List<NodeTuple> entries = mapping.getValue();
             NodeTuple last = entries.get(entries.size() - 1);
             return Math.max(last.getKeyNode().getStartMark().getLine(), lastLine(last.getValueNode()));
+        }
+        if (node instanceof SequenceNode list && list.getFlowStyle() == FlowStyle.BLOCK) {
+            return lastLine(list.getValue().get(list.getValue().size() - 1));
         }
         return node.getEndMark().getLine();
     }

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.setup;
 
+import io.raftkv.ctl.cluster.AtOnce;
+import io.raftkv.ctl.hosts.Software;
 import io.raftkv.api.ExitCode;
 import io.raftkv.check.Sha256;
 import io.raftkv.ctl.cli.Invocation;
@@ -52,17 +54,19 @@ public abstract class EditedFiles implements NodeEdit {
     /** What the text of that node's file becomes. Applied to its own result, it changes nothing. */
     protected abstract String changed(NodeFile file, String text);
 
-    /** Why the node's own agent would not start with the changed file as its configuration. */
-    public Optional<CtlException> objection(String node) {
+    /** @throws CtlException if the agent of one of these nodes would not start with its changed file as its configuration */
+    public void requireValid(List<String> nodes) {
+        AtOnce.each(nodes, this::problems).stream().flatMap(List::stream).findFirst().ifPresent(problem -> {
+            throw new CtlException(ExitCode.REFUSED, problem);
+        });
+    }
+
+    private List<String> problems(String node) {
         RemoteFile file = file(node);
-        return file
-                .problemsWith(
-                        changed(begunWith(node), file.text()),
-                        file.rights(),
-                        invocation.hosts().service(entry(node)).software())
-                .stream()
-                .findFirst()
-                .map(problem -> new CtlException(ExitCode.REFUSED, node + " would not start with that: " + problem));
+        Software agent = invocation.hosts().service(entry(node)).software();
+        return file.problemsWith(changed(begunWith(node), file.text()), file.rights(), agent).stream()
+                .map(problem -> node + " would not start with that: " + problem)
+                .toList();
     }
 
     private NodeEntry entry(String node) {

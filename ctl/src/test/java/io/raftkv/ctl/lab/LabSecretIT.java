@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Access control is switched on as {@code deployment.md} says, and its secret is changed as {@code secret.md} says. */
+/** Access control is switched on by hand, and its secret is changed by hand as {@code secret.md} says. */
 final class LabSecretIT {
     private static final String OLD = "the-old-secret-of-at-least-32-bytes";
     private static final String NEW = "the-new-secret-of-at-least-32-bytes";

@@ -88,6 +88,23 @@ final class ConfigEditTest {
     }
 
     @Test
+    void shouldKeepWhatFollowsAListOfSeveralLines() {
+        String list = "raft:\n  join_addr:\n    - a:8080\n    - b:8080\n";
+        String rest = "# the cache\ncache:\n  ttl: 0\n";
+
+        assertThat(apply(list + rest, set("raft.enabled", "true"))).isEqualTo(list + "  enabled: true\n" + rest);
+        assertThat(apply(list + rest, set("raft.join_addr", "c:8080"))).isEqualTo("raft:\n  join_addr: c:8080\n" + rest);
+    }
+
+    @Test
+    void shouldAddToAndTakeFromASectionInBraces() {
+        String text = "cache: {max_size: 7, ttl: '0'}  # small\n";
+
+        assertThat(apply(text, set("cache.max_size", null))).isEqualTo("cache:\n  ttl: '0'  # small\n");
+        assertThat(apply("log: {level: warn}\n", set("log.access", "true"))).isEqualTo("log:\n  level: warn\n  access: true\n");
+    }
+
+    @Test
     void shouldRefuseWhatAnAgentWouldNotStartWith() {
         assertThatThrownBy(() -> apply(FILE, set("cache.max_size", "many")))
                 .isInstanceOf(CtlException.class)

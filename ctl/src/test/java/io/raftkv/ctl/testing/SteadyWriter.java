@@ -23,25 +23,31 @@ public final class SteadyWriter implements AutoCloseable {
     private static final int PAUSE_MILLIS = 10;
 
     private final AgentClient client;
+    private final String prefix;
     private final TreeSet<String> acknowledged = new TreeSet<>();
     private final Thread thread = new Thread(this::write, "steady-writer");
     private volatile boolean stopped;
     private volatile long longestGapNanos;
     private volatile int failures;
 
-    private SteadyWriter(List<String> urls) {
-        this.client = AgentClient.of(Context.of("writer", urls), Optional.empty(), PATIENCE);
+    private SteadyWriter(Context cluster, Optional<String> token, String prefix) {
+        this.client = AgentClient.of(cluster, token, PATIENCE);
+        this.prefix = prefix;
         thread.start();
     }
 
     public static SteadyWriter start(List<String> urls) {
-        return new SteadyWriter(urls);
+        return start(Context.of("writer", urls), Optional.empty(), "written/");
+    }
+
+    public static SteadyWriter start(Context cluster, Optional<String> token, String prefix) {
+        return new SteadyWriter(cluster, token, prefix);
     }
 
     private void write() {
         long last = System.nanoTime();
         for (int number = 1; !stopped; number++) {
-            String key = String.format("written/%06d", number);
+            String key = String.format("%s%06d", prefix, number);
             try {
                 client.put(key.getBytes(StandardCharsets.UTF_8), new byte[] {1}, WriteCondition.ALWAYS);
                 synchronized (acknowledged) {

@@ -1,0 +1,105 @@
+package io.raftkv.ctl.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.ExitCode;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code access.md}, {@code certificates.md} and {@code secret.md} on real hosts, as a user with sudo. */
+final class LabAccessIT {
+    private static final String TLS = "/etc/raftkv/tls";
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void shouldCloseRotateEverythingAndOpenWhileAClientWrites() throws Exception {
+        try (Lab lab = Lab.upBare(4)) {
+            Operator operator = new Operator(lab, directory, lab.sshConfiguration());
+            String agent = Lab.built("raftkv-agent_*_amd64.deb").toString();
+            operator.succeed("cluster", "create", "node1", "node2", "node3", "--name", "lab", "--package", agent, "--yes");
+            AtomicBoolean over = new AtomicBoolean();
+            FutureTask<List<String>> written = new FutureTask<>(() -> write(operator, over));
+            new Thread(written, "client").start();
+            try {
+                operator.end(ExitCode.PARTIAL, "access", "close", "--yes");
+                operator.succeed("access", "close", "--anyway", "--yes");
+                assertThat(lab.require("exec", "lan", "curl", "-sk", "https://node2:8080/keys")).contains("UNAUTHENTICATED");
+                shouldGiveAndTakeBackOnePrefix(operator);
+                shouldRenewWithoutARestart(operator);
+                operator.succeed("tls", "renew", "--new-ca", "--yes");
+                operator.succeed("access", "rotate", "--finish", "--yes");
+                shouldGiveANewMachineWhatItNeeds(operator);
+                operator.succeed("access", "open", "--yes");
+            } finally {
+                over.set(true);
+            }
+            assertThat(operator.keys()).containsAll(written.get());
+            assertThat(lab.require("exec", "lan", "curl", "-s", "http://node2:8080/keys/written/1")).isEqualTo("1");
+            System.out.println(written.get().size() + " writes, and none failed");
+        }
+    }
+
+    @Test
+    void shouldCloseASingleNodeAsItsWarningSaysWithoutAContext() throws Exception {
+        try (Lab lab = Lab.upBare(1)) {
+            lab.require("push", "node1", Lab.built("raftkv-agent_*_amd64.deb").toString(), Lab.built("raftkvctl_*.deb").toString(), "/tmp");
+            lab.require("exec", "node1", "dpkg -i /tmp/*.deb && systemctl start raftkv");
+            String asUser = "runuser -u deploy -- env HOME=/home/deploy raftkvctl ";
+            lab.require("exec", "node1", asUser + "kv put before 1");
+
+            lab.require("exec", "node1", asUser + "access close --anyway --confirm local");
+
+            assertThat(lab.require("exec", "node1", asUser + "kv get before")).startsWith("1");
+            assertThat(lab.require("exec", "node1", "curl -sk https://localhost:8080/keys/before")).contains("UNAUTHENTICATED");
+            lab.require("exec", "node1", asUser + "access open --confirm local");
+            assertThat(lab.require("exec", "node1", "curl -s http://localhost:8080/keys/before")).isEqualTo("1");
+        }
+    }
+
+    /** With the operator's context, so it has whatever that has at the time. */
+    private static List<String> write(Operator operator, AtomicBoolean over) throws Exception {
+        List<String> keys = new ArrayList<>();
+        while (!over.get()) {
+            keys.add("written/" + (keys.size() + 1));
+            operator.succeed("kv", "put", "written/" + keys.size(), "1");
+        }
+        return keys;
+    }
+
+    private void shouldGiveAndTakeBackOnePrefix(Operator operator) throws Exception {
+        Path file = directory.resolve("reader.token");
+        String reader = "--token-file=" + file;
+        operator.succeed("token", "create", "reader", "--read", "written/", "--out", file.toString());
+        operator.succeed("kv", "get", "written/1", reader);
+        operator.end(ExitCode.ACCESS_DENIED, "kv", "get", "other", reader);
+        operator.succeed("token", "revoke", "reader", "--yes");
+        operator.end(ExitCode.ACCESS_DENIED, "kv", "get", "written/1", reader);
+    }
+
+    private static void shouldRenewWithoutARestart(Operator operator) throws Exception {
+        String process = "systemctl show --property=MainPID raftkv";
+        String before = operator.lab().require("exec", "node2", process);
+        String old = operator.succeed("tls", "show", "-o", "json");
+        operator.succeed("tls", "renew");
+        assertThat(operator.succeed("tls", "show", "-o", "json")).isNotEqualTo(old);
+        assertThat(operator.lab().require("exec", "node2", process)).isEqualTo(before);
+    }
+
+    private static void shouldGiveANewMachineWhatItNeeds(Operator operator) throws Exception {
+        operator.killBehind("node4: configure it", "join", "node4", "node4", "--install", "--yes");
+        operator.succeed("op", "abort", operator.unfinished(), "--yes");
+        assertThat(operator.lab().require("exec", "node4", "ls " + TLS)).doesNotContain("node.pem");
+
+        operator.succeed("join", "node4", "node4", "--install", "--yes");
+        assertThat(operator.succeed("status")).contains("HEALTHY", "voters 4");
+        assertThat(operator.lab().require("exec", "node4", "stat -c '%a %U:%G' " + TLS + "/node.pem /etc/raftkv/raftkv.env"))
+                .isEqualTo("640 root:raftkv\n".repeat(2));
+    }
+}
