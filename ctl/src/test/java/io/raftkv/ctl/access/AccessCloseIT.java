@@ -164,7 +164,10 @@ final class AccessCloseIT {
 
         assertThat(program.ctl("whoami", old).code()).isEqualTo(ExitCode.ACCESS_DENIED);
         program.succeed("whoami", fresh);
-        program.succeed("config", "diff");
+        assertThat(program.ctl("config", "diff").out())
+                .as("only the paths of a playground differ")
+                .contains("tls.certificate")
+                .doesNotContain("auth.");
     }
 
     /** @return the option that gives a command a JWT of the secret in use */
