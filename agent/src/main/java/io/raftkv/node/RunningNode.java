@@ -369,7 +369,8 @@ public final class RunningNode implements AutoCloseable {
 
     /** Makes a last snapshot if the next start would have much to replay and there is enough time {@code left}. */
     public void finalSnapshot(Duration left) {
-        boolean worthIt = snapshots.operationsSinceSnapshot() >= FINAL_SNAPSHOT_OPERATIONS_MIN;
+        boolean worthIt =
+                snapshots.operationsSinceSnapshot() >= FINAL_SNAPSHOT_OPERATIONS_MIN || snapshotNamesOldUrls();
         if (!worthIt
                 || left.compareTo(FINAL_SNAPSHOT_TIME_MIN) < 0
                 || engine.status().role() == EngineRole.INACTIVE) {
@@ -382,6 +383,19 @@ public final class RunningNode implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** The next start asks the members at these URLs, before it has read its log. */
+    private boolean snapshotNamesOldUrls() {
+        return state.newestSnapshot().stream()
+                .flatMap(snapshot -> snapshot.manifest().members().stream())
+                .filter(named -> !named.http().isEmpty())
+                .anyMatch(named -> directory
+                        .contents()
+                        .byAddress(named.address())
+                        .map(now -> now.value().http())
+                        .filter(http -> !http.equals(named.http()))
+                        .isPresent());
     }
 
     /** Stops everything, the log last but one and the key space last. */
