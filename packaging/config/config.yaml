@@ -42,16 +42,19 @@ raft:
     enabled: false             # mutual TLS between members
     client_auth: true
     # certificate, key, ca: PEM files
+    # plain: refused           # accepted or used while raftkvctl access close is at work
 
 auth:
   enabled: false               # on: needs RAFTKV_JWT_SECRET in /etc/raftkv/raftkv.env
   public_stats: true           # /stats needs no token
   public_metrics: true         # /metrics needs no token
+  # anonymous: none            # admin while raftkvctl access close is at work
 
 tls:
   enabled: false               # HTTPS instead of HTTP
   client_auth: false
   # certificate, key, ca: PEM files
+  # plain: refused             # accepted or used while raftkvctl access close is at work
 
 limits:
   max_request_size: 1MiB
