@@ -2,12 +2,14 @@ package io.raftkv.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.config.ConfigKeys.ConfigKey;
 import io.raftkv.config.ConfigLoader.ConfigSources;
 import io.raftkv.config.ConfigLoader.LoadedConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.Yaml;
@@ -15,12 +17,16 @@ import org.yaml.snakeyaml.Yaml;
 /** {@code packaging/config/config.yaml} shows every default, and is a configuration itself. */
 class PackagedConfigurationTest {
     private static final Path FILE = Path.of("../packaging/config/config.yaml");
+    /** They cannot be set while their section is off, so the file names them in comments. */
+    private static final Set<ConfigKey<?>> ONLY_WHEN_ON =
+            Set.of(ConfigKeys.TLS_PLAIN, ConfigKeys.RAFT_TLS_PLAIN, ConfigKeys.AUTH_ANONYMOUS);
 
     @Test
     void shouldShowEveryDefaultAsTheCodeHasIt() throws Exception {
         Map<String, String> expected = new TreeMap<>();
         ConfigKeys.all().stream()
                 .filter(key -> !key.defaultText().isEmpty())
+                .filter(key -> !ONLY_WHEN_ON.contains(key))
                 .forEach(key -> expected.put(key.name(), key.defaultText()));
 
         Map<String, String> shown = new TreeMap<>();
@@ -34,7 +40,11 @@ class PackagedConfigurationTest {
         LoadedConfig loaded =
                 ConfigLoader.load(new ConfigSources(Map.of(), Map.of(), Optional.of(FILE)), new TestHost());
 
-        assertThat(loaded.warnings()).singleElement().asString().contains("auth.enabled is false");
+        assertThat(loaded.warnings())
+                .singleElement()
+                .asString()
+                .startsWith("auth.enabled is false")
+                .endsWith("close it with: raftkvctl access close");
     }
 
     @SuppressWarnings("unchecked")

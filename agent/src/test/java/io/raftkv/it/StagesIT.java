@@ -10,15 +10,19 @@ import io.raftkv.it.cluster.HttpAnswer;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
 import io.raftkv.pem.TestAuthority;
+import io.raftkv.snapshot.SnapshotManifest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -64,16 +68,27 @@ class StagesIT {
         List<TestNode> nodes = cluster.voters(3);
         nodes.forEach(node -> stages.put(node, Stage.OPEN));
 
+        TestNode first = nodes.get(0);
+        List<TestNode> others = nodes.subList(1, 3);
+
+        // Only the first node goes all the way to either end: restarts are what costs time here.
         for (Stage next : List.of(Stage.ABLE, Stage.CHANGING, Stage.CLOSED, Stage.CHANGING, Stage.ABLE, Stage.OPEN)) {
-            restart(nodes.subList(0, 2), next);
-            for (TestNode leader : List.of(nodes.get(0), nodes.get(2))) {
-                shouldServeUnder(leader);
+            restart(List.of(first), next);
+            if (stages.get(others.get(0)) == next) {
+                continue;
             }
-            restart(nodes.subList(2, 3), next);
-            awaitUrls();
-            shouldTreatStrangersAsIn(next, nodes.get(0));
+            shouldServeUnder(first);
+            shouldServeUnder(others.get(0));
+            shouldTreatStrangersAsIn(next, first);
+            if (next == Stage.CLOSED) {
+                assertThat(send(others.get(0), "POST", "/admin/snapshot", "").status())
+                        .isEqualTo(200);
+            } else if (next != Stage.OPEN) {
+                restart(others, next);
+            }
         }
-        assertThat(nodes.get(0).getServed("/keys").json().path("keys")).hasSize(written);
+        shouldRememberNewUrlsWhenItStops(others.get(0));
+        assertThat(first.getServed("/keys").json().path("keys")).hasSize(written);
     }
 
     private void shouldServeUnder(TestNode leader) throws IOException {
@@ -107,6 +122,24 @@ class StagesIT {
             assertThat(send(node, "GET", "/admin/access", "").json().findValuesAsText("route"))
                     .containsOnly("GET /whoami");
         }
+    }
+
+    /** A start asks the members that its snapshot names whether it still is one. */
+    private void shouldRememberNewUrlsWhenItStops(TestNode node) throws IOException {
+        assertThat(snapshotManifests(node)).singleElement().asString().contains("https://");
+        node.terminate();
+        assertThat(snapshotManifests(node)).anyMatch(text -> !text.contains("https://"));
+    }
+
+    private static List<String> snapshotManifests(TestNode node) throws IOException {
+        List<String> texts = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(node.data().resolve("snapshots"))) {
+            for (Path file : files.filter(path -> path.endsWith(SnapshotManifest.FILE_NAME))
+                    .toList()) {
+                texts.add(Files.readString(file));
+            }
+        }
+        return texts;
     }
 
     /** Only an answered hello changes the record of a follower. */

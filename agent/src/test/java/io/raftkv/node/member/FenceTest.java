@@ -208,6 +208,17 @@ final class FenceTest {
     }
 
     @Test
+    void shouldFollowAMemberBackFromTlsIfItTakesPlainItselfButNotAStranger() {
+        IntroducedNode opening = new IntroducedNode(true);
+        for (String id : List.of("node2", "node3")) {
+            opening.record(id, "https://" + id + ":8080", MemberRecord.Intent.VOTER);
+            opening.service.hello(from(id).http("http://" + id + ":8080").hello(), id.equals("node2"));
+        }
+
+        assertThat(opening.asked).containsExactly("http://node2:8080", "https://node3:8080");
+    }
+
+    @Test
     void shouldAskAMemberAtMostOnceASecondHoweverManyHellosComeInItsName() {
         for (int i = 0; i < 1000; i++) {
             node.service.hello(from("node2").epoch(7).hello(), true);

@@ -51,6 +51,10 @@ public final class IntroducedNode {
     EngineStatus status = status(EngineRole.FOLLOWER, Optional.empty(), 10);
 
     IntroducedNode() {
+        this(false);
+    }
+
+    IntroducedNode(boolean takesPlain) {
         for (int i = 1; i <= 3; i++) {
             record("node" + i, "http://node" + i + ":8080", MemberRecord.Intent.VOTER);
         }
@@ -71,7 +75,13 @@ public final class IntroducedNode {
                 new MembershipIntents(SELF, directory, null, null, null, null, () -> false),
                 () -> null);
         PeerVerification askingBack = new PeerVerification(
-                SELF, false, directory, new World(), introductions::mine, introductions::answered, clockNanos::get);
+                SELF,
+                takesPlain,
+                directory,
+                new World(),
+                introductions::mine,
+                introductions::answered,
+                clockNanos::get);
         service =
                 new MembershipService(null, gate, null, null, null, null, null, null, introductions, askingBack, null);
     }

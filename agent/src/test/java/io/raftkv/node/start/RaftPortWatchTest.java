@@ -2,6 +2,7 @@ package io.raftkv.node.start;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkv.pem.TestAuthority;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.Socket;
@@ -13,6 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RaftPortWatchTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -27,6 +30,27 @@ class RaftPortWatchTest {
         assertThatThrownBy(node::start)
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining("a Raft request for node1:7000 came from 127.0.0.1");
+        caller.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldHearBothFormsWhileTheClusterChangesOver(boolean byTls) throws Exception {
+        TestAuthority authority = TestAuthority.named("watch");
+        String own = TestAuthority.put(
+                        directory.resolve("node.pem"), authority.member().pem())
+                .toString();
+        StartingNode node = founderWithSomebodyToAsk()
+                .with("raft.tls.enabled", "true")
+                .with("raft.tls.certificate", own)
+                .with("raft.tls.key", own)
+                .with(
+                        "raft.tls.ca",
+                        TestAuthority.put(directory.resolve("ca.pem"), authority.pem())
+                                .toString())
+                .with("raft.tls.plain", "used");
+        CompletableFuture<Void> caller = call(node, byTls ? new byte[] {0x16, 3, 3} : raftRequest());
+        assertThatThrownBy(node::start).hasMessageContaining("a Raft request for node1:7000 came from 127.0.0.1");
         caller.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 

@@ -1,0 +1,253 @@
+package io.raftkv.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.auth.Tokens;
+import io.raftkv.config.AgentConfig;
+import io.raftkv.it.cluster.Await;
+import io.raftkv.it.cluster.Http;
+import io.raftkv.node.member.Leadership.NotLeaderException;
+import io.raftkv.pem.PlainConnections;
+import io.raftkv.pem.TestAuthority;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.SSLSocketFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The HTTP port with and without TLS, and what it tells an operator about its clients. */
+final class MixedPortTest {
+    private static final String PIPELINED = "PUT /keys/a HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n\r\nv"
+            + "GET /version HTTP/1.1\r\nHost: x\r\n\r\nGET /absent HTTP/1.1\r\nHost: x\r\n\r\n";
+    private static final String ADMIN = "Authorization: Bearer " + Tokens.of("admin");
+    private static final String HELLO = "{\"node_id\":\"node2\"}";
+
+    @TempDir
+    private static Path directory;
+
+    private static SSLSocketFactory trusting;
+
+    private final TestServer server = new TestServer();
+
+    @BeforeAll
+    static void makeCertificates() throws IOException {
+        TestAuthority authority = TestAuthority.named("mixed");
+        TestAuthority.put(directory.resolve("node.pem"), authority.member().pem());
+        trusting = Http.trusting(TestAuthority.put(directory.resolve("ca.pem"), authority.pem()))
+                .getSocketFactory();
+    }
+
+    @AfterEach
+    void stop() {
+        server.close();
+    }
+
+    @Test
+    void shouldServePipelinedRequestsOfBothKindsWhereverTheyAreCut() throws IOException {
+        server.tls = tls(PlainConnections.ACCEPTED, false);
+        server.start();
+        for (int cut = 0; cut < PIPELINED.length(); cut++) {
+            try (RawClient client = server.client()) {
+                client.send(PIPELINED.substring(0, cut));
+                client.send(PIPELINED.substring(cut));
+                assertAnsweredInOrder(client);
+            }
+        }
+        try (RawClient whole = encrypted(server);
+                RawClient inPieces = over(new ByteByByte(server.port()))) {
+            for (RawClient client : List.of(whole, inPieces)) {
+                client.send(PIPELINED);
+                assertAnsweredInOrder(client);
+            }
+        }
+    }
+
+    @Test
+    void shouldReadABodyThatIsLongerThanWhatWasLookedAtFirst() throws IOException {
+        server.tls = tls(PlainConnections.USED, true);
+        server.start();
+        String value = "v".repeat(300_000);
+        try (RawClient client = server.client()) {
+            client.send("PUT /keys/a HTTP/1.1\r\nHost: x\r\nContent-Length: " + value.length() + "\r\n\r\n" + value);
+
+            assertThat(client.answer(false).status()).isEqualTo(201);
+            assertThat(client.get("/keys/a").text()).isEqualTo(value);
+        }
+    }
+
+    @Test
+    void shouldAnswerPlainRequestsOnceAndServeNoneWhereTheyAreRefused() throws IOException {
+        server.tls = tls(PlainConnections.REFUSED, false);
+        server.start();
+        String large = "PUT /keys/a HTTP/1.1\r\nHost: x\r\nContent-Length: 900000\r\n\r\n" + "v".repeat(900_000);
+        for (String sent : List.of(PIPELINED, large, "no HTTP at all")) {
+            try (RawClient client = server.client()) {
+                client.send(sent);
+
+                RawClient.Answer answer = client.answer(false);
+                assertThat(answer.status()).isEqualTo(400);
+                assertThat(answer.json().path("error").asText()).startsWith("this port speaks https");
+                assertThat(client.isClosedByServer()).isTrue();
+            }
+        }
+        assertThat(server.kv.asked).hasValue(0);
+        assertThat(access().path("unprotected")).isEmpty();
+        assertThat(access().path("watched_ms").asLong()).isZero();
+    }
+
+    @Test
+    void shouldNameTheClientsThatClosingWouldRefuseAndNoOthers() throws IOException {
+        changingOver(server, PlainConnections.ACCEPTED).start();
+        try (RawClient plain = server.client();
+                RawClient encrypted = encrypted(server)) {
+            plain.put("/keys/private", "v", "User-Agent: curl/8.5.0 (more)");
+            plain.put("/keys/other", "v", "User-Agent: curl/8.5.0");
+            plain.get("/health");
+            plain.get("/keys", ADMIN);
+            encrypted.get("/whoami", "Authorization: Bearer wrong", "User-Agent: " + "x".repeat(900));
+
+            encrypted.get("/ready");
+            encrypted.get("/keys/private", ADMIN);
+            plain.post("/cluster/hello", HELLO);
+            plain.put("/keys/a", "v", "X-Raftkv-Forwarded: 1");
+        }
+
+        assertThat(unprotected())
+                .containsExactlyInAnyOrder(
+                        "[\"tls\",\"credentials\"] PUT /keys/{key} curl/8.5.0 - 2",
+                        "[\"tls\"] GET /health - - 1",
+                        "[\"tls\"] GET /keys - ann 1",
+                        "[\"credentials\"] GET /whoami " + "x".repeat(64) + " - 1");
+        assertThat(access().path("watched_ms").asLong()).isPositive();
+    }
+
+    @Test
+    void shouldNameAClientThatDoesNotKnowTheAuthority() throws IOException {
+        changingOver(server, PlainConnections.ACCEPTED).start();
+        Path other = TestAuthority.put(
+                directory.resolve("other.pem"), TestAuthority.named("other").pem());
+        try (RawClient client =
+                RawClient.over(Http.trusting(other).getSocketFactory().createSocket("127.0.0.1", server.port()))) {
+            assertThatThrownBy(() -> client.get("/health")).isInstanceOf(IOException.class);
+        }
+
+        Await.that(
+                "the handshake is listed",
+                Duration.ofSeconds(30),
+                () -> unprotected().equals(List.of("[\"handshake\"] - - - 1")));
+        assertThat(access().findValuesAsText("address")).containsExactly("127.0.0.1");
+    }
+
+    @Test
+    void shouldKeepTheLatestKinds() throws IOException {
+        changingOver(server, PlainConnections.ACCEPTED).start();
+        try (RawClient client = server.client()) {
+            for (int i = 0; i <= UnprotectedRequests.KINDS_MAX; i++) {
+                client.get("/version", "User-Agent: steady");
+                client.get("/version", "User-Agent: once/" + i);
+            }
+        }
+
+        assertThat(access().findValuesAsText("program"))
+                .hasSize(UnprotectedRequests.KINDS_MAX)
+                .contains("steady", "once/2", "once/100");
+    }
+
+    @Test
+    void shouldForwardByTlsOnceAllHaveItAndShowItsProofOnlyThen() throws IOException {
+        changingOver(server, PlainConnections.ACCEPTED).start();
+        for (PlainConnections plain : List.of(PlainConnections.USED, PlainConnections.ACCEPTED)) {
+            try (TestServer follower = changingOver(new TestServer(), plain).start();
+                    RawClient client = follower.client()) {
+                follower.cluster.before =
+                        () -> CompletableFuture.failedFuture(new NotLeaderException(Optional.of(server.url())));
+
+                assertThat(client.post("/cluster/transfer", "{}", "X-Request-ID: " + plain)
+                                .status())
+                        .isEqualTo(200);
+            }
+        }
+
+        try (RawClient client = encrypted(server)) {
+            JsonNode entries = client.get("/admin/audit", ADMIN).json().path("entries");
+            assertThat(entries).hasSize(2);
+            assertThat(entries)
+                    .filteredOn(entry -> entry.has("forwarded_by"))
+                    .extracting(entry -> entry.path("request_id").asText())
+                    .containsExactly("ACCEPTED");
+        }
+    }
+
+    private static void assertAnsweredInOrder(RawClient client) throws IOException {
+        assertThat(client.answer(false).status()).isIn(200, 201, 204);
+        assertThat(client.answer(false).text()).contains("version");
+        assertThat(client.answer(false).status()).isEqualTo(404);
+    }
+
+    private List<String> unprotected() throws IOException {
+        List<String> lines = new ArrayList<>();
+        for (JsonNode kind : access().path("unprotected")) {
+            lines.add(String.join(
+                    " ",
+                    kind.path("lacks").toString(),
+                    kind.path("route").asText("-"),
+                    kind.path("program").asText("-"),
+                    kind.path("token").asText("-"),
+                    kind.path("count").asText()));
+        }
+        return lines;
+    }
+
+    private JsonNode access() throws IOException {
+        try (RawClient client = encrypted(server)) {
+            return client.get("/admin/access", ADMIN).json();
+        }
+    }
+
+    private static TestServer changingOver(TestServer server, PlainConnections plain) {
+        server.tls = tls(plain, false);
+        server.clusterToken = Optional.of("the-token-of-this-cluster");
+        server.authenticator = Tokens.authenticator(server.clusterToken.get());
+        server.anonymousAdmin = true;
+        return server;
+    }
+
+    private static AgentConfig.Tls tls(PlainConnections plain, boolean clientAuth) {
+        Optional<Path> own = Optional.of(directory.resolve("node.pem"));
+        return new AgentConfig.Tls(true, own, own, Optional.of(directory.resolve("ca.pem")), clientAuth, plain);
+    }
+
+    private static RawClient encrypted(TestServer server) throws IOException {
+        return over(new Socket("127.0.0.1", server.port()));
+    }
+
+    private static RawClient over(Socket wire) throws IOException {
+        wire.setTcpNoDelay(true);
+        wire.setSoTimeout(15_000);
+        return RawClient.over(trusting.createSocket(wire, "127.0.0.1", wire.getPort(), true));
+    }
+
+    /** Sends each byte in a packet of its own. */
+    private static final class ByteByByte extends Socket {
+        ByteByByte(int port) throws IOException {
+            super("127.0.0.1", port);
+        }
+
+        @Override
+        public OutputStream getOutputStream() throws IOException {
+            return new FilterOutputStream(super.getOutputStream());
+        }
+    }
+}
