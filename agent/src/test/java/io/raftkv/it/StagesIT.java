@@ -64,31 +64,34 @@ class StagesIT {
         own = TestAuthority.put(
                 ca.resolveSibling("node.pem"), authority.member().pem());
         Http.trust(ca);
-        cluster.equip(node -> node.set("raft.election_timeout", "1s"));
-        List<TestNode> nodes = cluster.voters(3);
-        nodes.forEach(node -> stages.put(node, Stage.OPEN));
+        TestNode first = cluster.newNode("node1").set("raft.bootstrap", "true");
+        stages.put(first, Stage.OPEN);
+        List<TestNode> others = Stream.of("node2", "node3")
+                .map(id -> configure(cluster.joining(id, first), Stage.ABLE))
+                .toList();
+        cluster.startTogether();
+        shouldWorkTogether();
 
-        TestNode first = nodes.get(0);
-        List<TestNode> others = nodes.subList(1, 3);
+        // Restarts are what costs time, so the two sides leap over each other. They are always neighbours.
+        restart(List.of(first), Stage.CHANGING);
+        shouldWorkTogether();
+        restart(others, Stage.CLOSED);
+        shouldWorkTogether();
+        assertThat(send(others.get(0), "POST", "/admin/snapshot", "").status()).isEqualTo(200);
+        restart(others, Stage.ABLE);
+        shouldWorkTogether();
+        restart(List.of(first), Stage.OPEN);
+        shouldWorkTogether();
 
-        // Only the first node goes all the way to either end: restarts are what costs time here.
-        for (Stage next : List.of(Stage.ABLE, Stage.CHANGING, Stage.CLOSED, Stage.CHANGING, Stage.ABLE, Stage.OPEN)) {
-            restart(List.of(first), next);
-            if (stages.get(others.get(0)) == next) {
-                continue;
-            }
-            shouldServeUnder(first);
-            shouldServeUnder(others.get(0));
-            shouldTreatStrangersAsIn(next, first);
-            if (next == Stage.CLOSED) {
-                assertThat(send(others.get(0), "POST", "/admin/snapshot", "").status())
-                        .isEqualTo(200);
-            } else if (next != Stage.OPEN) {
-                restart(others, next);
-            }
-        }
-        shouldRememberNewUrlsWhenItStops(others.get(0));
         assertThat(first.getServed("/keys").json().path("keys")).hasSize(written);
+        shouldRememberNewUrlsWhenItStops(others.get(0));
+    }
+
+    private void shouldWorkTogether() throws IOException {
+        for (TestNode node : cluster.nodes().subList(0, 2)) {
+            shouldServeUnder(node);
+            shouldTreatStrangersAsIn(stages.get(node), node);
+        }
     }
 
     private void shouldServeUnder(TestNode leader) throws IOException {
@@ -162,7 +165,10 @@ class StagesIT {
 
     private void restart(List<TestNode> nodes, Stage stage) {
         nodes.forEach(TestNode::kill9);
-        nodes.forEach(node -> configure(node, stage).launch());
+        nodes.forEach(node -> configure(node, stage)
+                .set("raft.bootstrap", null)
+                .set("raft.join_addr", null)
+                .launch());
         nodes.forEach(cluster::awaitReady);
     }
 
@@ -178,8 +184,6 @@ class StagesIT {
         }
         return node.set("auth.enabled", Boolean.toString(on))
                 .set("auth.anonymous", stage.plain == null ? null : "admin")
-                .set("raft.bootstrap", null)
-                .set("raft.join_addr", null)
                 .setEnvironment("RAFTKV_JWT_SECRET", SECRET);
     }
 }
