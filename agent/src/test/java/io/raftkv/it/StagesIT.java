@@ -10,15 +10,19 @@ import io.raftkv.it.cluster.HttpAnswer;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
 import io.raftkv.pem.TestAuthority;
+import io.raftkv.snapshot.SnapshotManifest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -60,20 +64,34 @@ class StagesIT {
         own = TestAuthority.put(
                 ca.resolveSibling("node.pem"), authority.member().pem());
         Http.trust(ca);
-        cluster.equip(node -> node.set("raft.election_timeout", "1s"));
-        List<TestNode> nodes = cluster.voters(3);
-        nodes.forEach(node -> stages.put(node, Stage.OPEN));
+        TestNode first = cluster.newNode("node1").set("raft.bootstrap", "true");
+        stages.put(first, Stage.OPEN);
+        List<TestNode> others = Stream.of("node2", "node3")
+                .map(id -> configure(cluster.joining(id, first), Stage.ABLE))
+                .toList();
+        cluster.startTogether();
+        shouldWorkTogether();
 
-        for (Stage next : List.of(Stage.ABLE, Stage.CHANGING, Stage.CLOSED, Stage.CHANGING, Stage.ABLE, Stage.OPEN)) {
-            restart(nodes.subList(0, 2), next);
-            for (TestNode leader : List.of(nodes.get(0), nodes.get(2))) {
-                shouldServeUnder(leader);
-            }
-            restart(nodes.subList(2, 3), next);
-            awaitUrls();
-            shouldTreatStrangersAsIn(next, nodes.get(0));
+        // Restarts are what costs time, so the two sides leap over each other. They are always neighbours.
+        restart(List.of(first), Stage.CHANGING);
+        shouldWorkTogether();
+        restart(others, Stage.CLOSED);
+        shouldWorkTogether();
+        assertThat(send(others.get(0), "POST", "/admin/snapshot", "").status()).isEqualTo(200);
+        restart(others, Stage.ABLE);
+        shouldWorkTogether();
+        restart(List.of(first), Stage.OPEN);
+        shouldWorkTogether();
+
+        assertThat(first.getServed("/keys").json().path("keys")).hasSize(written);
+        shouldRememberNewUrlsWhenItStops(others.get(0));
+    }
+
+    private void shouldWorkTogether() throws IOException {
+        for (TestNode node : cluster.nodes().subList(0, 2)) {
+            shouldServeUnder(node);
+            shouldTreatStrangersAsIn(stages.get(node), node);
         }
-        assertThat(nodes.get(0).getServed("/keys").json().path("keys")).hasSize(written);
     }
 
     private void shouldServeUnder(TestNode leader) throws IOException {
@@ -109,6 +127,24 @@ class StagesIT {
         }
     }
 
+    /** A start asks the members that its snapshot names whether it still is one. */
+    private void shouldRememberNewUrlsWhenItStops(TestNode node) throws IOException {
+        assertThat(snapshotManifests(node)).singleElement().asString().contains("https://");
+        node.terminate();
+        assertThat(snapshotManifests(node)).anyMatch(text -> !text.contains("https://"));
+    }
+
+    private static List<String> snapshotManifests(TestNode node) throws IOException {
+        List<String> texts = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(node.data().resolve("snapshots"))) {
+            for (Path file : files.filter(path -> path.endsWith(SnapshotManifest.FILE_NAME))
+                    .toList()) {
+                texts.add(Files.readString(file));
+            }
+        }
+        return texts;
+    }
+
     /** Only an answered hello changes the record of a follower. */
     private void awaitUrls() {
         List<String> urls = cluster.nodes().stream()
@@ -129,7 +165,10 @@ class StagesIT {
 
     private void restart(List<TestNode> nodes, Stage stage) {
         nodes.forEach(TestNode::kill9);
-        nodes.forEach(node -> configure(node, stage).launch());
+        nodes.forEach(node -> configure(node, stage)
+                .set("raft.bootstrap", null)
+                .set("raft.join_addr", null)
+                .launch());
         nodes.forEach(cluster::awaitReady);
     }
 
@@ -145,8 +184,6 @@ class StagesIT {
         }
         return node.set("auth.enabled", Boolean.toString(on))
                 .set("auth.anonymous", stage.plain == null ? null : "admin")
-                .set("raft.bootstrap", null)
-                .set("raft.join_addr", null)
                 .setEnvironment("RAFTKV_JWT_SECRET", SECRET);
     }
 }
