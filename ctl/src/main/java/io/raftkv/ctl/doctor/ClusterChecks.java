@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** What only shows when the nodes are compared, and what an operator's machine knows of the cluster. */
@@ -65,6 +66,10 @@ final class ClusterChecks {
     /** Whoever can log in to the machines can look closer than {@code raftkvctl status} advises. */
     private static final Set<String> HOST_HELPS = Set.of("DISK", "DISK_RESERVE", "NO_VOTE");
 
+    /** The settings of a change-over, with the value that they have before and after it. */
+    private static final Map<String, String> CLOSED =
+            Map.of("tls.plain", "refused", "raft.tls.plain", "refused", "auth.anonymous", "none");
+
     private ClusterChecks() {}
 
     static List<Complaint> of(Invocation invocation, Examination examination) {
@@ -78,6 +83,7 @@ final class ClusterChecks {
                 .forEach(complaints::add);
         complaints.addAll(elections(examination.nodes()));
         complaints.addAll(settings(examination.nodes()));
+        halfClosed(examination.nodes()).ifPresent(complaints::add);
         complaints.addAll(HostChecks.clocks(examination.nodes()));
         token(invocation).ifPresent(complaints::add);
         complaints.addAll(operations(invocation));
@@ -287,6 +293,29 @@ final class ClusterChecks {
     }
 
     /** Until it is over, no other change of the cluster is allowed from here. */
+    static Optional<Complaint> halfClosed(List<NodeFacts> nodes) {
+        Set<String> ids = new TreeSet<>();
+        Set<String> settings = new TreeSet<>();
+        for (NodeFacts node : nodes) {
+            CLOSED.forEach((key, closed) -> node.config()
+                    .flatMap(config -> config.value(key))
+                    .filter(value -> !value.equalsIgnoreCase(closed))
+                    .ifPresent(value -> {
+                        ids.add(node.id());
+                        settings.add(key + ": " + value);
+                    }));
+        }
+        return ids.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Complaint.warning(
+                        "HALF_CLOSED",
+                        null,
+                        "the cluster is half closed: " + String.join(", ", settings) + " on " + String.join(", ", ids),
+                        "it still serves whoever comes without TLS or without a token",
+                        "raftkvctl access close   # or go back: raftkvctl access open",
+                        "access"));
+    }
+
     private static List<Complaint> operations(Invocation invocation) {
         try {
             return Operations.store(invocation.environment()).list().stream()

@@ -17,6 +17,7 @@ import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.Progress;
 import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.output.Report.Cell;
+import io.raftkv.ctl.status.Note;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -74,7 +75,12 @@ public final class DoctorCommand extends CtlCommand {
     private ChangeOptions change;
 
     private record Verdict(
-            boolean healthy, int nodes, List<Complaint> findings, List<String> remarks, List<String> notExamined) {}
+            boolean healthy,
+            int nodes,
+            List<Complaint> findings,
+            List<String> remarks,
+            List<String> notExamined,
+            List<Note> notes) {}
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
@@ -90,7 +96,7 @@ public final class DoctorCommand extends CtlCommand {
                 complaints = complaints(invocation, examination);
             }
         }
-        invocation.print(report(examination, complaints));
+        invocation.print(report(examination, complaints, Note.of(invocation, examination.status())));
         if (fix && !complaints.isEmpty()) {
             cure(invocation, complaints);
         } else if (!cures(complaints).isEmpty()) {
@@ -146,14 +152,14 @@ public final class DoctorCommand extends CtlCommand {
                                 && found.stream().anyMatch(code -> code.startsWith("DATA_DIFFERS"));
             }
             case "NO_VOTE" -> found.contains("DATA_DIFFERS" + node);
-            case "EVEN_VOTERS" -> examination.work().isPresent();
+            case "EVEN_VOTERS", "HALF_CLOSED" -> examination.work().isPresent();
             case "LAG" -> found.contains("MEMBERSHIP_CHANGE" + node);
             case "WRITES_FAIL" -> found.contains("NODE_DRAINED" + node);
             default -> false;
         };
     }
 
-    private static Report report(Examination examination, List<Complaint> complaints) {
+    private static Report report(Examination examination, List<Complaint> complaints, List<Note> notes) {
         boolean healthy = complaints.isEmpty();
         Report report = Report.of(
                 "DoctorReport",
@@ -162,7 +168,8 @@ public final class DoctorCommand extends CtlCommand {
                         examination.nodes().size(),
                         complaints,
                         examination.remarks(),
-                        examination.silences()));
+                        examination.silences(),
+                        notes));
         for (Complaint complaint : complaints) {
             boolean failure = complaint.severity() == Severity.FAILURE;
             report.sentence(
@@ -181,6 +188,7 @@ public final class DoctorCommand extends CtlCommand {
             report.line(Cell.of("     more: ", Style.FAINT), "raftkvctl runbook show " + complaint.page())
                     .name(complaint.code());
         }
+        notes.forEach(note -> note.addTo(report));
         Stream.concat(examination.remarks().stream(), examination.silences().stream())
                 .forEach(line -> report.sentence(INDENT, Cell.of("     " + line, Style.FAINT)));
         String nodes = examination.nodes().size() + (examination.nodes().size() == 1 ? " node" : " nodes");

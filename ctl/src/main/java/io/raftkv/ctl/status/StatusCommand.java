@@ -3,12 +3,16 @@ package io.raftkv.ctl.status;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.client.Deadline;
 import io.raftkv.ctl.cluster.ClusterStatus;
+import io.raftkv.ctl.cluster.ClusterStatus.Finding;
 import io.raftkv.ctl.cluster.ClusterStatus.Verdict;
 import io.raftkv.ctl.cluster.ClusterSurvey;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
+import io.raftkv.ctl.output.Report;
 import java.time.Duration;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -27,13 +31,31 @@ public final class StatusCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) {
         ClusterSurvey survey = invocation.survey();
+        Asides asides = null;
         while (watching.watch() && !Thread.currentThread().isInterrupted()) {
-            invocation.output().printNext(StatusReport.status(survey.takeTwice()));
+            ClusterStatus status = survey.takeTwice();
+            if (asides == null || asides.stale().isOver()) {
+                asides = Asides.of(invocation, status);
+            }
+            invocation.output().printNext(asides.with(status));
             watching.pause();
         }
         ClusterStatus status = survey.takeTwice();
-        invocation.print(StatusReport.status(status));
+        invocation.print(Asides.of(invocation, status).with(status));
         return status.verdict() == Verdict.UNREACHABLE ? ExitCode.UNHEALTHY : ExitCode.OK;
+    }
+
+    /** What changes so seldom that {@code --watch} does not ask for it each time. */
+    private record Asides(List<Finding> reminders, List<Note> notes, Deadline stale) {
+        private static final Duration KEPT = Duration.ofMinutes(1);
+
+        static Asides of(Invocation invocation, ClusterStatus status) {
+            return new Asides(Reminders.of(invocation, status), Note.of(invocation, status), Deadline.in(KEPT));
+        }
+
+        Report with(ClusterStatus status) {
+            return StatusReport.status(status, reminders, notes);
+        }
     }
 
     /** For commands that can show the same thing again and again. */

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.status;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.ClusterStatus.Finding;
 import io.raftkv.ctl.cluster.ClusterStatus.Verdict;
@@ -12,6 +13,7 @@ import io.raftkv.ctl.output.Report.Cell;
 import io.raftkv.ctl.output.Report.Table;
 import io.raftkv.ctl.output.Report.Table.Column;
 import java.time.Duration;
+import java.util.List;
 
 /** How the status of a cluster is shown. */
 final class StatusReport {
@@ -19,9 +21,11 @@ final class StatusReport {
 
     private StatusReport() {}
 
+    private record Shown(@JsonUnwrapped ClusterStatus status, List<Finding> reminders, List<Note> notes) {}
+
     /** The one screen: headline, one row per node, what is wrong. */
-    static Report status(ClusterStatus status) {
-        Report report = Report.of("ClusterStatus", status)
+    static Report status(ClusterStatus status, List<Finding> reminders, List<Note> notes) {
+        Report report = Report.of("ClusterStatus", new Shown(status, reminders, notes))
                 .sentence(
                         "CLUSTER ".length(),
                         Cell.of("CLUSTER ", Style.STRONG),
@@ -33,7 +37,9 @@ final class StatusReport {
                         "  " + tolerance(status),
                         status.term() == null ? "" : "  term " + status.term())
                 .table(nodes(status));
-        addFindings(report, status);
+        addFindings(report, status.findings());
+        addFindings(report, reminders);
+        notes.forEach(note -> note.addTo(report));
         status.nodes().forEach(node -> report.name(node.id()));
         return report;
     }
@@ -50,12 +56,12 @@ final class StatusReport {
                         "  " + tolerance(status),
                         "  leader " + (status.leader().isEmpty() ? "none" : status.leader()))
                 .name(status.verdict().name());
-        addFindings(report, status);
+        addFindings(report, status.findings());
         return report;
     }
 
-    private static void addFindings(Report report, ClusterStatus status) {
-        for (Finding finding : status.findings()) {
+    private static void addFindings(Report report, List<Finding> findings) {
+        for (Finding finding : findings) {
             report.sentence(
                     INDENT,
                     finding.isFailure() ? Cell.of("FAIL ", Style.BAD) : Cell.of("WARN ", Style.WARNING),

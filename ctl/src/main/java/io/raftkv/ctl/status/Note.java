@@ -1,0 +1,53 @@
+package io.raftkv.ctl.status;
+
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.client.AgentClient;
+import io.raftkv.ctl.client.Endpoint;
+import io.raftkv.ctl.cluster.ClusterStatus;
+import io.raftkv.ctl.context.Context;
+import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.output.Palette.Style;
+import io.raftkv.ctl.output.Report;
+import io.raftkv.ctl.output.Report.Cell;
+import io.raftkv.ctl.playground.PlaygroundService;
+import java.util.List;
+
+/** What an operator should know of a cluster, and may have chosen: it changes neither a verdict nor an exit code. */
+public record Note(String code, String evidence, String remedy) {
+    private static final int INDENT = 5;
+
+    /**
+     * Asks one node for whom it takes the caller. A playground is open on purpose, and a context with a certificate of its own
+     * may have been let in because of that.
+     */
+    public static List<Note> of(Invocation invocation, ClusterStatus status) {
+        Context context = invocation.context();
+        if (context.tls().certificate().isPresent()
+                || context.nodes().stream()
+                        .anyMatch(node -> PlaygroundService.of(node).isPresent())) {
+            return List.of();
+        }
+        return AnsweringAgents.of(invocation, status).stream()
+                .limit(1)
+                .filter(agent -> servesAnybody(agent.client()))
+                .map(agent -> new Note(
+                        "OPEN",
+                        "open: whoever reaches port "
+                                + Endpoint.parse(agent.node().http()).port() + " can read and write",
+                        "raftkvctl access close"))
+                .toList();
+    }
+
+    private static boolean servesAnybody(AgentClient agent) {
+        try {
+            return agent.whoAmI().kind().equals("none");
+        } catch (CtlException closedOrOfAnEarlierVersion) {
+            return false;
+        }
+    }
+
+    public void addTo(Report report) {
+        report.sentence(INDENT, Cell.of("NOTE ", Style.STRONG), evidence)
+                .line(Cell.of("     try: ", Style.FAINT), remedy);
+    }
+}

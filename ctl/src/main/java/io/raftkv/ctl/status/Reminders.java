@@ -1,0 +1,78 @@
+package io.raftkv.ctl.status;
+
+import io.raftkv.api.Problem;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.client.MetricsSample;
+import io.raftkv.ctl.cluster.AtOnce;
+import io.raftkv.ctl.cluster.ClusterStatus;
+import io.raftkv.ctl.cluster.ClusterStatus.Finding;
+import io.raftkv.ctl.cluster.ClusterStatus.Finding.Severity;
+import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.output.HumanDuration;
+import io.raftkv.ctl.status.AnsweringAgents.Agent;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Certificates and tokens that end soon, from the agents' metrics. They leave the verdict as it is. */
+final class Reminders {
+    private static final String CERTIFICATE_END = "raftkv_tls_certificate_not_after_timestamp_seconds";
+    private static final String TOKEN_END = "raftkv_token_expiry_timestamp_seconds";
+    private static final Duration CERTIFICATE_NOTICE = Duration.ofDays(60);
+    private static final Duration TOKEN_NOTICE = Duration.ofDays(14);
+
+    private Reminders() {}
+
+    private record Ends(String node, Optional<Duration> certificate, Optional<Duration> token) {}
+
+    static List<Finding> of(Invocation invocation, ClusterStatus status) {
+        List<Ends> ends = AtOnce.each(AnsweringAgents.of(invocation, status), Reminders::ends);
+        List<Finding> findings = new ArrayList<>();
+        for (Ends each : ends) {
+            each.certificate()
+                    .filter(left -> left.compareTo(CERTIFICATE_NOTICE) < 0)
+                    .ifPresent(left -> findings.add(reminder(
+                            "CERTIFICATE",
+                            each.node(),
+                            "its certificate " + words(left),
+                            "raftkvctl tls renew   # for a certificate of another CA: renew it there")));
+        }
+        ends.stream()
+                .flatMap(each -> each.token().stream())
+                .min(Comparator.naturalOrder())
+                .filter(left -> left.compareTo(TOKEN_NOTICE) < 0)
+                .ifPresent(left -> findings.add(reminder(
+                        "TOKEN_EXPIRY",
+                        null,
+                        "a token that is in use " + words(left),
+                        "raftkvctl token list; then: raftkvctl token rotate NAME")));
+        return findings;
+    }
+
+    private static Ends ends(Agent agent) {
+        String node = agent.node().id();
+        try {
+            MetricsSample figures = MetricsSample.parse(agent.client().metrics());
+            return new Ends(node, left(figures, CERTIFICATE_END), left(figures, TOKEN_END));
+        } catch (CtlException notTold) {
+            return new Ends(node, Optional.empty(), Optional.empty());
+        }
+    }
+
+    private static Optional<Duration> left(MetricsSample figures, String metric) {
+        return figures.smallest(metric)
+                .filter(seconds -> seconds > 0)
+                .map(seconds -> Duration.between(Instant.now(), Instant.ofEpochSecond(Math.round(seconds))));
+    }
+
+    private static String words(Duration left) {
+        return left.isNegative() ? "has expired" : "expires in " + HumanDuration.of(left);
+    }
+
+    private static Finding reminder(String code, String node, String evidence, String remedy) {
+        return new Finding(Severity.WARNING, node, new Problem(code, evidence, remedy));
+    }
+}
