@@ -95,6 +95,23 @@ public record CertificateMaker(Instant from, Instant until) {
     }
 
     /**
+     * The name and key of one CA, signed by another: a cross certificate (RFC 5280, section 3.2). Whoever trusts the signer
+     * takes the certificates of that CA, if this one is shown with them.
+     */
+    public X509Certificate crossSigned(Issued signer, X509Certificate authority) {
+        X509Certificate issuer = signer.certificate();
+        return certificate(
+                authority.getSubjectX500Principal().getEncoded(),
+                authority.getPublicKey(),
+                issuer.getSubjectX500Principal().getEncoded(),
+                signer.key(),
+                critical(BASIC_CONSTRAINTS, sequence(TRUE)),
+                critical(KEY_USAGE, SIGNS_CERTIFICATES),
+                extension(SUBJECT_KEY_ID, octets(keyId(authority.getPublicKey()))),
+                extension(AUTHORITY_KEY_ID, sequence(element(KEY_ID, keyId(issuer.getPublicKey())))));
+    }
+
+    /**
      * For a server that also calls others.
      *
      * @param hosts names and addresses under which it is reached; each {@link CertificateNames#isHost is a host}
@@ -134,6 +151,12 @@ public record CertificateMaker(Instant from, Instant until) {
     }
 
     private Issued signed(String name, KeyPair keys, byte[] issuer, PrivateKey issuerKey, byte[]... extensions) {
+        return new Issued(
+                certificate(subject(name), keys.getPublic(), issuer, issuerKey, extensions), keys.getPrivate());
+    }
+
+    private X509Certificate certificate(
+            byte[] subject, PublicKey key, byte[] issuer, PrivateKey issuerKey, byte[]... extensions) {
         BigInteger serial = new BigInteger(SERIAL_BITS, new SecureRandom()).setBit(SERIAL_BITS);
         byte[] content = sequence(
                 VERSION_3,
@@ -141,20 +164,18 @@ public record CertificateMaker(Instant from, Instant until) {
                 ECDSA_WITH_SHA256,
                 issuer,
                 sequence(time(from), time(until)),
-                subject(name),
-                keys.getPublic().getEncoded(),
+                subject,
+                key.getEncoded(),
                 element(EXTENSIONS, sequence(extensions)));
         try {
             Signature signature = Signature.getInstance("SHA256withECDSA");
             signature.initSign(issuerKey);
             signature.update(content);
             byte[] whole = sequence(content, ECDSA_WITH_SHA256, element(BIT_STRING, new byte[1], signature.sign()));
-            return new Issued(
-                    (X509Certificate) CertificateFactory.getInstance("X.509")
-                            .generateCertificate(new ByteArrayInputStream(whole)),
-                    keys.getPrivate());
+            return (X509Certificate)
+                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(whole));
         } catch (GeneralSecurityException e) {
-            throw new InvariantViolation("cannot sign the certificate of " + name, e);
+            throw new InvariantViolation("cannot sign a certificate", e);
         }
     }
 

@@ -49,6 +49,7 @@ import io.raftkv.ctl.status.StatusCommand;
 import io.raftkv.ctl.status.TopCommand;
 import io.raftkv.ctl.status.WaitCommand;
 import io.raftkv.ctl.status.WaitCommand.WaitCondition;
+import io.raftkv.ctl.tls.AuthorityChange;
 import io.raftkv.ctl.tls.TlsCommand;
 import io.raftkv.ctl.upgrade.UpgradeCommand;
 import io.raftkv.ctl.upgrade.UpgradeKind;
@@ -131,6 +132,7 @@ final class CommandTree {
                     new MembershipKind(invocation),
                     new ClusterKind(invocation),
                     new UpgradeKind(invocation),
+                    new AuthorityChange(invocation),
                     new ConfigApply(invocation)));
 
     private CommandTree() {}

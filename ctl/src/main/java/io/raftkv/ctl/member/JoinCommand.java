@@ -19,6 +19,7 @@ import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.ctl.output.Progress;
 import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.output.StopRequest.Interruption;
+import io.raftkv.ctl.tls.DueCertificates;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -74,6 +75,10 @@ public final class JoinCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) throws IOException {
         String address = NewMachine.raftAddress(host);
         requireFit();
+        return DueCertificates.of(invocation).renewAfter(() -> join(invocation, address), change);
+    }
+
+    private ExitCode join(Invocation invocation, String address) throws IOException {
         ClusterStatus status = invocation.survey().take();
         if (install) {
             return install(invocation, status, address);

@@ -8,6 +8,7 @@ import io.raftkv.ctl.output.CtlException;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.pem.CertificateMaker;
 import io.raftkv.pem.CertificateMaker.Issued;
+import io.raftkv.pem.CertificateNames;
 import io.raftkv.pem.PemFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,15 +18,31 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** The CA of one context: {@code ca/CONTEXT/ca.pem} and {@code ca.key} beside the context file. */
-record Authority(Path directory, Issued own) {
+/**
+ * The CA of one context: {@code ca/CONTEXT/ca.pem} and {@code ca.key} beside the context file.
+ *
+ * @param chain follows each certificate that it makes, for those who know only an earlier CA: this one signed by the one
+ *     before, and so on
+ */
+record Authority(Path directory, Issued own, List<X509Certificate> chain) {
     /** In the certificate of every node and of no client, for {@code raft.tls.peer_name}. */
     static final String MEMBER = "member.raftkv";
 
     static final String CERTIFICATE = "ca.pem";
     static final String KEY = "ca.key";
+    /** Each CA of the context, signed by the one before it. */
+    static final String CROSS = "cross.pem";
+
+    /** Java refuses a chain of more than ten certificates. */
+    private static final int CHAIN_MAX = 4;
+
+    private static final Pattern NUMBERED = Pattern.compile("CA (\\d{1,6}) of .*");
 
     private static final Duration OWN_LIFE = Duration.ofDays(3653);
     /** The most that Apple's systems accept. */
@@ -44,15 +61,12 @@ record Authority(Path directory, Issued own) {
 
     /** Whole or not at all, and never in place of another. */
     static Authority create(Path directory, String context) {
-        Instant from = Instant.now().minus(BACKDATED);
-        Issued own = new CertificateMaker(from, from.plus(OWN_LIFE)).authority("CA of " + context);
+        Issued own = named("CA of " + context);
         try {
             Path all = Files.createDirectories(directory.getParent());
             Path next = Files.createTempDirectory(all, "." + context + "."); // only its owner may enter
             write(next.resolve(KEY), PemFiles.text(own.key()));
-            write(next.resolve(CERTIFICATE), PemFiles.text(own.certificate()));
-            // Copies of it go to clients, and take its mode along.
-            Files.setPosixFilePermissions(next.resolve(CERTIFICATE), PosixFilePermissions.fromString("rw-r--r--"));
+            publish(next.resolve(CERTIFICATE), List.of(own.certificate()));
             Files.move(next, directory, StandardCopyOption.ATOMIC_MOVE);
             new LocalDisk().syncDirectory(all);
             new LocalDisk().syncDirectory(all.getParent());
@@ -60,7 +74,46 @@ record Authority(Path directory, Issued own) {
             throw new CtlException(
                     ExitCode.NOT_WRITABLE, "cannot make " + directory + ": " + ProblemWords.reason(e), null, e);
         }
-        return new Authority(directory, own);
+        return new Authority(directory, own, List.of());
+    }
+
+    /** With a name of its own, so that people and programs can tell it from these. */
+    static Issued successor(String context, List<X509Certificate> former) {
+        int last = former.stream()
+                .map(each -> NUMBERED.matcher(CertificateNames.issuer(each)))
+                .filter(Matcher::matches)
+                .mapToInt(name -> Integer.parseInt(name.group(1)))
+                .max()
+                .orElse(1);
+        return named("CA " + (last + 1) + " of " + context);
+    }
+
+    private static Issued named(String name) {
+        Instant from = Instant.now().minus(BACKDATED);
+        return new CertificateMaker(from, from.plus(OWN_LIFE)).authority(name);
+    }
+
+    /** Unless it is there. Only its owner may enter. */
+    static void makeDirectory(Path directory) throws IOException {
+        Path all = Files.createDirectories(directory.getParent());
+        Files.createDirectories(
+                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        new LocalDisk().syncDirectory(all);
+        new LocalDisk().syncDirectory(all.getParent());
+    }
+
+    /** Anybody may read it: copies go to clients, and take its mode along. */
+    static void publish(Path file, List<X509Certificate> certificates) throws IOException {
+        write(file, text(certificates));
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+    }
+
+    static String text(List<X509Certificate> certificates) {
+        return String.join("", certificates.stream().map(PemFiles::text).toList());
+    }
+
+    static List<X509Certificate> certificatesIfAny(Path file) throws IOException {
+        return Files.exists(file) ? PemFiles.certificates(file) : List.of();
     }
 
     /** A file on this machine that only its owner can read. */
@@ -81,9 +134,10 @@ record Authority(Path directory, Issued own) {
             throw new CtlException(
                     ExitCode.NOT_FOUND,
                     "context " + context + " has no CA on this machine: there is no " + directory,
-                    "copy that directory from the machine that has it; for a first CA: raftkvctl tls init");
+                    "copy that directory from the machine that has it; for a first CA: raftkvctl tls init; if it is lost: raftkvctl tls init --replace");
         }
         try {
+            new Succession(directory).settle();
             Path key = directory.resolve(KEY);
             Issued own = new Issued(
                     PemFiles.certificates(directory.resolve(CERTIFICATE)).get(0), PemFiles.privateKey(key));
@@ -92,14 +146,33 @@ record Authority(Path directory, Issued own) {
                     .endsWith("------")) {
                 invocation.warn("others may read the key of the CA: chmod 600 " + key);
             }
-            return new Authority(directory, own);
+            return new Authority(
+                    directory, own, chainOf(own.certificate(), certificatesIfAny(directory.resolve(CROSS))));
         } catch (IOException e) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "the CA in " + directory + " cannot be used: " + ProblemWords.of(e),
-                    "put your copy of that directory back, or change to another CA: raftkvctl runbook certificates",
+                    "put your copy of that directory back, or make another CA: raftkvctl tls init --replace",
                     e);
         }
+    }
+
+    private static List<X509Certificate> chainOf(X509Certificate own, List<X509Certificate> crosses) {
+        List<X509Certificate> chain = new ArrayList<>();
+        X509Certificate last = own;
+        while (chain.size() < CHAIN_MAX) {
+            X509Certificate signed = last;
+            Optional<X509Certificate> signer = crosses.stream()
+                    .filter(each -> each.getNotAfter().toInstant().isAfter(Instant.now()))
+                    .filter(each -> PemFiles.isSigned(signed, List.of(each)))
+                    .findFirst();
+            if (signer.isEmpty()) {
+                break;
+            }
+            last = signer.get();
+            chain.add(last);
+        }
+        return List.copyOf(chain);
     }
 
     private static void requireUsable(Issued own) throws IOException {
@@ -128,6 +201,24 @@ record Authority(Path directory, Issued own) {
         Instant end = certificate.getNotAfter().toInstant();
         Duration life = Duration.between(certificate.getNotBefore().toInstant(), end);
         return now.plus(life.dividedBy(3)).isAfter(end) && maker().until().isAfter(end.plusSeconds(1));
+    }
+
+    /** Whether those who know only that CA take the certificates of this one. */
+    boolean isCrossSignedBy(X509Certificate earlier) {
+        return chain.stream().anyMatch(link -> PemFiles.isSigned(link, List.of(earlier)));
+    }
+
+    /** Its successor, as signed by this one for as long as this one lasts. */
+    X509Certificate crossSigned(X509Certificate next) {
+        return new CertificateMaker(
+                        next.getNotBefore().toInstant(),
+                        own.certificate().getNotAfter().toInstant())
+                .crossSigned(own, next);
+    }
+
+    /** The file for the holder of a certificate: with its chain, and its key. */
+    String pem(Issued issued) {
+        return PemFiles.text(issued.certificate()) + text(chain) + PemFiles.text(issued.key());
     }
 
     Issued forNode(String id, List<String> hosts) {

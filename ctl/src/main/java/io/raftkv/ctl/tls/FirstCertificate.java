@@ -36,9 +36,7 @@ public final class FirstCertificate {
             return Optional.empty();
         }
         Authority authority = Authority.of(invocation);
-        return model.own()
-                .filter(authority::hasSigned)
-                .map(signed -> new FirstCertificate(authority, model, there));
+        return model.own().filter(authority::hasSigned).map(signed -> new FirstCertificate(authority, model, there));
     }
 
     private static boolean namesOnlyOurFiles(ConfigFile configuration, TlsDirectory ours) {
@@ -71,7 +69,7 @@ public final class FirstCertificate {
         newcomer.write(
                 newcomer.nodeFile(),
                 firstLine + "\n"
-                        + authority.forNode(newcomer.node().id(), hosts).pem(),
+                        + authority.pem(authority.forNode(newcomer.node().id(), hosts)),
                 rights);
     }
 }

@@ -123,7 +123,7 @@ final class TlsAddCommand extends CtlCommand {
             return ExitCode.OK;
         }
         Issued issued = node == null ? authority.forClient(client) : authority.forNode(node, hosts);
-        Authority.write(out, issued.pem());
+        Authority.write(out, authority.pem(issued));
         invocation.print(
                 Added.of(name, out.toString(), authority.certificateFile().toString(), issued, hosts)
                         .report());
@@ -150,8 +150,8 @@ final class TlsAddCommand extends CtlCommand {
         there.put(authority, issued);
         invocation.print(Added.of(node, file, ca, issued, hosts).report());
         if (!uptake.readsTheFile()) {
-            invocation.say(node + " does not say that it runs with this file. To switch TLS on: raftkvctl runbook"
-                    + " certificates");
+            invocation.say(
+                    node + " does not say that it runs with this file. To switch TLS on: raftkvctl access close");
             return ExitCode.OK;
         }
         Optional<String> obstacle = uptake.await(issued.certificate());

@@ -21,6 +21,8 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * {@code tls/} beside the configuration of a node, on its host. {@code node.pem} has certificate and key, so that both are
@@ -108,7 +110,9 @@ final class TlsDirectory {
                     ExitCode.REFUSED,
                     node.id() + ": " + nodeFile().path() + " is signed by " + CertificateNames.issuer(own.get())
                             + ", which is not the CA in " + authority.directory(),
-                    "renew it where it was made, or change to this CA: raftkvctl runbook certificates");
+                    signers().stream().anyMatch(new Succession(authority.directory()).known()::contains)
+                            ? "go on with the change of the CA: " + AuthorityChange.COMMAND
+                            : "renew it where it was made, or change to a new CA: raftkvctl tls init --replace");
         }
         return own;
     }
@@ -137,17 +141,45 @@ final class TlsDirectory {
     /** The CA comes first, and beside those that the node trusts already: without it, the agent refuses the certificate. */
     void put(Authority authority, Issued issued) {
         Rights rights = rights();
-        if (!trusts(authority.own().certificate())) {
-            String others = caFile().bytesIfAny().isPresent() ? trusted() : "";
-            write(caFile(), others + PemFiles.text(authority.own().certificate()), readable(rights));
+        trust(List.of(authority.own().certificate()));
+        write(nodeFile(), authority.pem(issued), rights);
+    }
+
+    /** Beside those that it trusts already. */
+    void trust(List<X509Certificate> authorities) {
+        List<X509Certificate> before = certificates(caFile());
+        if (!before.containsAll(authorities)) {
+            trustOnly(Stream.concat(before.stream(), authorities.stream()).distinct());
         }
-        write(nodeFile(), issued.pem(), rights);
+    }
+
+    void distrust(Predicate<X509Certificate> which) {
+        List<X509Certificate> before = certificates(caFile());
+        if (before.stream().anyMatch(which)) {
+            trustOnly(before.stream().filter(which.negate()));
+        }
+    }
+
+    private void trustOnly(Stream<X509Certificate> authorities) {
+        write(caFile(), Authority.text(authorities.toList()), readable(rights()));
     }
 
     /** The certificates of {@code ca.pem}, and nothing else that may stand in it. */
     String trusted() {
-        return String.join(
-                "", certificates(caFile()).stream().map(PemFiles::text).toList());
+        return Authority.text(certificates(caFile()));
+    }
+
+    /** Those of {@code ca.pem} by which the node's own certificate is trusted. */
+    List<X509Certificate> signers() {
+        List<X509Certificate> chain = certificates(nodeFile());
+        return certificates(caFile()).stream()
+                .filter(each -> chain.stream().anyMatch(link -> PemFiles.isSigned(link, List.of(each))))
+                .toList();
+    }
+
+    CtlException lacksCertificate() {
+        return new CtlException(
+                ExitCode.NOT_FOUND, node.id() + ": there is no " + nodeFile().path(), "raftkvctl tls add " + node.id());
     }
 
     static Rights readable(Rights rights) {

@@ -6,12 +6,15 @@ import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.cli.Operations;
 import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.cluster.AtOnce;
 import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.output.Report.Table;
+import io.raftkv.ctl.tls.AuthorityChange.Reach;
 import io.raftkv.pem.CertificateMaker.Issued;
 import io.raftkv.pem.PemFiles;
 import java.io.IOException;
@@ -22,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code raftkvctl tls renew}. Old and new certificates take each other, so it can stop anywhere, and be repeated. */
@@ -34,6 +38,20 @@ import picocli.CommandLine.Parameters;
 final class TlsRenewCommand extends CtlCommand {
     @Parameters(paramLabel = "NODE", arity = "0..*", description = "Only these nodes (default: all of the inventory).")
     private List<String> ids = List.of();
+
+    @Option(
+            names = "--new-ca",
+            description = {
+                "Change to a new CA while the cluster serves. At the end, one node after another is restarted without the old"
+                        + " one. If clients have to be changed before that, it stops with exit code 3 and says how.",
+                "If it is interrupted, resume it or roll it back: raftkvctl op resume, raftkvctl op abort."
+            })
+    private boolean newCa;
+
+    @Option(
+            names = "--clients-ready",
+            description = "With --new-ca: all clients have what it asked for, so go on to the end.")
+    private boolean clientsReady;
 
     @Mixin
     private ChangeOptions change;
@@ -56,6 +74,32 @@ final class TlsRenewCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
+        if (newCa ? !ids.isEmpty() : clientsReady) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    newCa
+                            ? "the CA is changed for all nodes together"
+                            : "--clients-ready belongs to a change of the CA",
+                    newCa ? AuthorityChange.COMMAND : AuthorityChange.GO_ON);
+        }
+        return newCa ? changeAuthority(invocation) : renew(invocation);
+    }
+
+    private ExitCode changeAuthority(Invocation invocation) throws IOException {
+        AuthorityChange.Parameters wanted = new AuthorityPlanner(invocation).plan(clientsReady);
+        AuthorityChange kind = new AuthorityChange(invocation);
+        Procedure procedure = kind.procedure(wanted);
+        Confirmation confirmation = new Confirmation(invocation, change);
+        Plan plan = Plan.of(procedure);
+        if (wanted.reach() == Reach.END
+                ? wanted.rolling().isPermitted(confirmation, plan)
+                : confirmation.permits(plan)) {
+            new Operations(invocation).carryOutAndPrint(kind, procedure);
+        }
+        return ExitCode.OK;
+    }
+
+    private ExitCode renew(Invocation invocation) throws IOException {
         Authority authority = Authority.of(invocation);
         List<Due> due = new ArrayList<>();
         List<Outcome> outcomes = new ArrayList<>();
@@ -88,10 +132,7 @@ final class TlsRenewCommand extends CtlCommand {
         TlsDirectory there = new TlsDirectory(invocation, node);
         Optional<X509Certificate> replaced = there.replaced(authority);
         if (replaced.isEmpty()) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
-                    node.id() + ": there is no " + there.nodeFile().path(),
-                    "raftkvctl tls add " + node.id());
+            throw there.lacksCertificate();
         }
         return new Due(there, there.names(there.configuration(), replaced).all(), new Uptake(invocation, there));
     }

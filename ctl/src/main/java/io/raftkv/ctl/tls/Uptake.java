@@ -45,6 +45,20 @@ final class Uptake {
         }
     }
 
+    /** Whether the agent answers, and says that a port which reads the file still shows something else. */
+    boolean usesAnotherThan(X509Certificate certificate) {
+        String sha256 = PemFiles.fingerprint(certificate);
+        try {
+            return agent.access().certificates().stream()
+                    .anyMatch(port -> port.file().equals(file) && !port.sha256().equals(sha256));
+        } catch (CtlException e) {
+            if (e.exitCode() == ExitCode.ACCESS_DENIED) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
     /** @return why it does not use it, or is not known to, with what helps; empty once it does */
     Optional<String> await(X509Certificate certificate) {
         Deadline end = Deadline.in(patience);

@@ -20,6 +20,7 @@ import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.output.Report.Table;
 import io.raftkv.ctl.output.Report.Table.Column;
+import io.raftkv.ctl.tls.DueCertificates;
 import io.raftkv.ctl.upgrade.ProgramSurvey.Exchange;
 import io.raftkv.ctl.upgrade.ProgramSurvey.Findings;
 import io.raftkv.ctl.upgrade.UpgradeCommand.UpgradePlanCommand;
@@ -86,7 +87,8 @@ public final class UpgradeCommand extends GroupCommand {
                             each.running(),
                             each.version() + " (" + each.revision() + ")",
                             each.isNeeded() ? "yes" : "no, it is installed already"));
-            Plan steps = Plan.of(new UpgradeKind(invocation).procedure(rolling, findings));
+            Plan steps = DueCertificates.of(invocation)
+                    .addedTo(Plan.of(new UpgradeKind(invocation).procedure(rolling, findings)));
             Report report = Report.of("UpgradePlan", new NodePlan(findings.exchanges(), steps))
                     .table(table)
                     .line(steps.title());
@@ -126,7 +128,7 @@ public final class UpgradeCommand extends GroupCommand {
             if (findings.exchanges().stream().noneMatch(Exchange::isNeeded)) {
                 invocation.say("every node has exactly this program already; they are restarted all the same");
             }
-            return carryOut(invocation, change, rolling, findings, need);
+            return carryOut(invocation, change, rolling, findings, need, Optional.of(DueCertificates.of(invocation)));
         }
     }
 
@@ -156,7 +158,7 @@ public final class UpgradeCommand extends GroupCommand {
             RollingChange rolling =
                     RollingChange.plan(invocation, status, RollingChange.chosen(invocation, status, nodes));
             Findings findings = new ProgramSurvey(invocation, status).ofPrevious(rolling.ids());
-            return carryOut(invocation, change, rolling, findings, Optional.empty());
+            return carryOut(invocation, change, rolling, findings, Optional.empty(), Optional.empty());
         }
 
         private static Optional<String> unfinished(Invocation invocation, Operations operations) throws IOException {
@@ -201,17 +203,20 @@ public final class UpgradeCommand extends GroupCommand {
             ChangeOptions change,
             RollingChange rolling,
             Findings findings,
-            Optional<FreshBackup.Need> backup)
+            Optional<FreshBackup.Need> backup,
+            Optional<DueCertificates> certificates)
             throws IOException {
         UpgradeKind kind = new UpgradeKind(invocation);
         Procedure procedure = kind.procedure(rolling, findings);
-        Plan plan = backup.map(need -> need.before(Plan.of(procedure))).orElseGet(() -> Plan.of(procedure));
+        Plan own = backup.map(need -> need.before(Plan.of(procedure))).orElseGet(() -> Plan.of(procedure));
+        Plan plan = certificates.map(due -> due.addedTo(own)).orElse(own);
         if (!rolling.isPermitted(new Confirmation(invocation, change), plan)) {
             return ExitCode.OK;
         }
         if (backup.isPresent()) {
             backup.get().make(invocation);
         }
+        certificates.ifPresent(DueCertificates::renew);
         new Operations(invocation).carryOutAndPrint(kind, procedure);
         return ExitCode.OK;
     }

@@ -1,0 +1,179 @@
+package io.raftkv.ctl.tls;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.OperationKind;
+import io.raftkv.ctl.journal.Operation;
+import io.raftkv.ctl.journal.Procedure;
+import io.raftkv.ctl.journal.Step;
+import io.raftkv.ctl.node.NodeEdit;
+import io.raftkv.ctl.node.RollingChange;
+import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.output.Report;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * {@code tls renew --new-ca}: the nodes trust both CAs, get certificates of the new one, and forget the old one. Where clients
+ * have to be changed in between, the operation ends there and a second one does the rest, so that nothing is locked for days.
+ */
+public final class AuthorityChange implements OperationKind {
+    static final String COMMAND = "raftkvctl tls renew --new-ca";
+    static final String GO_ON = COMMAND + " --clients-ready";
+
+    private final Invocation invocation;
+
+    public AuthorityChange(Invocation invocation) {
+        this.invocation = invocation;
+    }
+
+    /** How far one operation goes. */
+    enum Reach {
+        /** Clients would not know the new certificates. */
+        TRUST,
+        /** Clients would be refused once the old CA is forgotten. */
+        CERTIFICATES,
+        END
+    }
+
+    /**
+     * As stored in the journal.
+     *
+     * @param former the SHA-256 of each CA that is replaced
+     * @param makes whether the new CA is still to be made
+     * @param crossSigned whether clients that know only the old CA take the new certificates
+     * @param clientCertificates whether the nodes ask clients for one
+     */
+    record Parameters(
+            RollingChange rolling,
+            List<String> former,
+            boolean makes,
+            boolean crossSigned,
+            boolean clientCertificates,
+            Reach reach) {
+        Parameters {
+            former = List.copyOf(former);
+        }
+    }
+
+    private record Changed(String cluster, List<String> nodes, Path ca, boolean crossSigned) {}
+
+    @Override
+    public String name() {
+        return "change-ca";
+    }
+
+    @Override
+    public Procedure rebuild(Operation operation) {
+        return procedure(operation.parameters(Parameters.class));
+    }
+
+    Procedure procedure(Parameters change) {
+        RollingChange rolling = change.rolling();
+        AuthoritySteps parts = new AuthoritySteps(invocation, change);
+        List<Step> steps = new ArrayList<>();
+        List<String> consequences = new ArrayList<>();
+        if (change.makes()) {
+            steps.add(parts.making());
+        }
+        rolling.ids().forEach(id -> steps.add(parts.trust(id)));
+        if (change.reach() != Reach.TRUST) {
+            rolling.ids().forEach(id -> steps.add(parts.certificate(id)));
+            consequences.add(
+                    change.crossSigned()
+                            ? "clients that know only the old CA go on, because it signs the new one"
+                            : "clients that lack the new " + caFile() + " refuse the nodes from then on");
+        }
+        if (change.reach() == Reach.END) {
+            NodeEdit forgetting = parts.forgetting();
+            steps.addAll(rolling.steps(invocation.cluster(), forgetting));
+            steps.add(parts.ending());
+            consequences.addAll(rolling.consequences(forgetting));
+            if (change.clientCertificates()) {
+                consequences.add("clients with a certificate of the old CA are refused from then on");
+            }
+        } else {
+            consequences.add("no node is restarted; it stops there with exit code 3, because " + needs(change));
+        }
+        return Procedure.ofContext(
+                name(),
+                "Change the CA of " + rolling.cluster(),
+                rolling.cluster(),
+                rolling.clusterId(),
+                change,
+                steps,
+                consequences);
+    }
+
+    private String needs(Parameters change) {
+        List<String> needs = new ArrayList<>();
+        if (!change.crossSigned()) {
+            needs.add(caFile() + ", which has the old and the new CA");
+        }
+        if (change.clientCertificates()) {
+            needs.add("a certificate of the new CA (raftkvctl tls add --client NAME --out FILE)");
+        }
+        return "every client needs " + String.join(", and ", needs);
+    }
+
+    private Path caFile() {
+        return new ClusterCertificates(invocation).caFile();
+    }
+
+    @Override
+    public LeaseCover lease(JsonNode parameters) {
+        Parameters change = Procedure.readParameters(parameters, Parameters.class);
+        return change.reach() == Reach.END ? change.rolling().lease() : OperationKind.super.lease(parameters);
+    }
+
+    @Override
+    public void requireWayBack(Operation operation) {
+        boolean ends = operation.parameters(Parameters.class).reach() == Reach.END;
+        if (ends && operation.steps().get(operation.steps().size() - 1).mayHaveActed()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "all nodes have forgotten the old CA, and only this machine is left to do",
+                    "raftkvctl op resume " + operation.id());
+        }
+    }
+
+    @Override
+    public List<String> lossOfAbort(Operation operation) {
+        return List.of("clients that know only the new CA refuse a node that gets its old certificate back");
+    }
+
+    @Override
+    public void tidy(Operation ended) {
+        Parameters change = ended.parameters(Parameters.class);
+        AuthoritySteps parts = new AuthoritySteps(invocation, change);
+        change.rolling().ids().forEach(parts::dropWayBack);
+    }
+
+    /** @throws CtlException with exit code 3 if the clients' turn has come, also for whoever has resumed the operation */
+    @Override
+    public Report report(Operation done) {
+        Parameters change = done.parameters(Parameters.class);
+        RollingChange rolling = change.rolling();
+        if (change.reach() != Reach.END) {
+            throw new CtlException(
+                    ExitCode.PARTIAL,
+                    "the nodes of " + rolling.cluster()
+                            + " trust the old and the new CA. Before they forget the old one, " + needs(change),
+                    "when all clients have that, this context too: " + GO_ON);
+        }
+        Report report = Report.of(
+                        "AuthorityChanged",
+                        new Changed(rolling.cluster(), rolling.ids(), caFile(), change.crossSigned()))
+                .line(String.join(", ", rolling.ids()), " of ", rolling.cluster(), " no longer trust the old CA")
+                .line("the new CA: ", caFile())
+                .line("give that file to every client, context and Prometheus that has a copy of the old one");
+        if (change.crossSigned()) {
+            report.line("those that keep the old file go on until that CA expires");
+        }
+        return report.line("whoever has the old key can pose as a node to clients that still trust the old CA")
+                .line("keep a new copy of ", caFile().getParent(), " in a safe place")
+                .name(caFile().toString());
+    }
+}

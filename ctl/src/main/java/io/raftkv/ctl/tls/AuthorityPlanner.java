@@ -1,0 +1,153 @@
+package io.raftkv.ctl.tls;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.config.ConfigFile;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.client.AgentClient;
+import io.raftkv.ctl.cluster.AtOnce;
+import io.raftkv.ctl.cluster.ClusterStatus;
+import io.raftkv.ctl.cluster.NodeStatus;
+import io.raftkv.ctl.context.Context.TlsFiles;
+import io.raftkv.ctl.node.RollingChange;
+import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.tls.AuthorityChange.Parameters;
+import io.raftkv.ctl.tls.AuthorityChange.Reach;
+import io.raftkv.pem.PemFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Finds out how far the CA of a cluster can be changed now, without cutting off a node, a client or this context. */
+final class AuthorityPlanner {
+    private final Invocation invocation;
+    private final Authority authority;
+    private final List<X509Certificate> former;
+    private final boolean makes;
+
+    /** A change that was begun goes on with the CA that it has made. */
+    AuthorityPlanner(Invocation invocation) throws IOException {
+        this.invocation = invocation;
+        this.authority = Authority.of(invocation);
+        List<X509Certificate> begun = new Succession(authority.directory()).former();
+        this.makes = begun.isEmpty();
+        this.former = makes ? List.of(authority.own().certificate()) : begun;
+    }
+
+    /** @param clientsReady whether the operator says that clients have what they need */
+    Parameters plan(boolean clientsReady) throws IOException {
+        ClusterStatus status = invocation.survey().take();
+        RollingChange rolling =
+                RollingChange.plan(invocation, status, RollingChange.chosen(invocation, status, List.of()));
+        boolean clientCertificates =
+                AtOnce.each(rolling.ids(), id -> examine(status.require(id))).contains(true);
+        boolean crossSigned = makes || former.stream().allMatch(authority::isCrossSignedBy);
+        Reach reach = Reach.END;
+        if (!clientsReady && !crossSigned) {
+            reach = Reach.TRUST;
+        } else if (!clientsReady && clientCertificates) {
+            reach = Reach.CERTIFICATES;
+        }
+        if (reach == Reach.END && !crossSigned) {
+            requireOwnTrust();
+        }
+        if (reach == Reach.END && clientCertificates) {
+            requireOwnCertificate();
+        }
+        List<String> fingerprints = former.stream().map(PemFiles::fingerprint).toList();
+        return new Parameters(rolling, fingerprints, makes, crossSigned, clientCertificates, reach);
+    }
+
+    /** @return whether the node asks clients for a certificate of a CA in its {@code ca.pem} */
+    private boolean examine(NodeStatus node) {
+        TlsDirectory there = new TlsDirectory(invocation, NodeArgument.entry(invocation.context(), node.id()));
+        if (there.own().isEmpty()) {
+            throw there.lacksCertificate();
+        }
+        List<X509Certificate> signers = there.signers();
+        if (makes || signers.isEmpty() || !former.containsAll(signers)) {
+            there.replaced(authority); // refuses what neither the old nor the new CA has signed
+        }
+        Function<String, Optional<String>> settings = node.isUp() ? running(there) : written(there);
+        Optional<String> own = Optional.of(there.nodeFile().path());
+        Optional<String> ca = Optional.of(there.caFile().path());
+        for (String section : List.of("tls.", "raft.tls.")) {
+            boolean showsOurs = settings.apply(section + "certificate").equals(own);
+            boolean trustsOurs = settings.apply(section + "ca").equals(ca);
+            // Clients may have certificates of our CA while the HTTP port shows that of a company.
+            boolean fits = showsOurs == trustsOurs || (trustsOurs && section.equals("tls."));
+            if (isOn(settings, section + "enabled") && !fits) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        node.id() + " has only one of " + section + "certificate and " + section
+                                + "ca in the files that this command changes",
+                        "set them to " + own.get() + " and " + ca.get()
+                                + ", or change the CA by hand: raftkvctl runbook show certificates");
+            }
+        }
+        return isOn(settings, "tls.enabled")
+                && isOn(settings, "tls.client_auth")
+                && settings.apply("tls.ca").equals(ca);
+    }
+
+    private Function<String, Optional<String>> running(TlsDirectory there) {
+        AgentClient agent = invocation.client().at(there.node().http());
+        try {
+            agent.access();
+        } catch (CtlException e) {
+            if (Uptake.isOfOlderVersion(e)) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        there.node().id() + " runs a version that reads certificates only when it starts",
+                        "upgrade it first: raftkvctl runbook show upgrade",
+                        e);
+            }
+            throw e;
+        }
+        return agent.config()::value;
+    }
+
+    private static Function<String, Optional<String>> written(TlsDirectory there) {
+        ConfigFile configuration = there.configuration();
+        return key -> TlsDirectory.value(configuration, key);
+    }
+
+    private static boolean isOn(Function<String, Optional<String>> settings, String key) {
+        return settings.apply(key).filter("true"::equalsIgnoreCase).isPresent();
+    }
+
+    private void requireOwnTrust() throws IOException {
+        Optional<Path> file = invocation.context().tls().ca();
+        List<X509Certificate> trusted = file.isPresent() ? PemFiles.certificates(file.get()) : List.of();
+        if (trusted.stream().anyMatch(former::contains)
+                && !trusted.contains(authority.own().certificate())) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "this context trusts " + file.get() + ", which lacks the new CA",
+                    "cat " + authority.certificateFile() + " >>" + file.get() + "; then: " + AuthorityChange.GO_ON);
+        }
+    }
+
+    private void requireOwnCertificate() throws IOException {
+        TlsFiles files = invocation.context().tls();
+        if (files.certificate().isEmpty()
+                || !PemFiles.isSigned(
+                        PemFiles.certificates(files.certificate().get()).get(0), former)) {
+            return;
+        }
+        Path own = files.certificate().get();
+        Path key = files.key().orElse(own);
+        String next = key + ".new";
+        String split = key.equals(own) ? "" : "sed '/BEGIN PRIVATE KEY/,$d' " + next + " >" + own + " && ";
+        throw new CtlException(
+                ExitCode.REFUSED,
+                "the certificate of this context, " + own + ", is from the old CA, which the nodes would forget",
+                makes
+                        ? "make the new CA first: " + AuthorityChange.COMMAND
+                        : "raftkvctl tls add --client operator --out " + next + " && " + split + "mv " + next + " "
+                                + key + "; then: " + AuthorityChange.GO_ON);
+    }
+}

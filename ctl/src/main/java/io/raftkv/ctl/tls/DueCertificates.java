@@ -1,0 +1,100 @@
+package io.raftkv.ctl.tls;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.Plan;
+import io.raftkv.ctl.cluster.AtOnce;
+import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.output.CtlException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The nodes whose certificate is from the context's CA and has less than a third of its life left. Commands that are run now
+ * and then renew them on the way, and nothing here makes such a command fail.
+ */
+public final class DueCertificates {
+    private final Invocation invocation;
+    private final List<NodeEntry> nodes;
+
+    private DueCertificates(Invocation invocation, List<NodeEntry> nodes) {
+        this.invocation = invocation;
+        this.nodes = nodes;
+    }
+
+    /** Without a CA on this machine, no host is asked. One that cannot be asked is left out. */
+    public static DueCertificates of(Invocation invocation) {
+        if (!new ClusterCertificates(invocation).hasAuthority()) {
+            return new DueCertificates(invocation, List.of());
+        }
+        try {
+            Authority authority = Authority.of(invocation);
+            List<Optional<NodeEntry>> due = AtOnce.each(
+                    invocation.context().nodes(),
+                    node -> Optional.of(node).filter(each -> isDue(invocation, authority, each)));
+            return new DueCertificates(
+                    invocation, due.stream().flatMap(Optional::stream).toList());
+        } catch (CtlException e) {
+            invocation.warn("no certificate can be renewed: " + e.getMessage());
+            return new DueCertificates(invocation, List.of());
+        }
+    }
+
+    private static boolean isDue(Invocation invocation, Authority authority, NodeEntry node) {
+        try {
+            return new TlsDirectory(invocation, node)
+                    .own()
+                    .filter(own -> authority.hasSigned(own) && authority.wouldProlong(own, Instant.now()))
+                    .isPresent();
+        } catch (CtlException | UncheckedIOException outOfReach) {
+            return false;
+        }
+    }
+
+    /** A command that shows its own plan, and asks. */
+    @FunctionalInterface
+    public interface Change {
+        ExitCode carryOut() throws IOException;
+    }
+
+    /** Says above that plan what is due, and renews it once the change was made. */
+    public ExitCode renewAfter(Change change, ChangeOptions options) throws IOException {
+        words().ifPresent(invocation::say);
+        ExitCode code = change.carryOut();
+        if (!options.dryRun()) {
+            renew();
+        }
+        return code;
+    }
+
+    private Optional<String> words() {
+        List<String> ids = nodes.stream().map(NodeEntry::id).toList();
+        return ids.isEmpty()
+                ? Optional.empty()
+                : Optional.of("the certificates of " + String.join(", ", ids)
+                        + " are renewed too: less than a third of their time is left");
+    }
+
+    public Plan addedTo(Plan plan) {
+        List<String> consequences = new ArrayList<>(plan.consequences());
+        words().ifPresent(consequences::add);
+        return new Plan(plan.title(), plan.steps(), consequences);
+    }
+
+    public void renew() {
+        for (NodeEntry node : nodes) {
+            try {
+                new ClusterCertificates(invocation).give(node, List.of());
+                invocation.done(node.id() + " has a new certificate");
+            } catch (CtlException | UncheckedIOException e) {
+                invocation.warn("the certificate of " + node.id() + " was not renewed: " + e.getMessage()
+                        + ". Try again: raftkvctl tls renew " + node.id());
+            }
+        }
+    }
+}
