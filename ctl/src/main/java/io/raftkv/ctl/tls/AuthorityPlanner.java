@@ -1,5 +1,6 @@
 package io.raftkv.ctl.tls;
 
+import java.time.Duration;
 import io.raftkv.api.ExitCode;
 import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.cli.Invocation;
@@ -23,6 +24,9 @@ import java.util.function.Function;
 
 /** Finds out how far the CA of a cluster can be changed now, without cutting off a node, a client or this context. */
 final class AuthorityPlanner {
+    /** The first handshake of a process takes seconds on a busy machine, and a node is not down because of that. */
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
+
     private final Invocation invocation;
     private final Authority authority;
     private final List<X509Certificate> former;
@@ -39,7 +43,7 @@ final class AuthorityPlanner {
 
     /** @param clientsReady whether the operator says that clients have what they need */
     Parameters plan(boolean clientsReady) throws IOException {
-        ClusterStatus status = invocation.survey().take();
+        ClusterStatus status = invocation.survey().withPatience(ANSWER_MAX).take();
         RollingChange rolling =
                 RollingChange.plan(invocation, status, RollingChange.chosen(invocation, status, List.of()));
         boolean clientCertificates =
@@ -48,7 +52,7 @@ final class AuthorityPlanner {
         Reach reach = Reach.END;
         if (!clientsReady && !crossSigned) {
             reach = Reach.TRUST;
-        } else if (!clientsReady && clientCertificates) {
+        } else if (clientCertificates && (makes || !clientsReady)) { // nobody is ready for a CA that is yet to be made
             reach = Reach.CERTIFICATES;
         }
         if (reach == Reach.END && !crossSigned) {
@@ -145,9 +149,7 @@ final class AuthorityPlanner {
         throw new CtlException(
                 ExitCode.REFUSED,
                 "the certificate of this context, " + own + ", is from the old CA, which the nodes would forget",
-                makes
-                        ? "make the new CA first: " + AuthorityChange.COMMAND
-                        : "raftkvctl tls add --client operator --out " + next + " && " + split + "mv " + next + " "
+                "raftkvctl tls add --client operator --out " + next + " && " + split + "mv " + next + " "
                                 + key + "; then: " + AuthorityChange.GO_ON);
     }
 }

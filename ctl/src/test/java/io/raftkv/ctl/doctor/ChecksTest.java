@@ -2,6 +2,7 @@ package io.raftkv.ctl.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.api.NodeApi.ConfigResponse;
 import io.raftkv.api.NodeApi.HealthResponse;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.Invocation;
@@ -207,6 +208,26 @@ final class ChecksTest {
                 .get(0);
         assertThat(undecided.node()).isNull();
         assertThat(undecided.remedy()).startsWith("raftkvctl node drain node3 ");
+    }
+
+    @Test
+    void shouldSayThatAClusterWasLeftHalfClosed() {
+        assertThat(ClusterChecks.halfClosed(List.of(with("tls.plain", "refused"), with("auth.anonymous", "none"))))
+                .isEmpty();
+        assertThat(ClusterChecks.halfClosed(List.of(with("raft.tls.plain", "accepted"))).map(Complaint::evidence))
+                .contains("the cluster is half closed: raft.tls.plain: accepted on node1");
+    }
+
+    private static NodeFacts with(String key, String value) {
+        ConfigResponse config = new ConfigResponse("node1", null, List.of(new ConfigResponse.Setting(key, value, "file", null, false)), List.of());
+        return new NodeFacts(
+                status("node1", true),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(config),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     private static ClusterStatus cluster(List<NodeStatus> nodes) {

@@ -39,6 +39,30 @@ final class StatusCommandTest {
     }
 
     @Test
+    void shouldRemindOfCertificatesAndTokensThatEndSoonAndStayHealthy() throws Exception {
+        try (FakeCluster cluster = FakeCluster.of(3)) {
+            cluster.node(1).measure(ends(59, 15));
+            cluster.node(2).measure(ends(61, 13));
+            cluster.node(3).measure("raftkv_token_expiry_timestamp_seconds 0.0");
+
+            CtlRun run = CtlRun.with(home).endpoints(cluster.endpoints()).run("status");
+
+            assertThat(run.code()).isEqualTo(ExitCode.OK);
+            assertThat(run.out())
+                    .contains("HEALTHY", "WARN CERTIFICATE node1: its certificate expires in 58d", "tls renew")
+                    .contains("WARN TOKEN_EXPIRY: a token that is in use expires in 12d")
+                    .doesNotContain("CERTIFICATE node2");
+        }
+    }
+
+    private static String ends(int certificateDays, int tokenDays) {
+        long now = System.currentTimeMillis() / 1000 - 60;
+        return "raftkv_tls_certificate_not_after_timestamp_seconds{file=\"node.pem\"} "
+                + (now + certificateDays * 86_400L) + "\nraftkv_token_expiry_timestamp_seconds "
+                + (now + tokenDays * 86_400L);
+    }
+
+    @Test
     void shouldFindMembersThatNobodyConfigured() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(3)) {
             CtlRun run = CtlRun.with(home).endpoints(cluster.node(2).url()).run("status", "-o", "name");

@@ -2,6 +2,14 @@ package io.raftkv.ctl.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.PrintStream;
+import java.io.OutputStream;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import io.raftkv.ctl.output.Console;
+import io.raftkv.ctl.output.Output;
+import io.raftkv.pem.CertificateMaker.Issued;
+import io.raftkv.ctl.cli.Plan;
 import io.raftkv.api.ExitCode;
 import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.cli.GlobalOptions;
@@ -156,6 +164,8 @@ final class TlsCommandTest {
         "tls add, either a node or a client",
         "tls add node1 --client billing, either a node or a client",
         "tls add --client billing, goes into a file",
+        "tls renew node1 --new-ca, all nodes together",
+        "tls renew --clients-ready, belongs to a change of the CA",
         "tls add node1 --name https://kv.example.com, without scheme and port"
     })
     void shouldSayWhatIsWrongWithTheCommandLine(String line, String advice) {
@@ -167,8 +177,7 @@ final class TlsCommandTest {
 
     @Test
     void shouldEquipANewcomerOnlyWhereTheMemberHasItsFilesFromThisAuthority() throws IOException {
-        Registry nothing = new Registry(entry -> Optional.empty(), each -> List.of());
-        try (Invocation invocation = new Invocation(nothing, new GlobalOptions(), environment(), null)) {
+        try (Invocation invocation = invocation()) {
             NodeEntry member = invocation.context().nodes().get(0);
             NodeEntry newcomer = invocation.context().nodes().get(1);
             ConfigFile ours = configuration(WITH_TLS);
@@ -189,6 +198,126 @@ final class TlsCommandTest {
                     .as("it has one now")
                     .isEmpty();
         }
+    }
+
+    @Test
+    void shouldReplaceOnlyAnAuthorityThatCannotSignAndKeepWhatIsLeftOfItsKey() throws IOException {
+        succeed("tls add node1");
+        X509Certificate old = authorities().get(0);
+        assertThat(run("tls init --replace --yes").err()).contains("is not lost", "tls renew --new-ca");
+        Files.writeString(ca.resolve("ca.key"), "half a key");
+        assertThat(run("tls renew").err()).contains("tls init --replace");
+
+        succeed("tls init --replace --yes");
+
+        assertThat(authorities()).hasSize(2).endsWith(old);
+        try (Stream<Path> retired = Files.list(ca.resolve("retired"))) {
+            assertThat(retired).singleElement().satisfies(file -> assertThat(file).hasContent("half a key"));
+        }
+        assertThat(succeed("tls init --replace --yes").out()).contains("has a CA already");
+        assertThat(run("tls renew node1").err()).contains("go on with the change of the CA");
+    }
+
+    @Test
+    void shouldLearnTheOldAuthorityFromTheNodesWhenItsDirectoryIsLost() throws IOException {
+        succeed("tls add node1");
+        X509Certificate old = authorities().get(0);
+        Files.move(ca, home.resolve("lost"));
+
+        succeed("tls init --replace --yes");
+
+        assertThat(authorities()).hasSize(2).endsWith(old);
+        assertThat(new Succession(ca).former()).containsExactly(old);
+        assertThat(List.of(mode(ca), mode(ca.resolve("ca.key")))).containsExactly("rwx------", "rw-------");
+    }
+
+    @Test
+    void shouldShowTheWayToEarlierAuthoritiesThatHaveNotExpired() throws IOException {
+        Issued expired = TestAuthority.days(-9, -1).authority("CA of prod");
+        Issued first = authority().own();
+        X509Certificate useless = TestAuthority.days(-9, -1).crossSigned(expired, first.certificate());
+        Authority.publish(ca.resolve("cross.pem"), List.of(useless));
+        for (int change = 0; change < 2; change++) {
+            beginChange();
+            new Succession(ca).end();
+        }
+
+        succeed("tls add node1");
+
+        assertThat(PemFiles.certificates(home.resolve("host1/tls/node.pem")))
+                .extracting(CertificateNames::issuer)
+                .containsExactly("CA 3 of prod", "CA 2 of prod", "CA of prod");
+        assertThat(authority().isCrossSignedBy(first.certificate())).isTrue();
+        assertThat(authorities()).hasSize(1);
+    }
+
+    @Test
+    void shouldKeepBothKeysWhenAChangeIsCutShortAndTakenBack() throws IOException {
+        Issued old = authority().own();
+        beginChange();
+        Issued next = authority().own();
+        Files.move(ca.resolve("ca.key"), ca.resolve("ca.key.next"));
+        Authority.write(ca.resolve("ca.key"), PemFiles.text(old.key()));
+        assertThat(authority().own()).isEqualTo(next);
+
+        new Succession(ca).takeBack();
+
+        assertThat(authority().own()).isEqualTo(old);
+        assertThat(authorities()).containsExactly(old.certificate());
+        try (Stream<Path> retired = Files.list(ca.resolve("retired"))) {
+            assertThat(retired.map(Files::isRegularFile)).containsExactly(true, true);
+        }
+    }
+
+    @Test
+    void shouldRenewOnTheWayOnlyWhatIsInItsLastThirdAndNeverFailForIt() throws IOException {
+        succeed("tls add node1");
+        succeed("tls add node2");
+        X509Certificate young = own("host2");
+        Issued old = TestAuthority.days(-70, 30).node(authority().own(), "node1", List.of("kv.example.com"));
+        Files.writeString(home.resolve("host1/tls/node.pem"), old.pem());
+        try (Invocation invocation = invocation()) {
+            DueCertificates due = DueCertificates.of(invocation);
+            assertThat(due.addedTo(new Plan("", List.of(), List.of())).consequences())
+                    .singleElement()
+                    .asString()
+                    .startsWith("the certificates of node1 are renewed");
+            Files.move(home.resolve("host1"), home.resolve("away"));
+            due.renew();
+            Files.move(home.resolve("away"), home.resolve("host1"));
+            assertThat(own("host1")).isEqualTo(old.certificate());
+
+            due.renew();
+
+            assertThat(invocation.context().nodes()).allMatch(new ClusterCertificates(invocation)::has);
+        }
+        assertThat(CertificateNames.of(own("host1")).names()).contains("kv.example.com");
+        assertThat(own("host2")).isEqualTo(young);
+    }
+
+    private void beginChange() throws IOException {
+        Authority old = authority();
+        List<X509Certificate> former = List.of(old.own().certificate());
+        Issued next = Authority.successor("prod", former);
+        new Succession(ca).begin(next, former, Optional.of(old.crossSigned(next.certificate())));
+    }
+
+    private List<X509Certificate> authorities() throws IOException {
+        return PemFiles.certificates(ca.resolve("ca.pem"));
+    }
+
+    private Authority authority() {
+        try (Invocation invocation = invocation()) {
+            return Authority.of(invocation);
+        }
+    }
+
+    private Invocation invocation() {
+        Registry nothing = new Registry(entry -> Optional.empty(), each -> List.of());
+        PrintStream unread = new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8);
+        Console console = new Console(InputStream.nullInputStream(), unread, unread, false, false, false);
+        Output output = new Output(console, Output.OutputFormat.TABLE, Output.Verbosity.NORMAL, false);
+        return new Invocation(nothing, new GlobalOptions(), environment(), output);
     }
 
     private static ConfigFile configuration(String text) {
