@@ -1,5 +1,8 @@
 package io.raftkv.ctl;
 
+import io.raftkv.ctl.access.AccessCommand;
+import io.raftkv.ctl.access.RoundKind;
+import io.raftkv.ctl.access.SecretKind;
 import io.raftkv.ctl.Completion.CompletionCommand;
 import io.raftkv.ctl.Completion.CompletionScript;
 import io.raftkv.ctl.access.LoginCommand;
@@ -109,7 +112,8 @@ final class CommandTree {
             new Group(
                     "Access",
                     List.of(
-                            new Entry("login", LoginCommand::new),
+                            new Entry("access", AccessCommand::new),
+ new Entry("login", LoginCommand::new),
                             new Entry("whoami", WhoAmICommand::new),
                             new Entry("token", TokenCommand::new),
                             new Entry("tls", TlsCommand::new))),
@@ -133,7 +137,9 @@ final class CommandTree {
                     new ClusterKind(invocation),
                     new UpgradeKind(invocation),
                     new AuthorityChange(invocation),
-                    new ConfigApply(invocation)));
+                    new ConfigApply(invocation),
+ new RoundKind(invocation),
+ new SecretKind(invocation)));
 
     private CommandTree() {}
 
