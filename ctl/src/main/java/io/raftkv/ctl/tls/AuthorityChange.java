@@ -166,7 +166,7 @@ public final class AuthorityChange implements OperationKind {
         Report report = Report.of(
                         "AuthorityChanged",
                         new Changed(rolling.cluster(), rolling.ids(), caFile(), change.crossSigned()))
-                .line(String.join(", ", rolling.ids()), " of ", rolling.cluster(), " no longer trust the old CA")
+                .line("no node of ", rolling.cluster(), " trusts the old CA any more")
                 .line("the new CA: ", caFile())
                 .line("give that file to every client, context and Prometheus that has a copy of the old one");
         if (change.crossSigned()) {

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.tls;
 
-import java.time.Duration;
 import io.raftkv.api.ExitCode;
 import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.cli.Invocation;
@@ -18,6 +17,7 @@ import io.raftkv.pem.PemFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -149,7 +149,7 @@ final class AuthorityPlanner {
         throw new CtlException(
                 ExitCode.REFUSED,
                 "the certificate of this context, " + own + ", is from the old CA, which the nodes would forget",
-                "raftkvctl tls add --client operator --out " + next + " && " + split + "mv " + next + " "
-                                + key + "; then: " + AuthorityChange.GO_ON);
+                "raftkvctl tls add --client operator --out " + next + " && " + split + "mv " + next + " " + key
+                        + "; then: " + AuthorityChange.GO_ON);
     }
 }

@@ -214,12 +214,14 @@ final class ChecksTest {
     void shouldSayThatAClusterWasLeftHalfClosed() {
         assertThat(ClusterChecks.halfClosed(List.of(with("tls.plain", "refused"), with("auth.anonymous", "none"))))
                 .isEmpty();
-        assertThat(ClusterChecks.halfClosed(List.of(with("raft.tls.plain", "accepted"))).map(Complaint::evidence))
+        assertThat(ClusterChecks.halfClosed(List.of(with("raft.tls.plain", "accepted")))
+                        .map(Complaint::evidence))
                 .contains("the cluster is half closed: raft.tls.plain: accepted on node1");
     }
 
     private static NodeFacts with(String key, String value) {
-        ConfigResponse config = new ConfigResponse("node1", null, List.of(new ConfigResponse.Setting(key, value, "file", null, false)), List.of());
+        ConfigResponse config = new ConfigResponse(
+                "node1", null, List.of(new ConfigResponse.Setting(key, value, "file", null, false)), List.of());
         return new NodeFacts(
                 status("node1", true),
                 Optional.empty(),

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.client.AgentClient;
+import io.raftkv.ctl.client.KeyQuery.WriteCondition;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.context.Context.TlsFiles;
-import io.raftkv.ctl.client.KeyQuery.WriteCondition;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.MortalProgram;
 import io.raftkv.pem.PemFiles;
@@ -33,7 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** What {@code raftkvctl tls} makes, on three real agents that ask clients for certificates, with curl and Java as clients. */
 final class CertificatesIT {
     private static final Duration SOON = Duration.ofSeconds(90);
-    private static final String FILES = "enabled: true, certificate: %1$s/node.pem, key: %1$s/node.pem, ca: %1$s/ca.pem";
+    private static final String FILES =
+            "enabled: true, certificate: %1$s/node.pem, key: %1$s/node.pem, ca: %1$s/ca.pem";
 
     @TempDir
     private Path home;
@@ -63,7 +64,9 @@ final class CertificatesIT {
         keepWriting("old", oldCa);
         keepWriting("new", ca);
         changeUntilClientsHaveTheirTurn();
-        assertThat(allServe(oldCa, oldClient)).as("a client that was not changed").isTrue();
+        assertThat(allServe(oldCa, oldClient))
+                .as("a client that was not changed")
+                .isTrue();
         changeToTheEndAndGetKilled();
 
         writers.shutdown();
@@ -122,8 +125,12 @@ final class CertificatesIT {
 
     private void renew() throws IOException {
         String ready = urls.get("node1") + "/ready";
-        assertThat(curl("--cacert", ca.toString(), ready)).as("without a certificate").isFalse();
-        assertThat(curl("--cert", client.toString(), ready)).as("without the CA").isFalse();
+        assertThat(curl("--cacert", ca.toString(), ready))
+                .as("without a certificate")
+                .isFalse();
+        assertThat(curl("--cert", client.toString(), ready))
+                .as("without the CA")
+                .isFalse();
 
         assertThat(program.succeed("tls", "renew").out()).containsPattern("node1 +until \\S+ +yes");
 
@@ -140,7 +147,8 @@ final class CertificatesIT {
         assertThat(first.code()).as(first.err()).isEqualTo(ExitCode.PARTIAL);
         assertThat(first.err()).contains("every client needs a certificate of the new CA", "--clients-ready");
         assertThat(program.succeed("tls", "show").out()).containsPattern("node3 +both +CA 2 of playground");
-        assertThat(program.ctl("tls", "renew", "--new-ca", "--clients-ready", "--yes").err())
+        assertThat(program.ctl("tls", "renew", "--new-ca", "--clients-ready", "--yes")
+                        .err())
                 .contains("the certificate of this context");
         renewClient();
     }

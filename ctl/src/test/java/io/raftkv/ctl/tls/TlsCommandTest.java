@@ -2,28 +2,28 @@ package io.raftkv.ctl.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.PrintStream;
-import java.io.OutputStream;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import io.raftkv.ctl.output.Console;
-import io.raftkv.ctl.output.Output;
-import io.raftkv.pem.CertificateMaker.Issued;
-import io.raftkv.ctl.cli.Plan;
 import io.raftkv.api.ExitCode;
 import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.cli.RootCommand.Registry;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.FreePorts;
+import io.raftkv.ctl.output.Console;
+import io.raftkv.ctl.output.Output;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeHosts;
+import io.raftkv.pem.CertificateMaker.Issued;
 import io.raftkv.pem.CertificateNames;
 import io.raftkv.pem.PemFiles;
 import io.raftkv.pem.TestAuthority;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -212,7 +212,9 @@ final class TlsCommandTest {
 
         assertThat(authorities()).hasSize(2).endsWith(old);
         try (Stream<Path> retired = Files.list(ca.resolve("retired"))) {
-            assertThat(retired).singleElement().satisfies(file -> assertThat(file).hasContent("half a key"));
+            assertThat(retired)
+                    .singleElement()
+                    .satisfies(file -> assertThat(file).hasContent("half a key"));
         }
         assertThat(succeed("tls init --replace --yes").out()).contains("has a CA already");
         assertThat(run("tls renew node1").err()).contains("go on with the change of the CA");
