@@ -52,6 +52,7 @@ import io.raftkv.ctl.status.StatusCommand;
 import io.raftkv.ctl.status.TopCommand;
 import io.raftkv.ctl.status.WaitCommand;
 import io.raftkv.ctl.status.WaitCommand.WaitCondition;
+import io.raftkv.ctl.tls.AuthorityChange;
 import io.raftkv.ctl.tls.TlsCommand;
 import io.raftkv.ctl.upgrade.UpgradeCommand;
 import io.raftkv.ctl.upgrade.UpgradeKind;
@@ -135,6 +136,7 @@ final class CommandTree {
                     new MembershipKind(invocation),
                     new ClusterKind(invocation),
                     new UpgradeKind(invocation),
+                    new AuthorityChange(invocation),
                     new ConfigApply(invocation),
  new RoundKind(invocation),
  new SecretKind(invocation)));

@@ -69,7 +69,7 @@ public final class FirstCertificate {
         newcomer.write(
                 newcomer.nodeFile(),
                 firstLine + "\n"
-                        + authority.forNode(newcomer.node().id(), hosts).pem(),
+                        + authority.pem(authority.forNode(newcomer.node().id(), hosts)),
                 rights);
     }
 }
