@@ -8,6 +8,7 @@ import io.raftkv.ctl.backup.BackupDestination.PathDestination;
 import io.raftkv.ctl.backup.BackupDestination.RepositoryDestination;
 import io.raftkv.ctl.backup.BackupOrigin.StoppedOrigin;
 import io.raftkv.ctl.backup.BackupOrigin.StreamOrigin;
+import io.raftkv.ctl.backup.ScheduleAccess.ScheduleRefusedException;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -129,9 +130,15 @@ final class BackupCreateCommand extends CtlCommand {
             code = make(invocation, destination);
         } catch (IOException | RuntimeException e) {
             writeDown(invocation, destination, CtlException.exitCodeOf(e), Optional.of(e), startedNanos);
+            if (noOverlap && e instanceof CtlException refusal && ScheduleAccess.isRefused(invocation, refusal)) {
+                throw new ScheduleRefusedException(refusal);
+            }
             throw e;
         }
         writeDown(invocation, destination, code, Optional.empty(), startedNanos);
+        if (noOverlap && !stopped.isGiven()) {
+            ScheduleAccess.warnOfLogin(invocation);
+        }
         return code;
     }
 

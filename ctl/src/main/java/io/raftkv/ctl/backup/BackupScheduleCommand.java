@@ -76,7 +76,9 @@ final class BackupScheduleCommand extends GroupCommand {
     private static final Path STAMPS = Path.of("/var/lib/systemd/timers");
 
     /** {@code raftkvctl backup schedule remove}. */
-    @Command(name = "remove", description = "Remove the schedule for backups and drills. Existing backups are kept.")
+    @Command(name = "remove", description = {
+            "Remove the schedule for backups and drills. Existing backups are kept.",
+            "The token that was made for it is revoked; exit 3 if the cluster does not take that."})
     static final class BackupScheduleRemoveCommand extends CtlCommand {
         @Mixin
         private ScheduleOptions schedule;
@@ -102,10 +104,12 @@ final class BackupScheduleCommand extends GroupCommand {
             if (there.isEmpty()) {
                 throw schedule.none("remove", owner);
             }
-            Plan plan = new Plan(
-                    "Stop scheduled backups into " + owner.given(),
-                    there.stream().map(file -> "remove " + file).toList(),
-                    List.of("existing backups are kept"));
+            Optional<ScheduleToken> token = schedule.installed().tokenOf(owner).filter(own -> schedule.isForThisMachine());
+            Optional<String> cluster = schedule.installed().clusterOf(owner);
+            List<String> steps = new ArrayList<>();
+            there.forEach(file -> steps.add("remove " + file));
+            token.ifPresent(own -> steps.add("revoke the token " + own.name() + ", and remove " + own.file()));
+            Plan plan = new Plan("Stop scheduled backups into " + owner.given(), steps, List.of("existing backups are kept"));
             if (!new Confirmation(invocation, change).permits(plan, null)) {
                 return ExitCode.OK;
             }
@@ -121,6 +125,8 @@ final class BackupScheduleCommand extends GroupCommand {
             for (Path metrics : schedule.installed().metricsOf(owner)) {
                 removed.addAll(FreshnessFile.remove(new LocalDisk(), metrics, owner));
             }
+            // While the files still name it: a removal that is interrupted can be repeated.
+            boolean ended = token.isEmpty() || token.get().end(invocation, cluster.orElseThrow());
             removed.addAll(ScheduleFiles.remove(new LocalDisk(), directory, names));
             if (schedule.tellsSystemd()) {
                 BackupScheduleInstallCommand.systemctl(invocation, "daemon-reload");
@@ -132,7 +138,7 @@ final class BackupScheduleCommand extends GroupCommand {
                     Report.of("BackupScheduleRemoved", new Removed(removed)).names(removed);
             removed.forEach(file -> report.line("removed ", file));
             invocation.print(report);
-            return ExitCode.OK;
+            return ended ? ExitCode.OK : ExitCode.PARTIAL;
         }
     }
 

@@ -46,6 +46,7 @@ import picocli.CommandLine.Option;
             "With --drill, also test the newest backup, on a schedule of its own: raftkvctl backup drill.",
             "If the machine was off at the scheduled time, systemd runs the backup after the next boot; cron does not.",
             "Installing a schedule again replaces the old one.",
+            "Where access control is on, it gets a token of its own with the role backup, unless you give --token-file.",
             "For frequent, small backups: --incremental --full-every 1d --at \"hourly\"."
         })
 final class BackupScheduleInstallCommand extends CtlCommand {
@@ -107,7 +108,16 @@ final class BackupScheduleInstallCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
-        List<BackupSchedule> planned = planned(invocation);
+        FileOwner owner = schedule.owner(invocation);
+        InstalledSchedules installed = schedule.installed();
+        ScheduleToken token = installed
+                .tokenOf(owner)
+                .orElse(ScheduleToken.of(invocation, installed.nameFor(owner), schedule.cron()));
+        return install(invocation, ScheduleAccess.choose(invocation, token, schedule.isForThisMachine()));
+    }
+
+    private ExitCode install(Invocation invocation, ScheduleAccess access) throws IOException {
+        List<BackupSchedule> planned = planned(invocation, access);
         Map<String, String> files = new TreeMap<>();
         try {
             planned.forEach(each -> files.putAll(schedule.cron() ? Map.of(each.crontab(), each.cron()) : each.units()));
@@ -116,6 +126,10 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         }
         Path directory = schedule.directory();
         List<String> steps = new ArrayList<>();
+        access.own()
+                .filter(token -> access.isNew())
+                .ifPresent(token -> steps.add("make the token " + token.name()
+                        + " with the role backup, which does not expire, and store it in " + token.file()));
         files.keySet().forEach(name -> steps.add("write " + directory.resolve(name)));
         List<String> timers = planned.stream()
                 .filter(BackupSchedule::isTimed)
@@ -132,24 +146,25 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         String name =
                 schedule.cron() ? planned.get(0).crontab() : planned.get(0).service();
         requireOwn(directory.resolve(name), files.get(name));
+        String cluster = BackupSchedule.clusterIn(files.get(name)).orElseThrow();
+        FileOwner owner = schedule.owner(invocation);
+        Optional<ScheduleToken> before = schedule.installed().tokenOf(owner);
         if (schedule.isForThisMachine()) {
-            requireDirectory("--metrics-dir", metricsDirectory, "no metrics would be written");
-            requireDirectory("--drill-dir", drill.directory, "every drill would fail");
-            ScheduleTrial trial = new ScheduleTrial(invocation.hosts().thisMachine(), schedule.cron() ? user : "root");
-            trial.run(planned.get(0).commands().get(0));
-            planned.get(0)
-                    .copiedTo()
-                    .ifPresent(second -> trial.look(
-                            program.toString(),
-                            "backup",
-                            "list",
-                            "--repo",
-                            second.address().text()));
+            tryOut(invocation, planned.get(0), access);
         }
         if (!new Confirmation(invocation, change).permitsUnasked(plan)) {
+            access.warning().ifPresent(invocation::warn);
             return ExitCode.OK;
         }
         schedule.requireWritable();
+        if (access.own().isPresent()) {
+            ScheduleToken token = access.own().get();
+            Optional<String> refusal = access.isNew() ? token.make(invocation.client()) : Optional.empty();
+            if (refusal.isPresent()) {
+                return install(invocation, ScheduleAccess.without(refusal.get()));
+            }
+            handOver(invocation, token, planned.get(0), cluster);
+        }
         List<String> written = ScheduleFiles.write(new LocalDisk(), directory, files);
         ScheduleFiles.remove(new LocalDisk(), directory, outdated);
         if (schedule.tellsSystemd()) {
@@ -159,7 +174,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
             }
         }
         if (schedule.isForThisMachine()) {
-            schedule.otherKind("remove", schedule.owner(invocation))
+            schedule.otherKind("remove", owner)
                     .ifPresent(command -> invocation.warn(
                             "there is another schedule for the same repository, so each backup is made twice; to"
                                     + " remove that one: " + command));
@@ -169,20 +184,58 @@ final class BackupScheduleInstallCommand extends CtlCommand {
                 .names(written);
         written.forEach(file -> report.line("wrote ", file));
         invocation.print(report);
-        warnOfToken(invocation);
-        return ExitCode.OK;
+        access.own()
+                .ifPresent(token -> invocation.say(
+                        "it uses the token " + token.name() + ", with the role backup, from " + token.file()));
+        access.warning().ifPresent(invocation::warn);
+        if (!schedule.installed().allUse(owner, access.own())) {
+            invocation.warn("the schedule for restore tests keeps the token that it had; to change that, run this command"
+                    + " again with --drill");
+        }
+        boolean unused = schedule.isForThisMachine()
+                && before.isPresent()
+                && schedule.installed().tokenOf(owner).isEmpty();
+        return unused && !before.get().end(invocation, cluster) ? ExitCode.PARTIAL : ExitCode.OK;
     }
 
-    /** An administrator's token can do far more than a backup needs, and that of a login ends within a month. */
-    private static void warnOfToken(Invocation invocation) {
+    private ScheduleTrial trial(Invocation invocation) {
+        return new ScheduleTrial(invocation.hosts().thisMachine(), schedule.cron() ? user : "root");
+    }
+
+    /** Changes nothing, so a token of its own is not there yet, or not for its user. */
+    private void tryOut(Invocation invocation, BackupSchedule backups, ScheduleAccess access) {
+        requireDirectory("--metrics-dir", metricsDirectory, "no metrics would be written");
+        requireDirectory("--drill-dir", drill.directory, "every drill would fail");
+        ScheduleTrial trial = trial(invocation);
+        if (access.own().isPresent()) {
+            trial.runWithoutToken(backups.commands().get(0));
+        } else {
+            trial.run(backups.commands().get(0));
+        }
+        backups.copiedTo()
+                .ifPresent(second -> trial.look(
+                        program.toString(),
+                        "backup",
+                        "list",
+                        "--repo",
+                        second.address().text()));
+    }
+
+    /** Gives the token to the user of the schedule, and tries it. If that fails, no token is left without a schedule. */
+    private void handOver(Invocation invocation, ScheduleToken token, BackupSchedule backups, String cluster)
+            throws IOException {
+        ScheduleTrial trial = trial(invocation);
+        String before = Files.getOwner(token.file()).getName();
         try {
-            if (invocation.hasToken() && invocation.client().whoAmI().isAdministrator()) {
-                invocation.warn(
-                        "the schedule uses an administrator's token, and fails when that ends. Give it one of its own:"
-                                + " raftkvctl token create nightly --role backup --out FILE, then install it again with --token-file FILE");
+            token.handTo(trial.user());
+            trial.run(backups.commands().get(0));
+        } catch (IOException | CtlException e) {
+            if (schedule.installed().tokenOf(backups.repository()).isPresent()) {
+                token.handTo(before);
+            } else {
+                token.end(invocation, cluster);
             }
-        } catch (CtlException cannotTell) {
-            // Agents of version 1.1 do not say, and have no tokens for backups either.
+            throw e;
         }
     }
 
@@ -243,10 +296,10 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         return file;
     }
 
-    private List<BackupSchedule> planned(Invocation invocation) throws IOException {
+    private List<BackupSchedule> planned(Invocation invocation, ScheduleAccess access) throws IOException {
         NamedRepository location = schedule.repository().location(invocation);
         String path = RepositoryOption.lasting(invocation, location.address()).text();
-        LastingOptions lasting = LastingOptions.of(invocation);
+        LastingOptions lasting = LastingOptions.of(invocation, access.own());
         List<String> metrics = metricsDirectory == null
                 ? List.of()
                 : List.of(
@@ -365,94 +418,6 @@ final class BackupScheduleInstallCommand extends CtlCommand {
                     ? List.of()
                     : List.of(
                             "--work-dir", directory.toAbsolutePath().normalize().toString());
-        }
-    }
-
-    /**
-     * The options with which a later run finds the same cluster as this one, even if another user starts it, in another
-     * directory and without this environment.
-     *
-     * @param cluster which one it is
-     * @param access what opens it: names of files, never a secret
-     */
-    record LastingOptions(List<String> cluster, List<String> access) {
-        private static final String SECRET = "RAFTKVCTL_TOKEN";
-
-        LastingOptions {
-            cluster = List.copyOf(cluster);
-            access = List.copyOf(access);
-        }
-
-        /**
-         * @throws CtlException if a file that it takes cannot be read, or if only a secret in the environment opens the
-         *     cluster
-         */
-        static LastingOptions of(Invocation invocation) {
-            Context used = invocation.context();
-            Optional<Context> stored = stored(invocation, used);
-            List<String> cluster = new ArrayList<>();
-            stored.ifPresent(context -> {
-                // A service of systemd has no home directory to find the user's file in.
-                invocation
-                        .contextStore()
-                        .fileToName(context.name())
-                        .ifPresent(file -> cluster.addAll(List.of("--config", file.toString())));
-                cluster.addAll(List.of("--context", context.name()));
-            });
-            if (stored.filter(context -> context.endpoints().equals(used.endpoints()))
-                    .isEmpty()) {
-                List<String> urls = used.endpoints().stream()
-                        .map(Endpoint::parse)
-                        .map(Endpoint::toString)
-                        .toList();
-                cluster.addAll(List.of("--endpoints", String.join(",", urls)));
-            }
-            List<String> access = new ArrayList<>();
-            add(access, "--token-file", tokenFile(invocation), stored.flatMap(Context::tokenFile));
-            TlsFiles known = stored.map(Context::tls).orElse(TlsFiles.NONE);
-            add(access, "--ca", used.tls().ca(), known.ca());
-            add(access, "--cert", used.tls().certificate(), known.certificate());
-            add(access, "--key", used.tls().key(), known.key());
-            return new LastingOptions(cluster, access);
-        }
-
-        /** The stored context that this one is based on; empty if options or environment alone define it. */
-        private static Optional<Context> stored(Invocation invocation, Context used) {
-            return invocation.contextStore().contexts().stream()
-                    .filter(context -> context.withEndpoints(used.endpoints())
-                            .withTls(used.tls())
-                            .equals(used))
-                    .findFirst();
-        }
-
-        private static Optional<Path> tokenFile(Invocation invocation) {
-            Map<String, String> environment = invocation.environment();
-            GlobalOptions given = invocation.givenOptions();
-            Optional<Path> file = given.tokenFile(environment).or(invocation.context()::tokenFile);
-            if (file.isEmpty() && !environment.getOrDefault(SECRET, "").isBlank()) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
-                        "the token in " + SECRET + " exists only in this shell, and a schedule does not store secrets",
-                        "save it in a file, and give that file with --token-file or as token_file of the context");
-            }
-            file.ifPresent(GlobalOptions::readToken);
-            return file;
-        }
-
-        /**
-         * Adds nothing that the context already says, so that later changes there apply. Makes relative paths absolute.
-         */
-        private static void add(List<String> options, String name, Optional<Path> used, Optional<Path> known) {
-            if (used.isEmpty()) {
-                return;
-            }
-            Path file = used.get().toAbsolutePath().normalize();
-            if (!Files.isReadable(file)) {
-                throw new CtlException(ExitCode.NOT_FOUND, name + ": there is no readable file " + file);
-            }
-            if (!used.equals(known) || !used.get().isAbsolute()) {
-                options.addAll(List.of(name, file.toString()));
-            }
         }
     }
 }

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -39,6 +40,17 @@ record ScheduleTrial(Host machine, String user) {
 
     /** @throws CtlException if there is no such program, or if the user cannot run the command */
     void run(List<String> command) {
+        run(command, LASTING);
+    }
+
+    /** The same, while its token is still to come: it need not be let in. */
+    void runWithoutToken(List<String> command) {
+        Set<Integer> lasting = new HashSet<>(LASTING);
+        lasting.remove(ExitCode.ACCESS_DENIED.value());
+        run(command, lasting);
+    }
+
+    private void run(List<String> command, Set<Integer> lasting) {
         requireProgram(command.get(0));
         String me = System.getProperty("user.name");
         if (!machine.run(HostCommand.of("id", "-u", user)).isSuccess()) {
@@ -49,7 +61,7 @@ record ScheduleTrial(Host machine, String user) {
         }
         List<String> words = new ArrayList<>(command);
         words.add("--dry-run");
-        attempt("a dry run of the backup", words);
+        attempt("a dry run of the backup", words, lasting);
     }
 
     /**
@@ -60,11 +72,11 @@ record ScheduleTrial(Host machine, String user) {
     void look(String... command) {
         String me = System.getProperty("user.name");
         if (me.equals(user) || me.equals(ROOT)) {
-            attempt("a look at the second repository", List.of(command));
+            attempt("a look at the second repository", List.of(command), LASTING);
         }
     }
 
-    private void attempt(String what, List<String> command) {
+    private void attempt(String what, List<String> command, Set<Integer> lasting) {
         List<String> words = new ArrayList<>();
         if (!System.getProperty("user.name").equals(user)) {
             words.addAll(List.of("runuser", "-u", user, "--"));
@@ -77,7 +89,7 @@ record ScheduleTrial(Host machine, String user) {
         } catch (HostException slow) {
             return; // it was started, and waits for a cluster that does not answer now
         }
-        if (LASTING.contains(outcome.exitStatus())) {
+        if (lasting.contains(outcome.exitStatus())) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "the schedule would fail each time: as user " + user + ", " + what + " ended with exit "

@@ -1,0 +1,113 @@
+package io.raftkv.ctl.backup;
+
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.TokenApi.WhoAmI;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.client.AgentException;
+import io.raftkv.ctl.output.CtlException;
+import java.util.Optional;
+
+/**
+ * With which token a schedule reaches its cluster. An administrator's can do far more than a backup needs, and that of a login
+ * ends within a month.
+ *
+ * @param own empty if it uses the token of this command, or none
+ * @param isNew whether {@code own} has yet to be made
+ * @param warning about the token of this command
+ */
+record ScheduleAccess(Optional<ScheduleToken> own, boolean isNew, Optional<String> warning) {
+    private static final ScheduleAccess AS_GIVEN = new ScheduleAccess(Optional.empty(), false, Optional.empty());
+    private static final String AGAIN =
+            "run raftkvctl backup schedule install again, with the same options, as an administrator (raftkvctl login"
+                    + " --host NODE): the schedule then gets a token of its own";
+
+    /**
+     * @param token that it has, or would get
+     * @param forThisMachine false for the files of a package, which get no secret
+     */
+    static ScheduleAccess choose(Invocation invocation, ScheduleToken token, boolean forThisMachine) {
+        boolean given = invocation.givenOptions().givenTokenFile().isPresent();
+        if (forThisMachine && !given && !token.isLost(invocation)) {
+            return new ScheduleAccess(Optional.of(token), false, Optional.empty());
+        }
+        if (!invocation.hasToken()) {
+            return AS_GIVEN;
+        }
+        WhoAmI who;
+        try {
+            who = invocation.client().whoAmI();
+        } catch (CtlException e) {
+            if (e instanceof AgentException refused && refused.errorCode() == ErrorCode.UNKNOWN_PATH) {
+                return without("agents of version 1.0 and 1.1 have no tokens for backups");
+            }
+            return forThisMachine && !given ? without(e.getMessage()) : AS_GIVEN;
+        }
+        if (who.isAnybody() || !who.isAdministrator()) {
+            return AS_GIVEN;
+        }
+        if (forThisMachine && !given) {
+            return new ScheduleAccess(Optional.of(token), true, Optional.empty());
+        }
+        return warned("the schedule uses an administrator's token, and fails when that ends. Give it one of its own: "
+                + (forThisMachine
+                        ? "install it again without --token-file, after raftkvctl login"
+                        : "raftkvctl token create nightly --role backup --expires never --out FILE, then install it"
+                                + " again with --token-file FILE"));
+    }
+
+    /** @param reason why it gets none of its own */
+    static ScheduleAccess without(String reason) {
+        return warned("the schedule uses your token, and fails when that ends. It gets one of its own if you install it"
+                + " again once this has changed: " + reason);
+    }
+
+    private static ScheduleAccess warned(String warning) {
+        return new ScheduleAccess(Optional.empty(), false, Optional.of(warning));
+    }
+
+    /** For a scheduled run: a schedule of an open cluster takes the token that its context gets when that is closed. */
+    static void warnOfLogin(Invocation invocation) {
+        try {
+            if (invocation.givenOptions().givenTokenFile().isEmpty() && invocation.hasToken()) {
+                WhoAmI who = invocation.client().whoAmI();
+                if (who.kind().equals("token") && who.isAdministrator()) {
+                    invocation.warn("this schedule uses the administrator's token " + who.name()
+                            + ", and fails when that ends; " + AGAIN);
+                }
+            }
+        } catch (CtlException cannotTell) {
+            // Agents of version 1.1 do not say, and have no tokens for backups either.
+        }
+    }
+
+    /** Whether the cluster is who denied access, and not the repository. */
+    static boolean isRefused(Invocation invocation, CtlException failure) {
+        if (failure.exitCode() != ExitCode.ACCESS_DENIED) {
+            return false;
+        }
+        try {
+            invocation.client().whoAmI();
+        } catch (CtlException e) {
+            return e.exitCode() == ExitCode.ACCESS_DENIED;
+        }
+        return failure instanceof AgentException;
+    }
+
+    /** A scheduled run was not let in. The usual remedies are for a person, and would not help the next run. */
+    static final class ScheduleRefusedException extends CtlException {
+        private static final long serialVersionUID = 1L;
+
+        private final String code;
+
+        ScheduleRefusedException(CtlException refusal) {
+            super(ExitCode.ACCESS_DENIED, refusal.getMessage(), AGAIN, refusal);
+            this.code = refusal.code();
+        }
+
+        @Override
+        public String code() {
+            return code;
+        }
+    }
+}
