@@ -10,8 +10,8 @@ import io.raftkv.ctl.hosts.Host;
 import io.raftkv.ctl.hosts.HostCommand;
 import io.raftkv.ctl.hosts.RemoteFile;
 import io.raftkv.ctl.hosts.RemoteFile.Rights;
+import io.raftkv.ctl.hosts.Service;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.playground.PlaygroundService;
 import io.raftkv.pem.CertificateMaker.Issued;
 import io.raftkv.pem.CertificateNames;
 import io.raftkv.pem.PemFiles;
@@ -27,7 +27,6 @@ import java.util.Optional;
  * exchanged at the same moment; {@code ca.pem} has whom the node trusts. No agent has to run for any of this.
  */
 final class TlsDirectory {
-    private static final Path PACKAGED = Path.of("/etc/raftkv");
     private static final List<String> ADDRESSES =
             List.of("server.advertise_http", "server.http_addr", "raft.advertise_addr", "raft.raft_addr");
     private static final String MAKE = "[ -d \"$1\" ] || { mkdir -m 755 -- \"$1\" && sync -- \"$1/..\"; }";
@@ -42,8 +41,8 @@ final class TlsDirectory {
         this.invocation = invocation;
         this.node = node;
         this.host = invocation.hosts().host(node);
-        this.playground = node.isLocal() && PlaygroundService.of(node).isPresent();
-        this.home = playground ? node.dataDirectory().toAbsolutePath().getParent() : PACKAGED;
+        this.home = invocation.hosts().service(node).settingsDirectory();
+        this.playground = !home.equals(Service.PACKAGED_SETTINGS);
     }
 
     NodeEntry node() {
@@ -87,13 +86,22 @@ final class TlsDirectory {
         }
     }
 
+    /** The certificate of the node itself. */
+    Optional<X509Certificate> own() {
+        return certificates(nodeFile()).stream().findFirst();
+    }
+
+    boolean trusts(X509Certificate authority) {
+        return certificates(caFile()).contains(authority);
+    }
+
     /**
      * The certificate that a new one would replace.
      *
      * @throws CtlException if another CA has signed it: the other members may trust only that one
      */
     Optional<X509Certificate> replaced(Authority authority) {
-        Optional<X509Certificate> own = certificates(nodeFile()).stream().findFirst();
+        Optional<X509Certificate> own = own();
         if (own.isPresent() && !authority.hasSigned(own.get())) {
             throw new CtlException(
                     ExitCode.REFUSED,
@@ -128,7 +136,7 @@ final class TlsDirectory {
     /** The CA comes first, and beside those that the node trusts already: without it, the agent refuses the certificate. */
     void put(Authority authority, Issued issued) {
         Rights rights = rights();
-        if (!certificates(caFile()).contains(authority.own().certificate())) {
+        if (!trusts(authority.own().certificate())) {
             String others = caFile().bytesIfAny().isPresent() ? trusted() : "";
             write(caFile(), others + PemFiles.text(authority.own().certificate()), readable(rights));
         }
