@@ -76,9 +76,12 @@ final class BackupScheduleCommand extends GroupCommand {
     private static final Path STAMPS = Path.of("/var/lib/systemd/timers");
 
     /** {@code raftkvctl backup schedule remove}. */
-    @Command(name = "remove", description = {
-            "Remove the schedule for backups and drills. Existing backups are kept.",
-            "The token that was made for it is revoked; exit 3 if the cluster does not take that."})
+    @Command(
+            name = "remove",
+            description = {
+                "Remove the schedule for backups and drills. Existing backups are kept.",
+                "The token that was made for it is revoked; exit 3 if the cluster does not take that."
+            })
     static final class BackupScheduleRemoveCommand extends CtlCommand {
         @Mixin
         private ScheduleOptions schedule;
@@ -104,12 +107,14 @@ final class BackupScheduleCommand extends GroupCommand {
             if (there.isEmpty()) {
                 throw schedule.none("remove", owner);
             }
-            Optional<ScheduleToken> token = schedule.installed().tokenOf(owner).filter(own -> schedule.isForThisMachine());
+            Optional<ScheduleToken> token =
+                    schedule.installed().tokenOf(owner).filter(own -> schedule.isForThisMachine());
             Optional<String> cluster = schedule.installed().clusterOf(owner);
             List<String> steps = new ArrayList<>();
             there.forEach(file -> steps.add("remove " + file));
             token.ifPresent(own -> steps.add("revoke the token " + own.name() + ", and remove " + own.file()));
-            Plan plan = new Plan("Stop scheduled backups into " + owner.given(), steps, List.of("existing backups are kept"));
+            Plan plan = new Plan(
+                    "Stop scheduled backups into " + owner.given(), steps, List.of("existing backups are kept"));
             if (!new Confirmation(invocation, change).permits(plan, null)) {
                 return ExitCode.OK;
             }

@@ -10,12 +10,8 @@ import io.raftkv.ctl.backup.BackupScheduleCommand.ScheduleOptions;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.Plan;
-import io.raftkv.ctl.client.Endpoint;
-import io.raftkv.ctl.context.Context;
-import io.raftkv.ctl.context.Context.TlsFiles;
 import io.raftkv.ctl.context.ContextFile.NamedRepository;
 import io.raftkv.ctl.hosts.CommandRunner.CommandOutcome;
 import io.raftkv.ctl.hosts.HostCommand;
@@ -108,12 +104,15 @@ final class BackupScheduleInstallCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
+        if (!schedule.isForThisMachine()) { // a package holds no secret, and its cluster may be out of reach
+            return install(invocation, ScheduleAccess.AS_GIVEN);
+        }
         FileOwner owner = schedule.owner(invocation);
         InstalledSchedules installed = schedule.installed();
         ScheduleToken token = installed
                 .tokenOf(owner)
                 .orElse(ScheduleToken.of(invocation, installed.nameFor(owner), schedule.cron()));
-        return install(invocation, ScheduleAccess.choose(invocation, token, schedule.isForThisMachine()));
+        return install(invocation, ScheduleAccess.choose(invocation, token));
     }
 
     private ExitCode install(Invocation invocation, ScheduleAccess access) throws IOException {
@@ -161,7 +160,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
             ScheduleToken token = access.own().get();
             Optional<String> refusal = access.isNew() ? token.make(invocation.client()) : Optional.empty();
             if (refusal.isPresent()) {
-                return install(invocation, ScheduleAccess.without(refusal.get()));
+                return install(invocation, ScheduleAccess.without(refusal.get(), false));
             }
             handOver(invocation, token, planned.get(0), cluster);
         }
@@ -189,8 +188,9 @@ final class BackupScheduleInstallCommand extends CtlCommand {
                         "it uses the token " + token.name() + ", with the role backup, from " + token.file()));
         access.warning().ifPresent(invocation::warn);
         if (!schedule.installed().allUse(owner, access.own())) {
-            invocation.warn("the schedule for restore tests keeps the token that it had; to change that, run this command"
-                    + " again with --drill");
+            invocation.warn(
+                    "the schedule for restore tests keeps the token that it had; to change that, run this command"
+                            + " again with --drill");
         }
         boolean unused = schedule.isForThisMachine()
                 && before.isPresent()

@@ -17,18 +17,15 @@ import java.util.Optional;
  * @param warning about the token of this command
  */
 record ScheduleAccess(Optional<ScheduleToken> own, boolean isNew, Optional<String> warning) {
-    private static final ScheduleAccess AS_GIVEN = new ScheduleAccess(Optional.empty(), false, Optional.empty());
+    static final ScheduleAccess AS_GIVEN = new ScheduleAccess(Optional.empty(), false, Optional.empty());
     private static final String AGAIN =
             "run raftkvctl backup schedule install again, with the same options, as an administrator (raftkvctl login"
                     + " --host NODE): the schedule then gets a token of its own";
 
-    /**
-     * @param token that it has, or would get
-     * @param forThisMachine false for the files of a package, which get no secret
-     */
-    static ScheduleAccess choose(Invocation invocation, ScheduleToken token, boolean forThisMachine) {
+    /** @param token that it has, or would get */
+    static ScheduleAccess choose(Invocation invocation, ScheduleToken token) {
         boolean given = invocation.givenOptions().givenTokenFile().isPresent();
-        if (forThisMachine && !given && !token.isLost(invocation)) {
+        if (!given && !token.isLost(invocation)) {
             return new ScheduleAccess(Optional.of(token), false, Optional.empty());
         }
         if (!invocation.hasToken()) {
@@ -39,27 +36,27 @@ record ScheduleAccess(Optional<ScheduleToken> own, boolean isNew, Optional<Strin
             who = invocation.client().whoAmI();
         } catch (CtlException e) {
             if (e instanceof AgentException refused && refused.errorCode() == ErrorCode.UNKNOWN_PATH) {
-                return without("agents of version 1.0 and 1.1 have no tokens for backups");
+                return without("agents of version 1.0 and 1.1 have no tokens for backups", given);
             }
-            return forThisMachine && !given ? without(e.getMessage()) : AS_GIVEN;
+            return given ? AS_GIVEN : without(e.getMessage(), false);
         }
         if (who.isAnybody() || !who.isAdministrator()) {
             return AS_GIVEN;
         }
-        if (forThisMachine && !given) {
-            return new ScheduleAccess(Optional.of(token), true, Optional.empty());
-        }
-        return warned("the schedule uses an administrator's token, and fails when that ends. Give it one of its own: "
-                + (forThisMachine
-                        ? "install it again without --token-file, after raftkvctl login"
-                        : "raftkvctl token create nightly --role backup --expires never --out FILE, then install it"
-                                + " again with --token-file FILE"));
+        return given
+                ? warned(
+                        "the schedule uses an administrator's token, and fails when that ends. It gets one of its own if"
+                                + " you install it again without --token-file, after raftkvctl login")
+                : new ScheduleAccess(Optional.of(token), true, Optional.empty());
     }
 
-    /** @param reason why it gets none of its own */
-    static ScheduleAccess without(String reason) {
+    /**
+     * @param reason why it gets none of its own
+     * @param given whether the operator named a file
+     */
+    static ScheduleAccess without(String reason, boolean given) {
         return warned("the schedule uses your token, and fails when that ends. It gets one of its own if you install it"
-                + " again once this has changed: " + reason);
+                + " again" + (given ? " without --token-file" : "") + " once this has changed: " + reason);
     }
 
     private static ScheduleAccess warned(String warning) {

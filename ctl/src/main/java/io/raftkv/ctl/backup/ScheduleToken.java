@@ -1,6 +1,5 @@
 package io.raftkv.ctl.backup;
 
-import java.util.Set;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Role;
 import io.raftkv.api.TokenApi.CreateRequest;
@@ -22,6 +21,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**

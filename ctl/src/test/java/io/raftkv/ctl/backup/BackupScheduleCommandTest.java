@@ -2,9 +2,12 @@ package io.raftkv.ctl.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.hosts.FreePorts;
 import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.FakeAgent;
+import io.raftkv.ctl.testing.FakeCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -406,6 +409,22 @@ final class BackupScheduleCommandTest {
         assertThat(scheduled())
                 .contains(" --context prod --endpoints " + nobodyElse + " --repo ")
                 .doesNotContain("--token-file");
+    }
+
+    @Test
+    void shouldUseTheTokenOfTheOperatorAndWarnWhereAgentsHaveNoneForBackups() throws Exception {
+        try (FakeCluster cluster = FakeCluster.of(1)) {
+            FakeAgent agent = cluster.node(1);
+            Path token = Files.writeString(home.resolve("token"), "opens-it");
+            run("context", "add", "prod", "--replace", "--endpoints", agent.url(), "--token-file", token + "");
+            agent.failNext(ErrorCode.UNKNOWN_PATH);
+
+            CtlRun plan = run("backup", "schedule", "install", "--cron", "--program", "/bin/true", "--dry-run");
+
+            assertThat(plan.code()).as(plan.err()).isEqualTo(ExitCode.OK);
+            assertThat(plan.out()).doesNotContain("token");
+            assertThat(plan.err()).contains("the schedule uses your token", "version 1.0 and 1.1");
+        }
     }
 
     @Test
