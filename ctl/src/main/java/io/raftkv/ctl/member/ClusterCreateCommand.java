@@ -2,9 +2,13 @@ package io.raftkv.ctl.member;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Quorum;
+import io.raftkv.ctl.access.ClusterSecret;
+import io.raftkv.ctl.access.Protection;
+import io.raftkv.ctl.access.Protection.Certificates;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GivenValue;
+import io.raftkv.ctl.cli.InitialAccess;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.Endpoint;
 import io.raftkv.ctl.cluster.Node;
@@ -12,13 +16,18 @@ import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.AgentPackage;
 import io.raftkv.ctl.hosts.Host;
+import io.raftkv.ctl.hosts.HostException;
+import io.raftkv.ctl.hosts.HostException.HostProblem;
 import io.raftkv.ctl.hosts.Software;
+import io.raftkv.ctl.member.MemberChange.Closed;
 import io.raftkv.ctl.member.MemberChange.Installation;
 import io.raftkv.ctl.member.MemberChange.JoiningNode;
 import io.raftkv.ctl.member.MemberChange.Place;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Progress;
 import io.raftkv.ctl.setup.ConfigEdit;
+import io.raftkv.ctl.tls.ClusterCertificates;
+import io.raftkv.pem.CertificateNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,6 +48,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Make a cluster of bare machines: install, configure and start an agent on each, and write its context here.",
             "Each machine must answer to ssh, with a user who has sudo, and reach the others on the ports 7000 and 8080.",
+            "A closed cluster has TLS on both ports and wants a token; its CA and your token are stored with the context.",
             "If it is interrupted, resume it or roll it back: raftkvctl op resume, raftkvctl op abort."
         })
 final class ClusterCreateCommand extends CtlCommand {
@@ -64,27 +74,70 @@ final class ClusterCreateCommand extends CtlCommand {
             description = "What to install: raftkv-agent as .deb or .rpm.")
     private Path file;
 
+    @Option(
+            names = "--access",
+            paramLabel = "WORD",
+            description =
+                    "closed: TLS and tokens from the first start on. open: whoever reaches it can read and write (default:"
+                            + " closed if you are asked in a terminal, else open).")
+    private InitialAccess access;
+
+    @Option(
+            names = "--tls-name",
+            paramLabel = "HOST",
+            split = ",",
+            description = "One more name for the certificates of all nodes, such as that of a load balancer.")
+    private List<String> tlsNames = List.of();
+
     @Mixin
     private ChangeOptions change;
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
+        boolean asked = invocation.canAsk() && !change.yes();
+        boolean closed = access == null ? asked : access == InitialAccess.CLOSED;
+        requireTlsNames(closed);
         AgentPackage agent = AgentPackage.of(file);
-        List<NodeEntry> nodes = nodes();
-        Context context = GivenValue.parse(() -> ClusterKind.context(name, nodes));
+        List<NodeEntry> nodes = nodes(closed);
+        GivenValue.parse(() -> ClusterKind.context(name, nodes));
         Optional<Context> known = invocation.contextStore().writable().context(name);
-        if (known.filter(each -> !each.nodes().equals(context.nodes())).isPresent()) {
+        if (known.filter(each -> !each.nodes().equals(nodes) && !each.nodes().equals(nodes(!closed)))
+                .isPresent()) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "there is a context '" + name + "' already, with other nodes",
                     "choose another --name, or raftkvctl context remove " + name);
         }
-        MemberChange wanted =
-                new MemberChange(name, null, arrivals(invocation, nodes, agent), List.of(), remarks(nodes.size()));
+        if (access == null && !closed) {
+            invocation.warn("the cluster will be open: whoever reaches port " + HTTP_PORT
+                    + " can read and write. For TLS and tokens add --access closed; --access open ends this warning");
+        }
+        List<JoiningNode> arrivals = arrivals(invocation, nodes, agent, closed);
+        MemberChange wanted = new MemberChange(
+                name,
+                null,
+                arrivals,
+                List.of(),
+                remarks(invocation, nodes, closed),
+                closed ? new Closed(tlsNames) : null);
         return new ClusterKind(invocation).carryOut(wanted, change);
     }
 
-    private List<NodeEntry> nodes() {
+    private void requireTlsNames(boolean closed) {
+        for (String host : tlsNames) {
+            if (!closed) {
+                throw new CtlException(ExitCode.USAGE, "--tls-name is for a closed cluster", "add --access closed");
+            }
+            if (!CertificateNames.isHost(host)) {
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        "--tls-name: '" + host + "' is neither the name nor the address of a host",
+                        "write it in ASCII, without scheme and port: --tls-name kv.example.com");
+            }
+        }
+    }
+
+    private List<NodeEntry> nodes(boolean secure) {
         List<NodeEntry> nodes = new ArrayList<>();
         List<String> targets = hosts.stream()
                 .flatMap(given -> Pattern.compile("[\\s,]+").splitAsStream(given))
@@ -96,7 +149,8 @@ final class ClusterCreateCommand extends CtlCommand {
             String host = host(target);
             String id = ids.get(nodes.size());
             boolean bare = host.matches("[0-9a-fA-F:]*:[0-9a-fA-F:]*:[0-9a-fA-F:]*"); // IPv6 without its brackets
-            Endpoint http = Endpoint.parse((bare ? "[" + host + "]" : host) + ":" + HTTP_PORT);
+            Endpoint http =
+                    Endpoint.parse((secure ? "https://" : "") + (bare ? "[" + host + "]" : host) + ":" + HTTP_PORT);
             nodes.add(NewMachine.entry(id, http, target));
         }
         return nodes;
@@ -131,19 +185,30 @@ final class ClusterCreateCommand extends CtlCommand {
                 ExitCode.USAGE, "a machine is named twice: " + String.join(" ", names), "give each machine once");
     }
 
-    private static List<String> remarks(int machines) {
-        Quorum quorum = new Quorum(machines);
+    private List<String> remarks(Invocation invocation, List<NodeEntry> nodes, boolean closed) {
+        Quorum quorum = new Quorum(nodes.size());
         List<String> remarks = new ArrayList<>();
         remarks.add("voters " + quorum.voters() + ", tolerated failures " + quorum.tolerates()
                 + quorum.evenWarning().map(warning -> " (" + warning + ")").orElse(""));
-        remarks.add(
-                "access control is off at first, as in the package's configuration: anybody who reaches the HTTP port"
-                        + " can read and write");
+        if (!closed) {
+            remarks.add("it is open: whoever reaches port " + HTTP_PORT + " can read and write");
+            return remarks;
+        }
+        ClusterCertificates certificates = new ClusterCertificates(invocation, name);
+        for (NodeEntry node : nodes) {
+            if (certificates.hasForeign(node)) {
+                remarks.add(
+                        node.id() + ": " + certificates.nodeFile(node) + " is of another CA, and is set aside; to use"
+                                + " it, give --access open, and afterwards: raftkvctl access close");
+            }
+        }
+        remarks.add("it is closed: every client needs https, the certificate of the CA and a token"
+                + (access == null ? "; for a cluster that serves everybody: --access open" : ""));
         return remarks;
     }
 
     /** The first one founds. */
-    private List<JoiningNode> arrivals(Invocation invocation, List<NodeEntry> nodes, AgentPackage agent)
+    private List<JoiningNode> arrivals(Invocation invocation, List<NodeEntry> nodes, AgentPackage agent, boolean closed)
             throws IOException {
         List<JoiningNode> arrivals = new ArrayList<>();
         try (Progress progress = invocation.output().waiting("looking at the machines")) {
@@ -151,9 +216,12 @@ final class ClusterCreateCommand extends CtlCommand {
                 progress.note(node.id());
                 look(invocation, node, nodes);
             }
+            if (closed) {
+                ClusterSecret.forAll(invocation.hosts(), nodes).requireReady();
+            }
             for (NodeEntry node : nodes) {
                 progress.note("bringing " + agent.name() + " to " + node.id());
-                arrivals.add(arrival(invocation, node, nodes, agent));
+                arrivals.add(arrival(invocation, node, nodes, agent, closed));
             }
         }
         return arrivals;
@@ -184,7 +252,8 @@ final class ClusterCreateCommand extends CtlCommand {
         return Endpoint.parse(node.http()).host() + ":" + port;
     }
 
-    private JoiningNode arrival(Invocation invocation, NodeEntry node, List<NodeEntry> nodes, AgentPackage agent) {
+    private JoiningNode arrival(
+            Invocation invocation, NodeEntry node, List<NodeEntry> nodes, AgentPackage agent, boolean closed) {
         Software software = invocation.hosts().service(node).software();
         String before = software.installed().orElse(null);
         String mark = software.bring(agent, COPY_MAX);
@@ -203,6 +272,16 @@ final class ClusterCreateCommand extends CtlCommand {
         if (!others.isEmpty()) {
             edits.add(new ConfigEdit("raft.join_addr", others));
         }
+        if (closed) {
+            if (founds) {
+                requireClosable(software, mark);
+            }
+            ClusterCertificates certificates = new ClusterCertificates(invocation, name);
+            edits.addAll(Protection.OPEN.editsTo(
+                    Protection.CLOSED,
+                    new Certificates(
+                            certificates.nodeFile(node), certificates.caFile(node), ClusterCertificates.PEER_NAME)));
+        }
         return new JoiningNode(
                 Place.of(node),
                 address(node, RAFT_PORT),
@@ -213,5 +292,17 @@ final class ClusterCreateCommand extends CtlCommand {
                 false,
                 0,
                 new Installation(mark, agent.name(), before, null, null, edits));
+    }
+
+    private static void requireClosable(Software software, String mark) {
+        try {
+            InitialAccess.requireClosable(software.examine(mark).program(), "give a newer package, or --access open");
+        } catch (CtlException e) {
+            if (e instanceof HostException failed && failed.problem() == HostProblem.HOST_COMMAND_FAILED) {
+                return; // Java is missing, and comes with the package
+            }
+            software.tidy();
+            throw e;
+        }
     }
 }

@@ -5,7 +5,9 @@ import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationKind.LeaseCover;
 import io.raftkv.ctl.cli.Plan;
+import io.raftkv.ctl.client.Endpoint;
 import io.raftkv.ctl.context.Context;
+import io.raftkv.ctl.context.Context.TlsFiles;
 import io.raftkv.ctl.context.ContextFile;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.journal.Operation;
@@ -15,10 +17,13 @@ import io.raftkv.ctl.journal.Step.ProgressListener;
 import io.raftkv.ctl.journal.Step.UndoResult;
 import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.ctl.output.Report;
+import io.raftkv.ctl.tls.ClusterCertificates;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** {@code cluster create} and {@code cluster destroy}: a change in which everybody comes, or everybody leaves. */
 public final class ClusterKind extends MembershipKind {
@@ -50,7 +55,14 @@ public final class ClusterKind extends MembershipKind {
             return members.ofDestruction();
         }
         List<Step> steps = new ArrayList<>(List.of(contextStep(members.change())));
-        steps.addAll(members.ofCreation());
+        if (members.change().closed() == null) {
+            steps.addAll(members.ofCreation(List.of()));
+            return steps;
+        }
+        ClosedStart closed = new ClosedStart(invocation, members.change(), members.operation());
+        steps.add(closed.authority());
+        steps.addAll(members.ofCreation(closed.credentials()));
+        steps.add(closed.login());
         return steps;
     }
 
@@ -65,7 +77,10 @@ public final class ClusterKind extends MembershipKind {
     void prepare(MemberChange change) {
         if (creates(change)) {
             ContextStep context = contextStep(change);
-            if (!context.isProven()) {
+            if (change.closed() != null) {
+                new ClusterCertificates(invocation, change.cluster()).ensureAuthority(); // the context names its file
+            }
+            if (change.closed() != null || !context.isProven()) { // the token of an earlier cluster is of no use
                 context.act(Step.ProgressListener.NONE);
             }
             invocation.requireContext(change.cluster());
@@ -81,14 +96,28 @@ public final class ClusterKind extends MembershipKind {
     }
 
     @Override
+    public void tidy(Operation ended) {
+        super.tidy(ended);
+        MemberChange change = ended.parameters(MemberChange.class);
+        if (change.closed() != null) {
+            new ClosedStart(invocation, change, ended.id()).tidy();
+        }
+    }
+
+    @Override
     public Report report(Operation done) {
         MemberChange change = done.parameters(MemberChange.class);
         long millis = Math.max(0, done.lastMillis() - done.begun().atMillis());
         Report report = Report.of("ClusterChanged", new Made(change.cluster(), change.come(), change.gone(), millis));
         String time = "  " + HumanDuration.of(Duration.ofMillis(millis));
         if (creates(change)) {
-            return report.line(change.cluster(), " serves, with " + String.join(", ", change.come()), time)
-                    .line("  next: raftkvctl --context " + change.cluster() + " status")
+            report.line(change.cluster(), " serves, with " + String.join(", ", change.come()), time);
+            if (change.closed() != null) {
+                Path ca = new ClusterCertificates(invocation, change.cluster()).caFile();
+                report.line("  it is closed: a client needs " + ca + ", and a token from raftkvctl token create")
+                        .line("  keep a copy of " + ca.getParent() + " in a safe place: it has the key of the CA");
+            }
+            return report.line("  next: raftkvctl --context " + change.cluster() + " status")
                     .names(change.come());
         }
         report.line(change.cluster(), " is destroyed", time);
@@ -99,10 +128,12 @@ public final class ClusterKind extends MembershipKind {
     }
 
     private ContextStep contextStep(MemberChange change) {
-        List<NodeEntry> nodes = change.arrivals().stream()
-                .map(arrival -> arrival.place().entry())
-                .toList();
-        return new ContextStep("write the context " + change.cluster(), invocation, context(change.cluster(), nodes));
+        Context context = context(change.cluster(), change.places());
+        if (change.closed() != null) {
+            Path ca = new ClusterCertificates(invocation, change.cluster()).caFile();
+            context = context.withTls(new TlsFiles(Optional.of(ca), Optional.empty(), Optional.empty()));
+        }
+        return new ContextStep("write the context " + change.cluster(), invocation, context);
     }
 
     static Context context(String name, List<NodeEntry> nodes) {
@@ -111,12 +142,22 @@ public final class ClusterKind extends MembershipKind {
 
     /**
      * The context, through which all other steps find the machines. It is written before the operation begins, and a
-     * rollback takes it away.
+     * rollback takes it away. That of a destroyed cluster on the same machines may speak the other protocol.
      */
     record ContextStep(String name, Invocation invocation, Context context) implements Step {
         @Override
         public boolean isProven() {
-            return invocation.contextStore().writable().context(context.name()).isPresent();
+            return stored().filter(known -> isSecure(known) == isSecure(context))
+                    .isPresent();
+        }
+
+        private Optional<Context> stored() {
+            return invocation.contextStore().writable().context(context.name());
+        }
+
+        private static boolean isSecure(Context context) {
+            return context.nodes().stream()
+                    .anyMatch(node -> Endpoint.parse(node.http()).secure());
         }
 
         @Override
@@ -126,7 +167,15 @@ public final class ClusterKind extends MembershipKind {
 
         @Override
         public void act(ProgressListener listener) {
-            ContextFile file = invocation.contextStore().writable().with(context);
+            Context written = new Context(
+                    context.name(),
+                    stored().filter(Context::isProtected).isPresent(),
+                    context.clusterId(),
+                    context.endpoints(),
+                    context.tokenFile(),
+                    context.tls(),
+                    context.nodes());
+            ContextFile file = invocation.contextStore().writable().with(written);
             (file.contexts().size() == 1 ? file.withCurrent(context.name()) : file).save();
         }
 

@@ -133,7 +133,10 @@ final class HostSetup implements NodeSetup {
 
     /** @param what it does, for messages */
     private void run(String script, String what) {
-        host.require(host.privileged("sh", "-c", script, what, mark, CONFIGURATION, SECRETS));
+        host.require(
+                outfit.source() == null // then no secret is replaced, and a copy of it would outlive its rotation
+                        ? host.privileged("sh", "-c", script, what, mark, CONFIGURATION)
+                        : host.privileged("sh", "-c", script, what, mark, CONFIGURATION, SECRETS));
     }
 
     @Override

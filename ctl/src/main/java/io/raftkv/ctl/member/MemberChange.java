@@ -13,17 +13,35 @@ import java.util.Optional;
  * @param arrivals who comes, or comes back
  * @param departures who leaves
  * @param remarks what the operator should know before it begins
+ * @param closed {@code null} unless a cluster is created that is closed from its first start on
  */
 record MemberChange(
         String cluster,
         String clusterId,
         List<JoiningNode> arrivals,
         List<LeavingNode> departures,
-        List<String> remarks) {
+        List<String> remarks,
+        Closed closed) {
     MemberChange {
         arrivals = List.copyOf(arrivals);
         departures = List.copyOf(departures);
         remarks = List.copyOf(remarks);
+    }
+
+    MemberChange(
+            String cluster,
+            String clusterId,
+            List<JoiningNode> arrivals,
+            List<LeavingNode> departures,
+            List<String> remarks) {
+        this(cluster, clusterId, arrivals, departures, remarks, null);
+    }
+
+    /** @param names that every certificate has besides those of its node */
+    record Closed(List<String> names) {
+        Closed {
+            names = List.copyOf(names);
+        }
     }
 
     /** A node of an inventory; what is not given there is {@code null}. */
@@ -105,6 +123,11 @@ record MemberChange(
     /** Who comes, or comes back. */
     List<String> come() {
         return arrivals.stream().map(JoiningNode::id).toList();
+    }
+
+    /** The same, as an inventory has them. */
+    List<NodeEntry> places() {
+        return arrivals.stream().map(arrival -> arrival.place().entry()).toList();
     }
 
     /** Who leaves. */

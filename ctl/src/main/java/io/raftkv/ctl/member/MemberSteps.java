@@ -50,9 +50,14 @@ record MemberSteps(MemberChange change, String operation, Cluster cluster, Funct
         return steps;
     }
 
-    /** Everybody comes, the founder first. No node is started before all are ready for it. */
-    List<Step> ofCreation() {
+    /**
+     * Everybody comes, the founder first. No node is started before all are ready for it.
+     *
+     * @param credentials what the configurations need, and what needs the package on all machines; none in an open cluster
+     */
+    List<Step> ofCreation(List<Step> credentials) {
         List<Step> steps = new ArrayList<>();
+        List<Step> later = new ArrayList<>(credentials);
         List<Step> starts = new ArrayList<>();
         for (JoiningNode arrival : change.arrivals()) {
             String id = arrival.id();
@@ -60,10 +65,12 @@ record MemberSteps(MemberChange change, String operation, Cluster cluster, Funct
             Node node = cluster.node(arrival.place().entry());
             DataPlace place = place(node, arrival.aside());
             steps.add(install(node, arrival.outfit()));
-            steps.add(new ConfigureStep(id + ": configure it", node, place, setups.apply(arrival), !founds));
+            (credentials.isEmpty() ? steps : later)
+                    .add(new ConfigureStep(id + ": configure it", node, place, setups.apply(arrival), !founds));
             starts.add(new StartStep(
                     "start " + id + (founds ? ": it founds the cluster" : ": it joins"), cluster, node, place));
         }
+        steps.addAll(later);
         steps.addAll(starts);
         steps.add(new VotesStep("wait until every node has a vote", cluster, change.come()));
         return steps;

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.testing.CtlRun;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -24,5 +27,26 @@ final class ClusterCreateCommandTest {
     void shouldRefuseAMachineThatIsNamedTwice() {
         assertThatThrownBy(() -> ClusterCreateCommand.ids(List.of("kv.fra", "kv.fra")))
                 .isInstanceOf(CtlException.class);
+    }
+
+    /** A name for certificates shows which it is before any machine is asked: only a closed cluster takes one. */
+    @ParameterizedTest
+    @CsvSource({
+        "true, --dry-run, true",
+        "true, --yes, false",
+        "true, --no-input, false",
+        "true, --access=open, false",
+        "false, --dry-run, false",
+        "false, --access=closed, true"
+    })
+    void shouldBeClosedWhereAPersonIsAskedOrSaysSo(
+            boolean terminal, String option, boolean closed, @TempDir Path home) {
+        CtlRun.Setup setup = terminal ? CtlRun.with(home).terminal() : CtlRun.with(home);
+        String missing = home.resolve("agent.deb").toString();
+
+        CtlRun run = setup.run(
+                "cluster", "create", "localhost", "--name=prod", "--package", missing, "--tls-name=kv.test", option);
+
+        assertThat(run.err()).contains(closed ? missing : "--tls-name is for a closed cluster");
     }
 }
