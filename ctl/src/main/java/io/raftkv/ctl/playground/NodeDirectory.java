@@ -25,6 +25,10 @@ record NodeDirectory(Path path) {
     /** Whoever founds listens for three of them. A node alone has no leader to miss, on a machine however busy. */
     private static final String ALONE_ELECTION_TIMEOUT = "100ms";
 
+    private static final String SERVER = "server:\n";
+    /** A web page reaches 127.0.0.1 too, under a name of its own. Versions 1.0 and 1.1 do not start with this line. */
+    private static final String NAMES = "  names: [auto]\n";
+
     Path config() {
         return path.resolve("config.yaml");
     }
@@ -68,8 +72,19 @@ record NodeDirectory(Path path) {
         Files.write(config(), lines);
     }
 
-    /** How the node is reached with the configuration that it has now: by TLS once it has been closed. */
-    Context contextOf(PlaygroundNode node) {
+    /** From its next start on, the node answers only to its own names. */
+    void guardNames() throws IOException {
+        Files.writeString(config(), Files.readString(config()).replace(SERVER, SERVER + NAMES));
+    }
+
+    /** Its configuration as it would be without {@link #guardNames}; empty if that is what it has. */
+    Optional<String> configWithoutNames() throws IOException {
+        return Optional.of(Files.readString(config()))
+                .filter(text -> text.contains(NAMES))
+                .map(text -> text.replace(NAMES, ""));
+    }
+
+    private Map<String, Optional<String>> settings() {
         Map<String, Optional<String>> settings = new HashMap<>();
         try {
             ConfigFile.read(config().toString(), Files.readAllBytes(config()))
@@ -78,10 +93,29 @@ record NodeDirectory(Path path) {
         } catch (IOException removed) {
             // Then nothing answers there.
         }
+        return settings;
+    }
+
+    boolean hasTls() {
+        return Optional.of("true").equals(settings().get("tls.enabled"));
+    }
+
+    /** Whether it serves clients without TLS. */
+    boolean takesPlain() {
+        return !hasTls()
+                || settings()
+                        .getOrDefault("tls.plain", Optional.empty())
+                        .filter(plain -> !plain.equals("refused"))
+                        .isPresent();
+    }
+
+    /** How the node is reached with the configuration that it has now: by TLS once it has been closed. */
+    Context contextOf(PlaygroundNode node) {
+        Map<String, Optional<String>> settings = settings();
         if (!Optional.of("true").equals(settings.get("tls.enabled"))) {
             return Context.of(node.id(), List.of(node.url()));
         }
-        return Context.of(node.id(), List.of("https://" + node.httpAddress()))
+        return Context.of(node.id(), List.of(node.secureUrl()))
                 .withTls(new TlsFiles(
                         settings.get("tls.ca").map(Path::of),
                         settings.get("tls.certificate").map(Path::of),

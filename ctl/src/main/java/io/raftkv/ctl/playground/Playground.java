@@ -175,6 +175,10 @@ final class Playground {
         }
     }
 
+    boolean hasTls() {
+        return plan.nodes().stream().map(this::filesOf).anyMatch(NodeDirectory::hasTls);
+    }
+
     /** @return whether it is being removed, perhaps by another thread */
     boolean isClosing() {
         return closing;

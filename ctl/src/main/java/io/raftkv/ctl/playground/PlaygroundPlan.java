@@ -66,5 +66,9 @@ record PlaygroundPlan(String name, String agent, List<PlaygroundNode> nodes) {
         String url() {
             return "http://" + httpAddress();
         }
+
+        String secureUrl() {
+            return "https://" + httpAddress();
+        }
     }
 }

@@ -1,14 +1,18 @@
 package io.raftkv.ctl.playground;
 
+import io.raftkv.api.NodeApi.ProgramFormats;
+import io.raftkv.ctl.cli.InitialAccess;
 import io.raftkv.ctl.hosts.AgentPackage;
 import io.raftkv.ctl.hosts.Host;
 import io.raftkv.ctl.hosts.HostCommand;
+import io.raftkv.ctl.hosts.HostException;
 import io.raftkv.ctl.hosts.Software;
 import io.raftkv.ctl.hosts.Software.ProgramReport;
 import io.raftkv.ctl.playground.Playground.PlaygroundException;
 import io.raftkv.ctl.playground.PlaygroundPlan.PlaygroundNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -74,8 +78,40 @@ final class PlaygroundSoftware implements Software {
 
     @Override
     public ProgramReport examine(String mark) {
-        String configuration = playground.filesOf(node).config().toString();
-        return ProgramReport.parse(node.id(), run(EXAMINE + VALIDATE, mark, configuration));
+        Path configuration = playground.filesOf(node).config();
+        ProgramReport report = ProgramReport.parse(node.id(), run(EXAMINE + VALIDATE, mark, configuration.toString()));
+        if (InitialAccess.knowsTokens(report.program())) {
+            return report;
+        }
+        try {
+            Optional<String> fitting = playground.filesOf(node).configWithoutNames();
+            if (fitting.isEmpty()) {
+                return report;
+            }
+            Path trial = Files.createTempFile(configuration.getParent(), "config", ".yaml");
+            try {
+                Files.writeString(trial, fitting.get());
+                return new ProgramReport(
+                        report.program(),
+                        run(VALIDATE, mark, trial.toString()).stream()
+                                .map(problem -> problem.replace(trial.toString(), configuration.toString()))
+                                .toList());
+            } finally {
+                Files.delete(trial);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** @return empty if it does not say what it is */
+    static Optional<ProgramFormats> formatsOf(Path program) {
+        try {
+            return Optional.of(ProgramReport.parse(Host.THIS_MACHINE, run(EXAMINE, program.toString(), ""))
+                    .program());
+        } catch (HostException doesNotRun) {
+            return Optional.empty();
+        }
     }
 
     @Override
@@ -113,7 +149,13 @@ final class PlaygroundSoftware implements Software {
         try {
             Path next = Path.of(mark);
             if (!next.equals(now())) {
-                playground.filesOf(node).exchangeProgram(now(), next);
+                NodeDirectory files = playground.filesOf(node);
+                Optional<String> fitting = files.configWithoutNames();
+                if (fitting.isPresent()
+                        && formatsOf(next).filter(InitialAccess::knowsTokens).isEmpty()) {
+                    Files.writeString(files.config(), fitting.get());
+                }
+                files.exchangeProgram(now(), next);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

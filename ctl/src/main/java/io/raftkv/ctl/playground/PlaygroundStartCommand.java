@@ -1,10 +1,13 @@
 package io.raftkv.ctl.playground;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.NodeApi.ProgramFormats;
 import io.raftkv.check.ProblemWords;
 import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.InitialAccess;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.context.Context;
+import io.raftkv.ctl.context.Context.TlsFiles;
 import io.raftkv.ctl.context.ContextFile;
 import io.raftkv.ctl.context.ContextStore;
 import io.raftkv.ctl.context.NodeEntry;
@@ -13,6 +16,7 @@ import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.playground.PlaygroundCommand.PlaygroundReport;
 import io.raftkv.ctl.playground.PlaygroundPlan.PlaygroundNode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -44,6 +48,13 @@ final class PlaygroundStartCommand extends CtlCommand {
                     "Number of agents in a new playground, 1 to " + NODES_MAX + " (default: " + NODES_DEFAULT + ").")
     private Integer nodes;
 
+    @Option(
+            names = "--access",
+            paramLabel = "WORD",
+            description =
+                    "For a new playground: open, or closed with TLS and tokens, as cluster create makes it (default: open).")
+    private InitialAccess access;
+
     @Parameters(paramLabel = "NODE", arity = "0..*", description = "Start only these nodes of an existing playground.")
     private List<String> only = List.of();
 
@@ -71,14 +82,32 @@ final class PlaygroundStartCommand extends CtlCommand {
         }
         Map<String, String> environment = invocation.environment();
         PlaygroundContext.refuseForeign(location.name(), invocation.contextStore());
-        Playground playground = Playground.create(
-                location.directory(environment), location.name(), AgentProgram.find(environment), count);
+        Path agent = AgentProgram.find(environment);
+        Optional<ProgramFormats> program =
+                PlaygroundSoftware.formatsOf(agent); // if it does not run, its log will say why
+        if (access == InitialAccess.CLOSED) {
+            program.ifPresent(
+                    known -> InitialAccess.requireClosable(known, "leave --access out, or use a newer agent"));
+        }
+        Playground playground = Playground.create(location.directory(environment), location.name(), agent, count);
         try (RemovalWhenInterrupted guard = new RemovalWhenInterrupted(playground, location, environment)) {
             location.register(environment);
             invocation.output().detail("its files are in " + playground.directory());
+            if (program.filter(InitialAccess::knowsTokens).isPresent()) {
+                for (PlaygroundNode node : playground.nodes()) {
+                    playground.filesOf(node).guardNames();
+                }
+            }
+            ClosedPlayground closed = new ClosedPlayground(invocation, playground);
+            if (access == InitialAccess.CLOSED) {
+                closed.prepare();
+            }
             startAndAwait(playground, playground.nodes(), invocation)
                     .awaitAllVoting(playground.nodes().get(0));
-            PlaygroundContext.add(playground, invocation.contextStore());
+            PlaygroundContext.add(playground, invocation);
+            if (access == InitialAccess.CLOSED) {
+                logIn(closed);
+            }
             guard.finished();
             invocation.done("playground '" + playground.name()
                     + "' is running; to use it with any command, add --context " + playground.name());
@@ -86,7 +115,22 @@ final class PlaygroundStartCommand extends CtlCommand {
         return playground;
     }
 
+    private static void logIn(ClosedPlayground closed) throws IOException {
+        try {
+            closed.logIn();
+        } catch (IOException | RuntimeException e) {
+            PlaygroundContext.remove(closed.playground(), closed.invocation().contextStore());
+            throw e;
+        }
+    }
+
     private void startAgain(Playground playground, Invocation invocation) throws IOException {
+        if (access != null && playground.hasTls() != (access == InitialAccess.CLOSED)) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "playground '" + playground.name() + "' already exists and is not " + access,
+                    "raftkvctl playground stop --name " + playground.name() + ", or choose another --name");
+        }
         if (nodes != null && nodes != playground.nodes().size()) {
             throw new CtlException(
                     ExitCode.REFUSED,
@@ -98,7 +142,7 @@ final class PlaygroundStartCommand extends CtlCommand {
                 ? playground.nodes()
                 : only.stream().map(playground::node).toList();
         startAndAwait(playground, wanted, invocation);
-        PlaygroundContext.add(playground, invocation.contextStore());
+        PlaygroundContext.add(playground, invocation);
     }
 
     private static Readiness startAndAwait(Playground playground, List<PlaygroundNode> wanted, Invocation invocation)
@@ -163,19 +207,41 @@ final class PlaygroundStartCommand extends CtlCommand {
     static final class PlaygroundContext {
         private PlaygroundContext() {}
 
-        /** Adds the context, or updates it. */
-        static void add(Playground playground, ContextStore store) {
+        /** Adds the context, or updates it. Its token and its files for TLS stay, and so does the protocol that it speaks. */
+        static void add(Playground playground, Invocation invocation) {
+            ContextFile file = invocation.contextStore().writable();
+            Optional<Context> known = file.context(playground.name());
             List<NodeEntry> nodes = playground.nodes().stream()
                     .map(node -> NodeEntry.local(
-                            node.id(), node.url(), playground.filesOf(node).data()))
+                            node.id(),
+                            url(playground, node, known),
+                            playground.filesOf(node).data()))
                     .toList();
-            List<String> endpoints =
-                    playground.nodes().stream().map(PlaygroundNode::url).toList();
-            Context context = Context.of(playground.name(), endpoints).withNodes(nodes);
-            Optional<Path> token = store.writable().context(playground.name()).flatMap(Context::tokenFile);
-            store.writable()
-                    .with(token.map(context::withTokenFile).orElse(context))
+            Context context = Context.of(
+                            playground.name(),
+                            nodes.stream().map(NodeEntry::http).toList())
+                    .withNodes(nodes);
+            if (playground.hasTls()) {
+                Path ca = new ClosedPlayground(invocation, playground).caFile();
+                context = context.withTls(known.map(Context::tls)
+                        .filter(files -> files.ca().isPresent())
+                        .orElse(new TlsFiles(
+                                Optional.of(ca).filter(Files::exists), Optional.empty(), Optional.empty())));
+            }
+            file.with(known.flatMap(Context::tokenFile)
+                            .map(context::withTokenFile)
+                            .orElse(context))
                     .save();
+        }
+
+        /** A node that is being closed or opened takes both protocols. */
+        private static String url(Playground playground, PlaygroundNode node, Optional<Context> known) {
+            String now = playground.filesOf(node).contextOf(node).endpoints().get(0);
+            return known.flatMap(context -> context.node(node.id()))
+                    .map(NodeEntry::http)
+                    .filter(url ->
+                            url.equals(node.url()) && playground.filesOf(node).takesPlain())
+                    .orElse(now);
         }
 
         /** Takes the context away, if it is this playground's. */

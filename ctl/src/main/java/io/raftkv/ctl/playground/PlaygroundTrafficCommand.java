@@ -61,7 +61,8 @@ final class PlaygroundTrafficCommand extends CtlCommand {
         Playground playground = location.require(invocation.environment());
         Context context = invocation.contextStore().require(playground.name());
         Traffic.Result result;
-        try (Traffic traffic = Traffic.to(context, CALL_MAX)) {
+        Optional<String> token = invocation.givenOptions().token(context, invocation.environment());
+        try (Traffic traffic = Traffic.to(context, token, CALL_MAX)) {
             LeaderKill kill = new LeaderKill(
                     playground,
                     () -> traffic.leader(context, CALL_MAX),
@@ -127,9 +128,9 @@ final class PlaygroundTrafficCommand extends CtlCommand {
         record Result(long acknowledged, Duration longestGap) {}
 
         /** @param callAtMost how long to wait for one agent before the next is asked */
-        static Traffic to(Context context, Duration callAtMost) {
+        static Traffic to(Context context, Optional<String> token, Duration callAtMost) {
             return new Traffic(context.endpoints().stream()
-                    .map(url -> AgentClient.of(context.withEndpoints(List.of(url)), Optional.empty(), callAtMost))
+                    .map(url -> AgentClient.of(context.withEndpoints(List.of(url)), token, callAtMost))
                     .toList());
         }
 

@@ -3,10 +3,16 @@ package io.raftkv.ctl.playground;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.playground.PlaygroundPlan.PlaygroundNode;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.SilentPlaygroundAgents;
+import io.raftkv.released.ReleasedAgent;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -52,6 +58,53 @@ final class PlaygroundIT {
         assertThat(succeed("kv", "list", "-o", "name", "--context", "playground")
                         .outLines())
                 .containsExactly("before", "meanwhile");
+    }
+
+    @Test
+    void shouldBeClosedFromItsFirstStartOnAndStaySoWhenANodeStartsAgain() {
+        succeed("playground", "start", "--nodes", "2", "--access", "closed");
+        assertThat(succeed("whoami").out()).contains("admin");
+        assertThat(succeed("tls", "show").out()).contains("both");
+
+        succeed("playground", "kill", "node2");
+        assertThat(succeed("playground", "start").out()).contains("https://").doesNotContain("http://");
+
+        assertThat(succeed("playground", "traffic", "--duration", "500ms").outLines())
+                .isNotEmpty();
+        assertThat(ctl("playground", "start", "--access", "open").code()).isEqualTo(ExitCode.REFUSED);
+    }
+
+    @Test
+    void shouldAnswerOnlyToItsOwnNamesAndStillTakeAnAgentThatDoesNotKnowThatSetting() throws Exception {
+        succeed("playground", "start", "--nodes", "1");
+        Playground playground = Playground.find(home.resolve(".local/state/raftkvctl/playgrounds/playground"))
+                .orElseThrow();
+        PlaygroundNode node = playground.node("node1");
+        try (Socket page = new Socket(InetAddress.getLoopbackAddress(), node.httpPort())) {
+            page.getOutputStream()
+                    .write("GET /keys HTTP/1.1\r\nHost: page.example\r\nConnection: close\r\n\r\n"
+                            .getBytes(StandardCharsets.US_ASCII));
+            assertThat(page.getInputStream()).asString(StandardCharsets.UTF_8).startsWith("HTTP/1.1 403");
+        }
+        PlaygroundSoftware software = new PlaygroundSoftware(playground, node);
+        String old = ReleasedAgent.program().toString();
+
+        assertThat(software.examine(old).problems()).isEmpty();
+        software.install(old, Duration.ZERO);
+
+        assertThat(software.validate(playground.filesOf(node).config().toString()))
+                .isEmpty();
+    }
+
+    @Test
+    void shouldRefuseToCloseAnAgentThatIsTooOld() {
+        CtlRun run = CtlRun.with(home)
+                .environment("RAFTKV_AGENT", ReleasedAgent.program().toString())
+                .run("playground", "start", "--access", "closed");
+
+        assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run.err()).contains("1.0.0 is too old");
+        assertThat(home.resolve(".local/state/raftkvctl/playgrounds")).doesNotExist();
     }
 
     @Test
