@@ -1,19 +1,25 @@
 # Clusters of etcd and of raftkv-agent on loopback, in one temporary directory that is removed at the end. Sourced by the
 # scripts beside it, which set $here. Members are called etcd1, agent1 and so on; $pids holds their processes.
+# After "use closed" all functions mean a second pair of clusters, closed-etcd1 and closed-agent1 and so on, with TLS for
+# clients and members, and with tokens.
 # shellcheck shell=bash
 agent=$here/../../agent/target/dist/bin/raftkv-agent
+ctl=$here/../../ctl/target/dist/bin/raftkvctl
 
-require() { # COMMAND PACKAGE
-    command -v "$1" >/dev/null && return
-    echo "installing $2" >&2
-    DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "$2" >/dev/null
+install_package() { # PACKAGE
+    echo "installing $1" >&2
+    DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "$1" >/dev/null
 }
+require() { command -v "$1" >/dev/null || install_package "$2"; } # COMMAND PACKAGE
 require etcd etcd-server
 require curl curl
 require jq jq
+require cc gcc
+echo '#include <openssl/ssl.h>' | cc -E - >/dev/null 2>&1 || install_package libssl-dev
 [ -x "$agent" ] || { echo "no $agent: build it first with mvn -DskipTests package" >&2; exit 1; }
 
 work=$(mktemp -d)
+export XDG_CONFIG_HOME=$work/config XDG_STATE_HOME=$work/state RAFTKV_CONFIG_DIR=$work/config # of raftkvctl
 declare -A pids
 stop_all() {
     for name in "${!pids[@]}"; do kill "${pids[$name]}" 2>/dev/null || true; done
@@ -32,30 +38,56 @@ await() { # WHAT COMMAND...: until the command succeeds, for at most a minute
     done
 }
 
-etcd_port() { echo $((23790 + 10 * $1)); }
-http_port() { echo $((18080 + $1)); }
-raft_port() { echo $((17000 + $1)); }
+ca=$work/ca/bench/ca.pem
 
-start_etcd() { # NODE COUNT
-    local peers='' node
-    for ((node = 1; node <= $2; node++)); do
-        peers+="${peers:+,}m$node=http://127.0.0.1:$(($(etcd_port "$node") + 1))"
-    done
-    local client peer
-    client=http://127.0.0.1:$(etcd_port "$1")
-    peer=http://127.0.0.1:$(($(etcd_port "$1") + 1))
-    etcd --name "m$1" --data-dir "$work/etcd$1" --listen-client-urls "$client" --advertise-client-urls "$client" \
-        --listen-peer-urls "$peer" --initial-advertise-peer-urls "$peer" --initial-cluster "$peers" \
-        --logger zap --log-level error >>"$work/etcd$1.log" 2>&1 &
-    pids[etcd$1]=$!
+use() { # open|closed
+    if [ "$1" = closed ]; then side=closed- scheme=https port_offset=100; else side='' scheme=http port_offset=0; fi
+}
+use open
+
+etcd_port() { echo $((23790 + port_offset + 10 * $1)); }
+http_port() { echo $((18080 + port_offset + $1)); }
+raft_port() { echo $((17000 + port_offset + $1)); }
+etcd_url() { echo "$scheme://127.0.0.1:$(etcd_port "$1")"; }
+peer_url() { echo "$scheme://127.0.0.1:$(($(etcd_port "$1") + 1))"; }
+agent_url() { echo "$scheme://127.0.0.1:$(http_port "$1")"; }
+
+ask() { curl -sf ${side:+--cacert "$ca"} "$@"; }
+
+operate() { "$ctl" --config "$work/contexts.yaml" --context bench --quiet "$@" >/dev/null; }
+
+# What closed clusters need before they start. Both systems get the same certificates.
+make_credentials() { # COUNT
+    local node nodes=()
+    [ -x "$ctl" ] || { echo "no $ctl: build it first with mvn -DskipTests package" >&2; exit 1; }
+    for ((node = 1; node <= $1; node++)); do nodes+=(--node "id=node$node,http=$(use closed && agent_url "$node")"); done
+    operate context add bench "${nodes[@]}"
+    operate tls init
+    for ((node = 1; node <= $1; node++)); do operate tls add "node$node" --out "$work/node$node.pem"; done
+    head -c 48 /dev/urandom | base64 >"$work/secret"
+    echo 'auth: {enabled: true}' >"$work/closed.yaml"
+    RAFTKV_JWT_SECRET_FILE=$work/secret "$agent" token operator --role admin --config "$work/closed.yaml" >"$work/admin.token"
 }
 
-etcd_healthy() { curl -sf -m 1 "http://127.0.0.1:$(etcd_port "$1")/health" | grep -q '"true"'; }
+administer() { operate --ca "$ca" --token-file "$work/admin.token" "$@"; }
+
+start_etcd() { # NODE COUNT
+    local peers='' node name=${side}etcd$1 own=$work/node$1.pem tls=()
+    for ((node = 1; node <= $2; node++)); do peers+="${peers:+,}m$node=$(peer_url "$node")"; done
+    [ -z "$side" ] || tls=(--cert-file "$own" --key-file "$own" --peer-cert-file "$own" --peer-key-file "$own"
+        --peer-trusted-ca-file "$ca" --peer-client-cert-auth)
+    etcd --name "m$1" --data-dir "$work/$name" --listen-client-urls "$(etcd_url "$1")" --advertise-client-urls "$(etcd_url "$1")" \
+        --listen-peer-urls "$(peer_url "$1")" --initial-advertise-peer-urls "$(peer_url "$1")" --initial-cluster "$peers" \
+        --logger zap --log-level error "${tls[@]}" >>"$work/$name.log" 2>&1 &
+    pids[$name]=$!
+}
+
+etcd_healthy() { ask -m 1 "$(etcd_url "$1")/health" | grep -q '"true"'; }
 
 etcd_leader() { # COUNT
     local node
     for ((node = 1; node <= $1; node++)); do
-        curl -s -m 1 -X POST -d '{}' "http://127.0.0.1:$(etcd_port "$node")/v3/maintenance/status" |
+        ask -m 1 -d '{}' "$(etcd_url "$node")/v3/maintenance/status" |
             jq -e '.leader == .header.member_id' >/dev/null && echo "$node" && return
     done
     return 1
@@ -64,41 +96,88 @@ etcd_leader() { # COUNT
 start_etcd_cluster() { # COUNT
     local node
     for ((node = 1; node <= $1; node++)); do start_etcd "$node" "$1"; done
-    for ((node = 1; node <= $1; node++)); do await "etcd $node" etcd_healthy "$node"; done
-    await "a leader of etcd" etcd_leader "$1"
+    for ((node = 1; node <= $1; node++)); do await "${side}etcd $node" etcd_healthy "$node"; done
+    await "a leader of ${side}etcd" etcd_leader "$1"
+}
+
+# etcd 3.4 reads slower after a burst of writes, until it is restarted: to its advantage.
+restart_etcd_cluster() { # COUNT
+    local node
+    for ((node = 1; node <= $1; node++)); do kill "${pids[${side}etcd$node]}"; wait "${pids[${side}etcd$node]}" || true; done
+    start_etcd_cluster "$1"
+}
+
+# Switches authentication on, and gets the token of a user who may write the keys of kv-load: from "k" up to "l".
+make_etcd_token() {
+    local path body
+    while read -r path body; do
+        ask -m 10 -o "$work/answer" -d "$body" "$(etcd_url 1)/v3/auth/$path" || { echo "etcd refused auth/$path" >&2; exit 1; }
+    done <<'END'
+user/add {"name":"root","password":"root"}
+user/grant {"user":"root","role":"root"}
+role/add {"name":"load"}
+role/grant {"name":"load","perm":{"permType":"READWRITE","key":"aw==","range_end":"bA=="}}
+user/add {"name":"load","password":"load"}
+user/grant {"user":"load","role":"load"}
+enable {}
+authenticate {"name":"load","password":"load"}
+END
+    jq -r .token "$work/answer" >"$work/etcd.token"
 }
 
 start_agent() { # NODE COUNT
-    local join='' bootstrap=false
-    if [ "$1" = 1 ]; then bootstrap=true; else join=http://127.0.0.1:$(http_port 1); fi
-    RAFTKV_SERVER__HTTP_ADDR=127.0.0.1:$(http_port "$1") RAFTKV_STORAGE__DATA_DIR=$work/agent$1 \
+    local join='' bootstrap=false name=${side}agent$1 section closing=() options=()
+    if [ "$1" = 1 ]; then bootstrap=true; else join=$(agent_url 1); fi
+    if [ -n "$side" ]; then
+        options=(--config "$work/closed.yaml")
+        closing=("RAFTKV_JWT_SECRET_FILE=$work/secret" RAFTKV_RAFT__TLS__PEER_NAME=member.raftkv)
+        for section in RAFTKV_TLS RAFTKV_RAFT__TLS; do
+            closing+=("${section}__ENABLED=true" "${section}__CA=$ca" "${section}__"{CERTIFICATE,KEY}"=$work/node$1.pem")
+        done
+    fi
+    RAFTKV_SERVER__HTTP_ADDR=127.0.0.1:$(http_port "$1") RAFTKV_STORAGE__DATA_DIR=$work/$name \
         RAFTKV_RAFT__ENABLED=$([ "$2" -gt 1 ] && echo true || echo false) RAFTKV_RAFT__NODE_ID=node$1 \
         RAFTKV_RAFT__RAFT_ADDR=127.0.0.1:$(raft_port "$1") RAFTKV_RAFT__ADVERTISE_ADDR=127.0.0.1:$(raft_port "$1") \
         RAFTKV_RAFT__BOOTSTRAP=$bootstrap RAFTKV_RAFT__JOIN_ADDR=$join RAFTKV_LIMITS__MEMORY=1GiB \
-        RAFTKV_STORAGE__RESERVE=64MiB "$agent" >>"$work/agent$1.log" 2>&1 &
-    pids[agent$1]=$!
+        RAFTKV_STORAGE__RESERVE=64MiB env "${closing[@]}" "$agent" "${options[@]}" >>"$work/$name.log" 2>&1 &
+    pids[$name]=$!
 }
 
-agent_healthy() { curl -sf -m 2 "http://127.0.0.1:$(http_port "$1")/health"; }
+agent_healthy() { ask -m 2 "$(agent_url "$1")/health"; }
 
 agents_voting() { # COUNT
-    [ "$(curl -sf -m 2 "http://127.0.0.1:$(http_port 1)/cluster/nodes" | jq '[.nodes[] | select(.suffrage == "Voter")] | length')" = "$1" ]
+    [ "$(ask -m 2 "$(agent_url 1)/cluster/nodes" | jq '[.nodes[] | select(.suffrage == "Voter")] | length')" = "$1" ]
 }
 
 agent_leader() { # COUNT
     local node
     for ((node = 1; node <= $1; node++)); do
-        curl -sf -m 2 "http://127.0.0.1:$(http_port "$node")/cluster/leader" | jq -e '.state == "Leader"' >/dev/null &&
-            echo "$node" && return
+        ask -m 2 "$(agent_url "$node")/cluster/leader" | jq -e '.state == "Leader"' >/dev/null && echo "$node" && return
     done
     return 1
 }
 
+# A closed cluster gets a token that may write the keys of kv-load.
 start_agent_cluster() { # COUNT
     local node
     start_agent 1 "$1"
-    await "agent 1" agent_leader 1
+    await "${side}agent 1" agent_leader 1
     for ((node = 2; node <= $1; node++)); do start_agent "$node" "$1"; done
     await "$1 voters" agents_voting "$1"
-    for ((node = 1; node <= $1; node++)); do await "agent $node" agent_healthy "$node"; done
+    for ((node = 1; node <= $1; node++)); do await "${side}agent $node" agent_healthy "$node"; done
+    [ -z "$side" ] || administer token create load --write k --out "$work/agent.token"
 }
+
+load_member() { # TARGET NODE OPTIONS...: kv-load with what that cluster asks for, charging all its members; one line of JSON
+    local target=$1 system=etcd port name options=()
+    if [ "$target" = http ]; then system=agent port=$(http_port "$2"); else port=$(etcd_port "$2"); fi
+    shift 2
+    for name in "${!pids[@]}"; do
+        case $name in "$side$system"*) options+=(--pid "${pids[$name]}") ;; esac
+    done
+    [ -z "$side" ] || options+=(--ca "$ca")
+    [ -z "$side" ] || [ ! -e "$work/$system.token" ] || options+=(--token-file "$work/$system.token")
+    "$here/kv-load" --target "$target" --port "$port" "${options[@]}" "$@"
+}
+
+print_load_average() { awk '{ printf "load average at the end: %s on %d processors\n", $1, n }' n="$(nproc)" /proc/loadavg; }

@@ -38,6 +38,7 @@ static void watch(struct connection *connection, bool writing) {
 // Every request that is outstanding counts as one error, or the attempt to connect does.
 void connection_fail(struct connection *connection, const char *why) {
     note_error(why, strlen(why));
+    tls_end(connection);
     if (connection->socket >= 0) {
         close(connection->socket);
     }
@@ -76,7 +77,10 @@ static void dial(struct connection *connection) {
 static void flush(struct connection *connection) {
     struct buffer *out = &connection->out;
     while (out->sent < out->length) {
-        ssize_t written = send(connection->socket, out->bytes + out->sent, out->length - out->sent, MSG_NOSIGNAL);
+        const char *rest = out->bytes + out->sent;
+        size_t length = out->length - out->sent;
+        ssize_t written =
+            connection->tls ? tls_send(connection, rest, length) : send(connection->socket, rest, length, MSG_NOSIGNAL);
         if (written < 0 && errno == EAGAIN) {
             watch(connection, true);
             return;
@@ -91,14 +95,7 @@ static void flush(struct connection *connection) {
     watch(connection, false);
 }
 
-static void connected(struct connection *connection) {
-    int error = 0;
-    socklen_t length = sizeof error;
-    getsockopt(connection->socket, SOL_SOCKET, SO_ERROR, &error, &length);
-    if (error) {
-        connection_fail(connection, strerror(error));
-        return;
-    }
+static void opened(struct connection *connection) {
     connection->state = OPEN;
     if (settings.target == TARGET_ETCD_GRPC) {
         grpc_greet(connection);
@@ -109,21 +106,58 @@ static void connected(struct connection *connection) {
     flush(connection);
 }
 
-static void readable(struct connection *connection) {
+// What a client sends in a handshake fits into the buffer of a new socket, so it only ever waits to read.
+static void shake_hands(struct connection *connection) {
+    if (tls_shake_hands(connection)) {
+        opened(connection);
+    } else if (errno != EAGAIN) {
+        connection_fail(connection, strerror(errno));
+    }
+}
+
+static void connected(struct connection *connection) {
+    int error = 0;
+    socklen_t length = sizeof error;
+    getsockopt(connection->socket, SOL_SOCKET, SO_ERROR, &error, &length);
+    if (error) {
+        connection_fail(connection, strerror(error));
+    } else if (settings.ca_file) {
+        connection->state = SHAKING_HANDS;
+        watch(connection, false);
+        tls_begin(connection);
+        shake_hands(connection);
+    } else {
+        opened(connection);
+    }
+}
+
+// False if nothing came.
+static bool receive(struct connection *connection) {
     struct buffer *in = &connection->in;
     if (in->capacity - in->length < READ_BYTES) {
         in->capacity = in->capacity * 2 + 2 * READ_BYTES;
         in->bytes = realloc(in->bytes, in->capacity);
     }
-    ssize_t received = recv(connection->socket, in->bytes + in->length, in->capacity - in->length, 0);
+    char *end = in->bytes + in->length;
+    size_t room = in->capacity - in->length;
+    ssize_t received = connection->tls ? tls_receive(connection, end, room) : recv(connection->socket, end, room, 0);
     if (received < 0 && errno == EAGAIN) {
-        return;
+        return false;
     }
     if (received <= 0) {
         connection_fail(connection, received == 0 ? "connection closed by the server" : strerror(errno));
-        return;
+        return false;
     }
     in->length += (size_t)received;
+    return true;
+}
+
+static void readable(struct connection *connection) {
+    if (!receive(connection)) {
+        return;
+    }
+    while (tls_has_more(connection) && receive(connection)) {
+    }
     bool sane = settings.target == TARGET_ETCD_GRPC ? grpc_receive(connection) : http_receive(connection);
     if (!sane) {
         connection_fail(connection, "an answer that is none");
@@ -135,6 +169,10 @@ static void readable(struct connection *connection) {
 static void event(struct connection *connection, uint32_t events) {
     if (connection->state == CONNECTING && (events & (EPOLLOUT | EPOLLERR | EPOLLHUP))) {
         connected(connection);
+        return;
+    }
+    if (connection->state == SHAKING_HANDS) {
+        shake_hands(connection);
         return;
     }
     if (connection->state == OPEN && (events & EPOLLOUT)) {

@@ -12,7 +12,8 @@ enum { FRAME_HEAD_BYTES = 9, STREAM_SLOTS = 4096, STATIC_TABLE_ENTRIES = 61, INI
 enum { GRPC_HEAD_BYTES = 5 };
 static const uint32_t RECEIVE_UPDATE_BYTES = 1u << 28;
 
-enum { HEADER_PATH_PUT, HEADER_PATH_RANGE, HEADER_PATH_TXN, HEADER_AUTHORITY, HEADER_CONTENT_TYPE, HEADER_TE, HEADER_COUNT };
+enum { HEADER_PATH_PUT, HEADER_PATH_RANGE, HEADER_PATH_TXN, HEADER_AUTHORITY, HEADER_CONTENT_TYPE, HEADER_TE,
+       HEADER_TOKEN, HEADER_COUNT };
 
 struct grpc_state {
     uint32_t next_stream;
@@ -123,10 +124,10 @@ void grpc_send(struct client *client) {
         return;
     }
     grpc->send_window -= (int64_t)body_length;
-    uint8_t head[256];
+    uint8_t head[256 + TOKEN_BYTES_MAX];
     size_t length = 0;
     head[length++] = 0x83; // :method POST
-    head[length++] = 0x86; // :scheme http
+    head[length++] = settings.ca_file ? 0x87 : 0x86; // :scheme https or http
     if (sends_batches()) {
         length += header(grpc, head + length, HEADER_PATH_TXN, 4, "", "/etcdserverpb.KV/Txn");
     } else if (client->is_put) {
@@ -137,6 +138,9 @@ void grpc_send(struct client *client) {
     length += header(grpc, head + length, HEADER_AUTHORITY, 1, "", settings.host);
     length += header(grpc, head + length, HEADER_CONTENT_TYPE, 31, "", "application/grpc");
     length += header(grpc, head + length, HEADER_TE, 0, "te", "trailers");
+    if (settings.token[0]) {
+        length += header(grpc, head + length, HEADER_TOKEN, 0, "token", settings.token);
+    }
     while (*slot(grpc, grpc->next_stream)) {
         grpc->next_stream += 2;
     }

@@ -16,12 +16,13 @@ struct template {
     size_t key_offset;
 };
 static struct template templates[KIND_COUNT];
+static char common_headers[REQUEST_BYTES / 4]; // of every request
 
 static void prepare_plain(struct template *template, bool is_put) {
     int length = snprintf(template->bytes, REQUEST_BYTES, "%s %s", is_put ? "PUT" : "GET", settings.path_prefix);
     template->key_offset = (size_t)length;
-    length += snprintf(template->bytes + length, (size_t)(REQUEST_BYTES - length), "........ HTTP/1.1\r\nHost: %s\r\n",
-                       settings.host);
+    length += snprintf(template->bytes + length, (size_t)(REQUEST_BYTES - length), "........ HTTP/1.1\r\n%s",
+                       common_headers);
     if (is_put) {
         length += snprintf(template->bytes + length, (size_t)(REQUEST_BYTES - length),
                            "Content-Type: application/octet-stream\r\nContent-Length: %d\r\n", settings.value_bytes);
@@ -35,14 +36,19 @@ static void prepare_json(struct template *template, bool is_put) {
     size_t value_length = is_put ? base64_length((size_t)settings.value_bytes) + strlen("\"}") : 0;
     int length = snprintf(
         template->bytes, REQUEST_BYTES,
-        "POST /v3/kv/%s HTTP/1.1\r\nHost: %s\r\nContent-Type: application/json\r\nContent-Length: %zu\r\n\r\n",
-        is_put ? "put" : "range", settings.host, strlen(body) + value_length);
+        "POST /v3/kv/%s HTTP/1.1\r\n%sContent-Type: application/json\r\nContent-Length: %zu\r\n\r\n",
+        is_put ? "put" : "range", common_headers, strlen(body) + value_length);
     template->key_offset = (size_t)length + strlen("{\"key\":\"");
     length += snprintf(template->bytes + length, (size_t)(REQUEST_BYTES - length), "%s", body);
     template->length = (size_t)length;
 }
 
 void http_prepare(void) {
+    int length = snprintf(common_headers, sizeof common_headers, "Host: %s\r\n", settings.host);
+    if (settings.token[0]) {
+        snprintf(common_headers + length, sizeof common_headers - (size_t)length, "Authorization: %s%s\r\n",
+                 settings.target == TARGET_HTTP ? "Bearer " : "", settings.token);
+    }
     for (int kind = 0; kind < KIND_COUNT; kind++) {
         if (settings.target == TARGET_HTTP) {
             prepare_plain(&templates[kind], kind == KIND_PUT);
@@ -59,8 +65,8 @@ static void send_batch(struct client *client) {
     char head[REQUEST_BYTES];
     const char *path = settings.target == TARGET_HTTP ? "/batch" : "/v3/kv/txn";
     int length = snprintf(head, sizeof head,
-                          "POST %s HTTP/1.1\r\nHost: %s\r\nContent-Type: application/json\r\nContent-Length: %zu\r\n\r\n",
-                          path, settings.host, body_length);
+                          "POST %s HTTP/1.1\r\n%sContent-Type: application/json\r\nContent-Length: %zu\r\n\r\n",
+                          path, common_headers, body_length);
     buffer_put(out, head, (size_t)length);
     buffer_put(out, body, body_length);
 }

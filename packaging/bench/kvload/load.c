@@ -143,6 +143,7 @@ bool load_is_over(void) {
 
 static void report(void) {
     double seconds = (double)(now_nanos() - phase_started_nanos) / 1e9;
+    statistics_end_gap(now_nanos());
     struct account after = account_take();
     double operations = (double)(statistics.operations ? statistics.operations : 1);
     double server = after.server_seconds - account_before.server_seconds;
@@ -162,6 +163,7 @@ static void usage(void) {
     fprintf(stderr, "usage: kv-load --target http|etcd-json|etcd-grpc --port PORT --operation put|get|mixed|batch|fill\n"
                     "  --clients N (1)  --seconds S (5)  --warmup S (2)  --keys N (100000)  --value BYTES (256)\n"
                     "  --read-percent N (90, of mixed)  --prefix PATH (/keys/)  --pid PID (server to charge, repeatable)\n"
+                    "  --ca FILE (speak TLS, and trust this CA)  --token-file FILE (send this token with each request)\n"
                     "batch is 10 puts in one atomic request, and one operation; fill writes each key once, in batches. One line of JSON on stdout; exit 1 when nothing succeeded.\n");
     exit(2);
 }
@@ -176,11 +178,24 @@ static int index_of(const char *word, const char *const *words, int count) {
     return -1;
 }
 
+static void read_token(const char *path) {
+    FILE *file = fopen(path, "r");
+    bool read = file && fgets(settings.token, sizeof settings.token, file);
+    size_t length = strcspn(settings.token, "\r\n");
+    if (!read || length == 0 || length > TOKEN_BYTES_MAX) {
+        fprintf(stderr, "kv-load: no token of at most %d characters in %s\n", TOKEN_BYTES_MAX, path);
+        exit(2);
+    }
+    settings.token[length] = 0;
+    fclose(file);
+}
+
 static void parse(int count, char **arguments) {
     static const struct option OPTIONS[] = {
         {"target", 1, 0, 't'},  {"port", 1, 0, 'p'},   {"operation", 1, 0, 'o'}, {"clients", 1, 0, 'c'},
         {"seconds", 1, 0, 's'}, {"warmup", 1, 0, 'w'}, {"keys", 1, 0, 'k'},      {"value", 1, 0, 'v'},
-        {"prefix", 1, 0, 'x'},  {"pid", 1, 0, 'i'},    {"read-percent", 1, 0, 'r'}, {0}};
+        {"prefix", 1, 0, 'x'},  {"pid", 1, 0, 'i'},    {"read-percent", 1, 0, 'r'},
+        {"ca", 1, 0, 'a'},      {"token-file", 1, 0, 'f'}, {0}};
     for (int option; (option = getopt_long(count, arguments, "", OPTIONS, NULL)) != -1;) {
         switch (option) {
             case 't': settings.target = (enum target)index_of(optarg, TARGETS, 3); break;
@@ -194,6 +209,8 @@ static void parse(int count, char **arguments) {
             case 'x': settings.path_prefix = optarg; break;
             case 'i': account_add_process(atoi(optarg)); break;
             case 'r': settings.read_percent = atoi(optarg); break;
+            case 'a': settings.ca_file = optarg; break;
+            case 'f': read_token(optarg); break;
             default: usage();
         }
     }
@@ -214,6 +231,9 @@ int main(int count, char **arguments) {
         material[i] = (char)('a' + next_random(&seed) % 26);
     }
     http_prepare();
+    if (settings.ca_file) {
+        tls_prepare();
+    }
 
     int per_connection = settings.clients_per_connection;
     int connection_count = (settings.clients + per_connection - 1) / per_connection;

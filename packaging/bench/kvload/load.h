@@ -3,17 +3,21 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <sys/types.h>
 
 enum target { TARGET_HTTP, TARGET_ETCD_JSON, TARGET_ETCD_GRPC };
 enum operation { OPERATION_PUT, OPERATION_GET, OPERATION_MIXED, OPERATION_BATCH, OPERATION_FILL };
 
 enum { KEY_BYTES = 8, MATERIAL_BYTES = 1 << 18, READ_BYTES = 64 << 10, BATCH_PUTS = 10 };
+enum { TOKEN_BYTES_MAX = 126 }; // HPACK says a length up to this in one byte
 
 struct settings {
     enum target target;
     enum operation operation;
     char host[64]; // host:port, as the Host header has it
     int port;
+    const char *ca_file; // NULL without TLS
+    char token[TOKEN_BYTES_MAX + 2]; // empty without one
     const char *path_prefix;
     int clients;
     int clients_per_connection;
@@ -47,7 +51,7 @@ struct client {
     uint64_t seed;
 };
 
-enum connection_state { CLOSED, CONNECTING, OPEN };
+enum connection_state { CLOSED, CONNECTING, SHAKING_HANDS, OPEN };
 
 struct connection {
     enum connection_state state;
@@ -59,12 +63,22 @@ struct connection {
     struct client *clients;
     int client_count;
     struct grpc_state *grpc; // NULL unless the target is gRPC
+    struct ssl_st *tls; // NULL without TLS
 };
 
 // connection.c
 void connections_run(struct connection *connections, int count);
 void connection_fail(struct connection *connection, const char *why);
 void buffer_put(struct buffer *buffer, const void *bytes, size_t length);
+
+// tls.c: failures are told as send and recv tell them, with EAGAIN for "not yet"
+void tls_prepare(void);
+void tls_begin(struct connection *connection);
+void tls_end(struct connection *connection);
+bool tls_shake_hands(struct connection *connection);
+ssize_t tls_send(struct connection *connection, const void *bytes, size_t length);
+ssize_t tls_receive(struct connection *connection, void *bytes, size_t length);
+bool tls_has_more(const struct connection *connection); // than epoll knows of
 
 // batch.c: the body of an atomic request of BATCH_PUTS puts, to the client's key and those after it
 size_t batch_body(struct client *client, char *target);
@@ -105,6 +119,7 @@ struct statistics {
 };
 extern struct statistics statistics;
 void statistics_add(uint64_t started_nanos, uint64_t finished_nanos);
+void statistics_end_gap(uint64_t nanos);
 double statistics_quantile_micros(double quantile);
 
 // account.c: what the operating system charges

@@ -30,11 +30,15 @@ void statistics_add(uint64_t started_nanos, uint64_t finished_nanos) {
     if (nanos > statistics.longest_nanos) {
         statistics.longest_nanos = nanos;
     }
-    uint64_t gap = finished_nanos - last_finished_nanos;
+    statistics_end_gap(finished_nanos);
+}
+
+void statistics_end_gap(uint64_t nanos) {
+    uint64_t gap = nanos - last_finished_nanos;
     if (last_finished_nanos && gap > statistics.longest_gap_nanos) {
         statistics.longest_gap_nanos = gap;
     }
-    last_finished_nanos = finished_nanos;
+    last_finished_nanos = nanos;
 }
 
 double statistics_quantile_micros(double quantile) {
