@@ -49,7 +49,7 @@ public final class Tokens {
         return "{\"sub\":\"ann\",\"role\":\"" + role + "\",\"exp\":" + expires + "}";
     }
 
-    static String signed(String header, String claims, String secret) {
+    public static String signed(String header, String claims, String secret) {
         return signed(header, claims, secret, "HmacSHA256");
     }
 
@@ -63,7 +63,7 @@ public final class Tokens {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
-    private static byte[] mac(String content, String secret, String algorithm) {
+    public static byte[] mac(String content, String secret, String algorithm) {
         try {
             Mac mac = Mac.getInstance(algorithm);
             mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), algorithm));

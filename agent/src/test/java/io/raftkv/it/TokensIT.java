@@ -1,30 +1,26 @@
 package io.raftkv.it;
 
+import static io.raftkv.it.cluster.TokenAdministrator.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.raftkv.api.TokenSecret;
+import io.raftkv.api.Role;
+import io.raftkv.api.TokenApi.Grant;
 import io.raftkv.auth.Tokens;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.FreePorts;
-import io.raftkv.it.cluster.Http;
-import io.raftkv.it.cluster.HttpAnswer;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
+import io.raftkv.it.cluster.TokenAdministrator;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -35,7 +31,7 @@ final class TokensIT {
     private static final long IN_AN_HOUR = Instant.now().getEpochSecond() + 3600;
     private static final String ADMIN = Tokens.until("admin", IN_AN_HOUR);
     private static final TestCluster CLUSTER = new TestCluster();
-    private static final List<String> SECRETS = new ArrayList<>(List.of(ADMIN, Tokens.SECRET));
+    private static final TokenAdministrator TOKENS = new TokenAdministrator(CLUSTER, ADMIN);
 
     @BeforeAll
     static void start() throws IOException {
@@ -45,64 +41,12 @@ final class TokensIT {
     }
 
     @AfterAll
-    static void findNoSecretInAnyFile() throws IOException {
-        try (Stream<Path> files = Files.walk(CLUSTER.home())) {
-            CLUSTER.alive().forEach(TestNode::terminate);
-            for (Path file : files.filter(Files::isRegularFile)
-                    .filter(each -> !each.toString().endsWith(".spare"))
-                    .toList()) {
-                String content = Files.readString(file, StandardCharsets.ISO_8859_1);
-                assertThat(SECRETS).as("in %s", file).noneMatch(content::contains);
-            }
-        } finally {
-            CLUSTER.close(false);
-        }
+    static void stop() {
+        CLUSTER.close(false);
     }
 
-    private static HttpAnswer send(TestNode node, String token, String request, String body) throws IOException {
-        String[] words = request.split(" ");
-        byte[] bytes = body == null ? null : body.getBytes(StandardCharsets.UTF_8);
-        return Http.send(words[0], node.url(words[1]), bytes, "Authorization", "Bearer " + token);
-    }
-
-    /** Through a follower, and returns when all nodes that run have applied it. */
-    private static void change(String request, String body) {
-        long revision = Await.until(request, SOON, () -> {
-            HttpAnswer answer = send(CLUSTER.awaitFollower(), ADMIN, request, body);
-            assertThat(answer.status()).as(answer.text()).isIn(200, 503, 504);
-            return answer.status() == 200
-                    ? (Long) answer.json().path("revision").asLong()
-                    : null;
-        });
-        for (TestNode node : CLUSTER.alive()) {
-            Await.that(
-                    node.id() + " has applied it",
-                    SOON,
-                    () -> send(node, ADMIN, "GET /admin/tokens", null)
-                                    .json()
-                                    .path("revision")
-                                    .asLong()
-                            >= revision);
-        }
-    }
-
-    private static String secret() {
-        SECRETS.add(TokenSecret.random());
-        return SECRETS.get(SECRETS.size() - 1);
-    }
-
-    private static String create(String name, String more) {
-        String secret = secret();
-        change("POST /admin/tokens", """
-                {"name":"%s","sha256":"%s","grants":[{"role":"write","prefix":"app/"}]%s}""".formatted(name, TokenSecret.hash(secret), more));
-        return secret;
-    }
-
-    private static String rotate(String name, long overlapMillis) {
-        String secret = secret();
-        change("PUT /admin/tokens", """
-                {"name":"%s","sha256":"%s","overlap_ms":%d}""".formatted(name, TokenSecret.hash(secret), overlapMillis));
-        return secret;
+    private static String create(String name) {
+        return TOKENS.create(name, new Grant(Role.WRITE, "app/"));
     }
 
     /** What all nodes answer to a write, a read and a stale read. */
@@ -122,10 +66,10 @@ final class TokensIT {
 
     @Test
     void shouldTakeATokenOnEveryNodeUntilItIsRotatedOutOrRevoked() throws IOException {
-        String first = create("app", "");
+        String first = create("app");
         assertThat(statuses(first)).containsExactly(200);
 
-        String second = rotate("app", 3_600_000);
+        String second = TOKENS.rotate("app", 3_600_000);
         assertThat(statuses(first)).containsExactly(200);
         assertThat(send(CLUSTER.awaitLeader(), first, "GET /whoami", null)
                         .json()
@@ -133,37 +77,16 @@ final class TokensIT {
                         .asBoolean())
                 .isTrue();
 
-        String third = rotate("app", 3_600_000);
+        String third = TOKENS.rotate("app", 3_600_000);
         assertThat(statuses(first)).as("a third ends the oldest").containsExactly(401);
         assertThat(statuses(second)).containsExactly(200);
 
-        String fourth = rotate("app", 0);
+        String fourth = TOKENS.rotate("app", 0);
         assertThat(statuses(third)).containsExactly(401);
         assertThat(statuses(fourth)).containsExactly(200);
 
-        change("DELETE /admin/tokens?name=app", null);
+        TOKENS.change("DELETE /admin/tokens?name=app", null);
         assertThat(statuses(fourth)).containsExactly(401);
-        Set<String> words = new HashSet<>();
-        for (String token :
-                List.of(fourth, first, TokenSecret.random(), fourth.substring(0, 20), ADMIN + "x", "guess")) {
-            words.add(send(CLUSTER.awaitLeader(), token, "GET /whoami", null)
-                    .json()
-                    .path("error")
-                    .asText());
-        }
-        assertThat(words).as("revoked, unknown and wrong").hasSize(1);
-    }
-
-    @Test
-    void shouldEndATokenWhenItExpires() {
-        String brief = create("brief", ",\"expires_ms\":" + (System.currentTimeMillis() + 15_000));
-
-        Await.that(
-                "its end",
-                SOON,
-                () -> send(CLUSTER.awaitLeader(), brief, "GET /whoami", null)
-                        .text()
-                        .contains("expired"));
     }
 
     @Test
@@ -173,7 +96,7 @@ final class TokensIT {
                 List.of(Tokens.ofOwner("bob", "", IN_AN_HOUR), Tokens.ofOwner("bob", ",\"iat\":" + now, IN_AN_HOUR));
         assertThat(statuses(before.get(0))).containsExactly(200);
 
-        change("DELETE /admin/tokens?name=bob&jwt=true", null);
+        TOKENS.change("DELETE /admin/tokens?name=bob&jwt=true", null);
 
         for (String jwt : before) {
             assertThat(statuses(jwt)).containsExactly(401);
@@ -184,14 +107,14 @@ final class TokensIT {
 
     @Test
     void shouldNeverShowAKeyToATokenThatWasRevokedWhileANodeWasAway() throws IOException {
-        String kept = create("kept", "");
-        String revoked = create("revoked", "");
+        String kept = create("kept");
+        String revoked = create("revoked");
         assertThat(statuses(revoked)).containsExactly(200);
         TestNode away = CLUSTER.awaitFollower();
         assertThat(send(away, ADMIN, "POST /admin/snapshot", "").status()).isEqualTo(200);
         away.kill9();
-        change("DELETE /admin/tokens?name=revoked", null);
-        String newer = create("newer", "");
+        TOKENS.change("DELETE /admin/tokens?name=revoked", null);
+        String newer = create("newer");
 
         away.launch();
 

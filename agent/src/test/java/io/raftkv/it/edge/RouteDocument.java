@@ -15,6 +15,7 @@ import java.util.TreeSet;
 final class RouteDocument {
     private final Map<String, Set<String>> methods = new TreeMap<>();
     private final Map<String, List<String>> parameters = new LinkedHashMap<>();
+    private final Map<String, List<String>> roles = new LinkedHashMap<>();
 
     private RouteDocument() {}
 
@@ -24,7 +25,7 @@ final class RouteDocument {
             for (String line : Files.readAllLines(Path.of("docs/api.md"))) {
                 String[] cells = line.split("\\|");
                 if (cells.length == 5 && cells[2].strip().startsWith("/")) {
-                    document.add(cells[1].strip(), cells[2].strip(), cells[4].strip());
+                    document.add(cells[1].strip(), cells[2].strip(), cells[3].strip(), cells[4].strip());
                 }
             }
         } catch (IOException e) {
@@ -34,9 +35,13 @@ final class RouteDocument {
         return document;
     }
 
-    private void add(String method, String path, String names) {
+    private void add(String method, String path, String who, String names) {
         methods.computeIfAbsent(path, ignored -> new TreeSet<>()).add(method);
         parameters.put(method + " " + path, names.equals("-") ? List.of() : List.of(names.split(", ")));
+        roles.put(method + " " + path, List.of(who.split(", ")));
+        if (method.equals("GET")) {
+            roles.putIfAbsent("HEAD " + path, roles.get("GET " + path));
+        }
     }
 
     /** Path templates, and the methods that each takes. */
@@ -47,5 +52,10 @@ final class RouteDocument {
     /** {@code METHOD /path}, and its query parameters. */
     Map<String, List<String>> parameters() {
         return parameters;
+    }
+
+    /** {@code METHOD /path}, and the words in its column <i>role</i>. */
+    Map<String, List<String>> roles() {
+        return roles;
     }
 }

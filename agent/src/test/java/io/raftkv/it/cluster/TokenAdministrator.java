@@ -1,0 +1,74 @@
+package io.raftkv.it.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.Json;
+import io.raftkv.api.TokenApi.CreateRequest;
+import io.raftkv.api.TokenApi.Grant;
+import io.raftkv.api.TokenApi.RotateRequest;
+import io.raftkv.api.TokenSecret;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+
+/** Changes the tokens of a cluster, through a follower if there is one, and returns when all nodes that run have applied it. */
+public final class TokenAdministrator {
+    private static final Duration SOON = Duration.ofSeconds(60);
+
+    private final TestCluster cluster;
+    private final String own;
+
+    /** @param own an administrator's token */
+    public TokenAdministrator(TestCluster cluster, String own) {
+        this.cluster = cluster;
+        this.own = own;
+    }
+
+    /** @param request method and target; {@code body} is {@code null} for none */
+    public static HttpAnswer send(TestNode node, String token, String request, String body) throws IOException {
+        String[] words = request.split(" ");
+        byte[] bytes = body == null ? null : body.getBytes(StandardCharsets.UTF_8);
+        return Http.send(words[0], node.url(words[1]), bytes, "Authorization", "Bearer " + token);
+    }
+
+    /** @return its secret */
+    public String create(String name, Grant grant) {
+        return create(name, grant, null);
+    }
+
+    /** @return its secret */
+    public String create(String name, Grant grant, Long expiresMillis) {
+        String secret = TokenSecret.random();
+        change("POST /admin/tokens", new CreateRequest(name, TokenSecret.hash(secret), List.of(grant), expiresMillis));
+        return secret;
+    }
+
+    /** @return its new secret */
+    public String rotate(String name, long overlapMillis) {
+        String secret = TokenSecret.random();
+        change("PUT /admin/tokens", new RotateRequest(name, TokenSecret.hash(secret), overlapMillis, null));
+        return secret;
+    }
+
+    /** @param body {@code null} for none */
+    public void change(String request, Object body) {
+        long revision = Await.until(request, SOON, () -> {
+            TestNode asked = cluster.alive().size() > 1 ? cluster.awaitFollower() : cluster.awaitLeader();
+            HttpAnswer answer = send(
+                    asked, own, request, body == null ? null : Json.mapper().writeValueAsString(body));
+            assertThat(answer.status()).as(answer.text()).isIn(200, 503, 504);
+            return answer.status() == 200 ? (Long) revisionIn(answer) : null;
+        });
+        for (TestNode node : cluster.alive()) {
+            Await.that(
+                    node.id() + " has applied it",
+                    SOON,
+                    () -> revisionIn(send(node, own, "GET /admin/tokens", null)) >= revision);
+        }
+    }
+
+    private static long revisionIn(HttpAnswer answer) {
+        return answer.json().path("revision").asLong();
+    }
+}

@@ -1,0 +1,471 @@
+package io.raftkv.it.edge;
+
+import static io.raftkv.it.cluster.TokenAdministrator.send;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.Role;
+import io.raftkv.api.TokenApi.Grant;
+import io.raftkv.api.TokenSecret;
+import io.raftkv.auth.Tokens;
+import io.raftkv.http.RawClient;
+import io.raftkv.it.cluster.Await;
+import io.raftkv.it.cluster.Http;
+import io.raftkv.it.cluster.HttpAnswer;
+import io.raftkv.it.cluster.TestCluster;
+import io.raftkv.it.cluster.TestNode;
+import io.raftkv.it.cluster.TokenAdministrator;
+import io.raftkv.pem.CertificateMaker.Issued;
+import io.raftkv.pem.PemFiles;
+import io.raftkv.pem.TestAuthority;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.interfaces.ECPrivateKey;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+import javax.net.SocketFactory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * Every kind of credential that does not suffice, on every route that is not public, in one cluster with TLS on both ports.
+ * The routes are those of {@code docs/api.md}, which {@code ApiDocumentTest} holds to the agent's own table. After all that,
+ * no secret may be anywhere.
+ */
+final class CredentialKindsIT {
+    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final long NOW = Instant.now().getEpochSecond();
+    private static final String HS256 = "{\"alg\":\"HS256\",\"typ\":\"JWT\"}";
+    private static final String CLAIMS =
+            "{\"sub\":\"ann\",\"role\":\"admin\",\"aud\":\"prod\",\"exp\":" + (NOW + 3600) + "}";
+    private static final String ADMIN = jwt(CLAIMS);
+    private static final String CLUSTER_TOKEN = "what-only-the-members-know";
+    /** In the name of every key and token. */
+    private static final String PRIVATE = "payroll";
+
+    private static final String KEY = PRIVATE + "/ann";
+
+    /** What would change something if it were let through. Other requests that take a body get an empty object. */
+    private static final Map<String, String> BODIES = Map.of(
+            "POST /batch", "{\"operations\":[{\"op\":\"delete\",\"key\":\"" + KEY + "\"}]}",
+            "POST /cluster/remove", "{\"node_id\":\"node3\"}",
+            "POST /admin/lease", "{\"holder\":\"stranger\",\"operation\":\"none\"}",
+            "PUT /admin/log-level", "{\"level\":\"error\"}",
+            "POST /admin/tokens",
+                    "{\"name\":\"mine\",\"grants\":[{\"role\":\"admin\"}],\"sha256\":\"" + "0".repeat(64) + "\"}");
+
+    @RegisterExtension
+    final TestCluster cluster = new TestCluster();
+
+    @RegisterExtension
+    final TestCluster another = new TestCluster();
+
+    private final Map<String, List<String>> routes = RouteDocument.read().roles();
+    private final List<Kind> kinds = new ArrayList<>();
+    /** By what they are. */
+    private final Map<String, String> secrets = new LinkedHashMap<>(
+            Map.of("the JWT secret", Tokens.SECRET, "the cluster token", CLUSTER_TOKEN, "a good JWT", ADMIN));
+
+    private SocketFactory tls;
+    private String writer;
+
+    /** How a credential is refused. */
+    private enum Refusal {
+        /** 401, and nothing tells it from the others of its sort. */
+        NOT_VALID,
+        /** 401 that may say why. */
+        UNAUTHENTICATED,
+        FORBIDDEN
+    }
+
+    /**
+     * @param authorization {@code null} for no such header
+     * @param opens where it suffices: words of the document's column <i>role</i>, and paths
+     */
+    private record Kind(String name, String authorization, Refusal refusal, Set<String> opens) {}
+
+    /** @param headers whole lines, with their ends */
+    private record Way(String name, TestNode node, String headers) {}
+
+    @Test
+    void shouldRefuseWhatDoesNotSufficeAndGiveNothingAway() throws IOException {
+        TestNode ofAnother = withTokens(another.newNode("node1"))
+                .set("raft.enabled", "false")
+                .launch();
+        startClosed();
+        String foreign = new TokenAdministrator(another, ADMIN).create(PRIVATE + "-write", Grant.of(Role.ADMIN));
+        ofAnother.kill9();
+        addStoredTokens(foreign);
+        addJwts();
+        addOthers();
+        assertThat(served(cluster.awaitFollower(), writer, "PUT /keys/" + KEY, "1")
+                        .status())
+                .isEqualTo(201);
+        List<Object> before = standing();
+
+        List<Way> ways = ways();
+        shouldTakeTheProofOfAMember(ways.get(ways.size() - 1));
+        shouldRefuseEverywhere(ways);
+
+        assertThat(standing()).isEqualTo(before);
+        shouldShowNoNameInPublic();
+        shouldKeepNoSecret();
+    }
+
+    private static TestNode withTokens(TestNode node) {
+        return node.set("auth.enabled", "true")
+                .set("auth.jwt_audience", "prod")
+                .setEnvironment("RAFTKV_JWT_SECRET", Tokens.SECRET);
+    }
+
+    private void startClosed() throws IOException {
+        TestAuthority authority = TestAuthority.named("prod");
+        Issued member = authority.member();
+        Path home = cluster.home().toAbsolutePath();
+        Path ca = Files.writeString(home.resolve("ca.pem"), authority.pem());
+        Path own = Files.writeString(home.resolve("node.pem"), member.pem());
+        secrets.put(
+                "the private key as text",
+                PemFiles.text(member.key()).lines().toList().get(2));
+        secrets.put(
+                "the private key as bytes",
+                new String(((ECPrivateKey) member.key()).getS().toByteArray(), ISO_8859_1).substring(1));
+        Http.trust(ca);
+        tls = Http.trusting(ca).getSocketFactory();
+        cluster.equip(node -> {
+            withTokens(node)
+                    .setEnvironment("RAFTKV_AUTH__CLUSTER_TOKEN", CLUSTER_TOKEN)
+                    .set("raft.tls.peer_name", TestAuthority.MEMBER)
+                    .set("wal.segment_size", "1MiB")
+                    .set("log.level", "trace");
+            for (String section : List.of("tls", "raft.tls")) {
+                node.set(section + ".enabled", "true")
+                        .set(section + ".certificate", own.toString())
+                        .set(section + ".key", own.toString())
+                        .set(section + ".ca", ca.toString());
+            }
+        });
+        cluster.voters(3);
+    }
+
+    private void addStoredTokens(String foreign) {
+        TokenAdministrator tokens = new TokenAdministrator(cluster, ADMIN);
+        Grant everything = Grant.of(Role.ADMIN);
+        String revoked = tokens.create(PRIVATE + "-revoked", everything);
+        String brief = tokens.create(PRIVATE + "-brief", everything, System.currentTimeMillis() + 5000);
+        tokens.change("DELETE /admin/tokens?name=" + PRIVATE + "-revoked", null);
+        String replaced = tokens.create(PRIVATE + "-admin", everything);
+        String good = tokens.rotate(PRIVATE + "-admin", 0);
+        secrets.put("a good token", good);
+        tokens.change("DELETE /admin/tokens?jwt=true&name=" + PRIVATE + "-gone", null);
+        writer = tokens.create(PRIVATE + "-write", Grant.of(Role.WRITE));
+
+        bearer("unknown token", TokenSecret.random(), Refusal.NOT_VALID);
+        bearer("token with one wrong character", good.substring(0, good.length() - 1) + "-", Refusal.NOT_VALID);
+        bearer("cut token", good.substring(0, good.length() - 6), Refusal.NOT_VALID);
+        bearer("revoked token", revoked, Refusal.NOT_VALID);
+        bearer("token that was rotated out", replaced, Refusal.NOT_VALID);
+        bearer("token of another cluster", foreign, Refusal.NOT_VALID);
+        bearer("expired token", brief, Refusal.UNAUTHENTICATED);
+        kinds.add(new Kind("hash of a token", "Bearer " + TokenSecret.hash(good), Refusal.NOT_VALID, Set.of()));
+        header("token without its scheme", good);
+        header(
+                "token as a password",
+                "Basic " + Base64.getEncoder().encodeToString(("ann:" + good).getBytes(ISO_8859_1)));
+
+        valid("monitor token", tokens.create(PRIVATE + "-monitor", Grant.of(Role.MONITOR)), "monitor");
+        valid("read token", tokens.create(PRIVATE + "-read", Grant.of(Role.READ)), "monitor", "read");
+        valid("write token", writer, "monitor", "read", "write");
+        valid("backup token", tokens.create(PRIVATE + "-backup", Grant.of(Role.BACKUP)), "monitor", "read", "backup");
+        valid(
+                "token for another prefix",
+                tokens.create(PRIVATE + "-other", new Grant(Role.WRITE, "other/")),
+                "/whoami");
+        valid(
+                "token that only reads the prefix",
+                tokens.create(PRIVATE + "-part", new Grant(Role.READ, PRIVATE + "/")),
+                "/whoami",
+                "GET /keys/{key}",
+                "HEAD /keys/{key}");
+        Await.that(
+                "the brief token has expired",
+                SOON,
+                () -> send(cluster.awaitLeader(), brief, "GET /whoami", null).status() == 401);
+    }
+
+    private void addJwts() {
+        String unsigned = Tokens.signed("{\"alg\":\"none\"}", CLAIMS, Tokens.SECRET);
+        String ofReader = jwt(CLAIMS.replace("admin", "read"));
+        String raised = ADMIN.substring(0, ADMIN.lastIndexOf('.')) + ofReader.substring(ofReader.lastIndexOf('.'));
+        bearer("JWT of another key", Tokens.signed(HS256, CLAIMS, Tokens.SECRET + "2"), Refusal.NOT_VALID);
+        bearer("JWT with alg none", unsigned.substring(0, unsigned.lastIndexOf('.') + 1), Refusal.NOT_VALID);
+        bearer("JWT whose role was changed", raised, Refusal.NOT_VALID);
+        bearer("JWT of a revoked sub", jwt(CLAIMS.replace("ann", PRIVATE + "-gone")), Refusal.NOT_VALID);
+        bearer("JWT without an end", jwt(CLAIMS.replace("exp", "until")), Refusal.NOT_VALID);
+        bearer("expired JWT", jwt(CLAIMS.replaceFirst("\\d+", "" + (NOW - 3600))), Refusal.UNAUTHENTICATED);
+        bearer("early JWT", jwt(CLAIMS.replace("}", ",\"nbf\":" + (NOW + 3000) + "}")), Refusal.UNAUTHENTICATED);
+        bearer("JWT for another audience", jwt(CLAIMS.replace("prod", "test")), Refusal.UNAUTHENTICATED);
+        valid("JWT without a role", jwt(CLAIMS.replace("role", "rank")));
+        valid("read JWT", ofReader, "monitor", "read");
+        valid("write JWT", jwt(CLAIMS.replace("admin", "write")), "monitor", "read", "write");
+    }
+
+    private void addOthers() {
+        header("none", null);
+        header("empty header", "");
+        header("scheme alone", "Bearer");
+        bearer("the JWT secret itself", Tokens.SECRET, Refusal.NOT_VALID);
+        bearer("wrong cluster token", CLUSTER_TOKEN.replace("know", "knew"), Refusal.NOT_VALID);
+        valid("cluster token", CLUSTER_TOKEN, "member");
+    }
+
+    private static String jwt(String claims) {
+        return Tokens.signed(HS256, claims, Tokens.SECRET);
+    }
+
+    private void header(String name, String authorization) {
+        kinds.add(new Kind(name, authorization, Refusal.UNAUTHENTICATED, Set.of()));
+    }
+
+    private void bearer(String name, String credential, Refusal refusal, String... opens) {
+        secrets.put(name, credential);
+        kinds.add(new Kind(name, "Bearer " + credential, refusal, Set.of(opens)));
+    }
+
+    private void valid(String name, String credential, String... opens) {
+        bearer(name, credential, Refusal.FORBIDDEN, opens);
+    }
+
+    /** A follower refuses by itself what it knows to be wrong. The last way is how one that is behind would forward it. */
+    private List<Way> ways() {
+        TestNode leader = cluster.awaitLeader();
+        TestNode follower = cluster.awaitFollower();
+        String proof = HexFormat.of()
+                .formatHex(Tokens.mac("raftkv forwarded request, version 1", CLUSTER_TOKEN, "HmacSHA256"));
+        secrets.put("the proof of a forwarded request", proof);
+        String forwarded =
+                "X-Raftkv-Forwarded: %s\r\nX-Raftkv-Forwarded-For: by=" + follower.id() + ";for=127.0.0.1\r\n";
+        return List.of(
+                new Way("at the leader", leader, ""),
+                new Way("at a follower", follower, ""),
+                new Way("at the leader with forged headers", leader, forwarded.formatted("0".repeat(proof.length()))),
+                new Way("at a follower with forged headers", follower, forwarded.formatted("1")),
+                new Way("forwarded to the leader", leader, forwarded.formatted(proof)));
+    }
+
+    /** Or the last way would be just one more forgery. */
+    private void shouldTakeTheProofOfAMember(Way forwarded) throws IOException {
+        try (Client client = new Client(InetAddress.getLoopbackAddress())) {
+            client.ask(forwarded, "Bearer " + writer, "GET /admin/config");
+        }
+        JsonNode newest =
+                asAdministrator(forwarded.node(), "/admin/audit?limit=1").json();
+        assertThat(newest.at("/entries/0/action").asText()).isEqualTo("GET /admin/config");
+        assertThat(newest.at("/entries/0/forwarded_for").asText()).isEqualTo("127.0.0.1");
+    }
+
+    private void shouldRefuseEverywhere(List<Way> ways) throws IOException {
+        Map<String, String> notValid = new HashMap<>();
+        for (int i = 0; i < kinds.size(); i++) {
+            Kind kind = kinds.get(i);
+            // Each kind is a client with an address of its own, and with its own allowance of failures.
+            try (Client client = new Client(InetAddress.getByName("127.0.1." + (i + 1)))) {
+                for (String route : closedTo(kind)) {
+                    for (Way way : ways) {
+                        RawClient.Answer answer = client.ask(way, kind.authorization(), route);
+                        String what = route + " " + way.name() + " with: " + kind.name();
+                        assertRefused(what, answer, kind.refusal());
+                        if (kind.refusal() == Refusal.NOT_VALID) {
+                            String seen = visible(answer);
+                            assertThat(seen).as(what).isEqualTo(notValid.computeIfAbsent(route, first -> seen));
+                        }
+                    }
+                }
+            }
+        }
+        assertThat(notValid).containsKeys("PUT /keys/{key}", "HEAD /admin/backup", "POST /cluster/join");
+    }
+
+    private List<String> closedTo(Kind kind) {
+        return routes.keySet().stream()
+                .filter(route -> !routes.get(route).contains("public"))
+                .filter(route -> Stream.concat(routes.get(route).stream(), Stream.of(route, pathOf(route)))
+                        .noneMatch(kind.opens()::contains))
+                .toList();
+    }
+
+    private static String pathOf(String route) {
+        return route.substring(route.indexOf(' ') + 1);
+    }
+
+    private void assertRefused(String what, RawClient.Answer answer, Refusal refusal) {
+        boolean forbidden = refusal == Refusal.FORBIDDEN;
+        assertThat(answer.status()).as(what).isEqualTo(forbidden ? 403 : 401);
+        if (!forbidden) {
+            assertThat(answer.header("WWW-Authenticate")).as(what).startsWith("Bearer");
+        }
+        if (!what.startsWith("HEAD")) {
+            assertThat(answer.code()).as(what).isEqualTo(forbidden ? "FORBIDDEN" : "UNAUTHENTICATED");
+            assertNoSecret(what, answer.text());
+        }
+    }
+
+    /** All of an answer but what it says about time. */
+    private static String visible(RawClient.Answer answer) {
+        Map<String, String> headers = new TreeMap<>(answer.headers());
+        headers.keySet().removeAll(Set.of("date", "server-timing"));
+        return headers + answer.text();
+    }
+
+    /** What requests could have changed, on each node. */
+    private List<Object> standing() {
+        List<Object> standing = new ArrayList<>();
+        for (TestNode node : cluster.nodes()) {
+            standing.add(asAdministrator(node, "/keys?values=true").json());
+            JsonNode tokens = asAdministrator(node, "/admin/tokens?hashes=true").json();
+            standing.add(List.of(tokens.findValues("secrets"), tokens.findValues("grants"), tokens.path("denied")));
+            standing.add(asAdministrator(node, "/cluster/nodes").json().findValues("suffrage"));
+            standing.add(asAdministrator(node, "/admin/lease").json().required("held"));
+            standing.add(asAdministrator(node, "/admin/drain").json().required("status"));
+            standing.add(asAdministrator(node, "/admin/log-level").json());
+            standing.add(asAdministrator(node, "/stats").json().required("snapshot"));
+        }
+        return standing;
+    }
+
+    private void shouldShowNoNameInPublic() {
+        for (TestNode node : cluster.nodes()) {
+            for (String route : routes.keySet()) {
+                if (route.startsWith("GET") && routes.get(route).contains("public")) {
+                    HttpAnswer answer = node.getServed(pathOf(route));
+                    assertThat(answer.status()).as(route).isEqualTo(200);
+                    assertThat(answer.headers() + answer.text()).as(route).doesNotContain(PRIVATE);
+                    assertNoSecret(route, answer.text());
+                }
+            }
+        }
+    }
+
+    /** A token's hash is where its secret would be, so finding that shows that the right bytes are searched. */
+    private void shouldKeepNoSecret() throws IOException {
+        String hash = TokenSecret.hash(writer);
+        for (TestNode node : cluster.nodes()) {
+            String processes = cluster.shell("ps -ww -o args= -p " + node.pid() + " --ppid " + node.pid());
+            assertThat(processes).contains("--config");
+            assertNoSecret("the process list", processes);
+            for (String target :
+                    List.of("/admin/config", "/admin/access", "/admin/audit?limit=1000", "/admin/tokens?hashes=true")) {
+                assertNoSecret(target, asAdministrator(node, target).text());
+            }
+            String wholeLog = backup(node, "?from=oldest");
+            assertThat(wholeLog.contains(hash))
+                    .as("a token's hash in the backup")
+                    .isTrue();
+            assertNoSecret("a backup of the log", wholeLog);
+            assertNoSecret("a backup", backup(node, ""));
+        }
+        cluster.nodes().forEach(TestNode::terminate);
+        for (TestNode node : cluster.nodes()) {
+            boolean hashFound = false;
+            try (Stream<Path> files = Files.walk(node.log().getParent())) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    String content = Files.readString(file, ISO_8859_1);
+                    assertNoSecret(file.toString(), content);
+                    hashFound |= content.contains(hash);
+                }
+            }
+            assertThat(hashFound).as("a token's hash in the data directory").isTrue();
+            assertThat(node.data().resolve("audit/audit.log")).content().contains("GET /admin/backup");
+        }
+    }
+
+    private static String backup(TestNode node, String query) throws IOException {
+        byte[] archive = asAdministrator(node, "/admin/backup" + query).body();
+        try (GZIPInputStream content = new GZIPInputStream(new ByteArrayInputStream(archive))) {
+            return new String(content.readAllBytes(), ISO_8859_1);
+        }
+    }
+
+    private void assertNoSecret(String where, String content) {
+        secrets.forEach((name, secret) -> {
+            if (content.contains(secret)) {
+                throw new AssertionError(name + " is in " + where);
+            }
+        });
+    }
+
+    private static HttpAnswer asAdministrator(TestNode node, String target) {
+        HttpAnswer answer = served(node, ADMIN, "GET " + target, null);
+        assertThat(answer.status()).as(target).isEqualTo(200);
+        return answer;
+    }
+
+    private static HttpAnswer served(TestNode node, String token, String request, String body) {
+        return Await.until(request, SOON, () -> {
+            HttpAnswer answer = send(node, token, request, body);
+            return answer.status() == 503 || answer.status() == 504 ? null : answer;
+        });
+    }
+
+    /** Keeps a connection to each node. */
+    private final class Client implements AutoCloseable {
+        private final InetAddress address;
+        private final Map<TestNode, RawClient> connections = new HashMap<>();
+
+        Client(InetAddress address) {
+            this.address = address;
+        }
+
+        /** Asks again after 429, with which a node declines to check a JWT after many failures. */
+        RawClient.Answer ask(Way way, String authorization, String route) {
+            String body = route.startsWith("P") ? BODIES.getOrDefault(route, "{}") : "";
+            String query = route.equals("DELETE /admin/tokens") ? "?name=" + PRIVATE + "-admin" : "";
+            String request =
+                    route.replace("{key}", KEY) + query + " HTTP/1.1\r\nHost: 127.0.0.1\r\nX-Request-ID: same\r\n"
+                            + (authorization == null ? "" : "Authorization: " + authorization + "\r\n")
+                            + way.headers() + "Content-Length: " + body.length() + "\r\n\r\n" + body;
+            return Await.until(route + " " + way.name(), SOON, () -> {
+                RawClient connection = connections.remove(way.node());
+                connection = connection == null ? connect(way.node()) : connection;
+                connection.send(request);
+                RawClient.Answer answer = connection.answer(route.startsWith("HEAD"));
+                if ("close".equals(answer.header("Connection"))) {
+                    connection.close();
+                } else {
+                    connections.put(way.node(), connection);
+                }
+                return answer.status() == 429 ? null : answer;
+            });
+        }
+
+        private RawClient connect(TestNode node) throws IOException {
+            Socket socket = tls.createSocket(InetAddress.getLoopbackAddress(), node.httpPort(), address, 0);
+            socket.setSoTimeout((int) SOON.toMillis());
+            socket.setTcpNoDelay(true);
+            return RawClient.over(socket);
+        }
+
+        @Override
+        public void close() throws IOException {
+            for (RawClient connection : connections.values()) {
+                connection.close();
+            }
+        }
+    }
+}
