@@ -71,17 +71,30 @@ public final class TokenCommand extends GroupCommand {
         @Mixin
         private Lifetime lifetime;
 
+        @Mixin
+        private ChangeOptions change;
+
         /** @param secret {@code null} if it is in {@code file} */
         private record Issued(
                 String name, String secret, Path file, Long expiresMs, List<String> inForce, List<String> behind) {}
 
         /**
          * @param summary what is true afterwards
+         * @param endsAnother whether a secret ends by it at once
          * @param request for the hash of the secret
          */
-        Spread issue(
-                Invocation invocation, String name, Long end, String summary, Function<String, TokenChange> request)
+        ExitCode issue(
+                Invocation invocation,
+                String name,
+                Long end,
+                Plan plan,
+                String summary,
+                boolean endsAnother,
+                Function<String, TokenChange> request)
                 throws IOException {
+            if (!new Confirmation(invocation, change).permitsEveryday(plan)) {
+                return ExitCode.OK;
+            }
             String secret = TokenSecret.random();
             Spread spread;
             try (SecretFile file = out == null ? null : SecretFile.prepare(out, secret)) {
@@ -94,7 +107,7 @@ public final class TokenCommand extends GroupCommand {
             String shown = out == null ? secret : null;
             Report report = Report.of("Token", new Issued(name, shown, out, end, spread.inForce(), spread.behind()));
             invocation.print((out == null ? report.line(secret) : report.line("its secret is in ", out)).name(name));
-            return spread;
+            return spread.conclude(invocation, endsAnother);
         }
     }
 
@@ -124,9 +137,6 @@ public final class TokenCommand extends GroupCommand {
         @Mixin
         private NewSecret secret;
 
-        @Mixin
-        private ChangeOptions change;
-
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             checked(name);
@@ -140,16 +150,10 @@ public final class TokenCommand extends GroupCommand {
                     "Make the token " + name + " in " + invocation.context().name(),
                     List.of("grant " + rights),
                     List.of());
-            if (!new Confirmation(invocation, change).permitsEveryday(plan)) {
-                return ExitCode.OK;
-            }
-            return secret.issue(
-                            invocation,
-                            name,
-                            end,
-                            "token " + name + ": " + rights,
-                            hash -> invocation.client().createToken(new CreateRequest(name, hash, grants, end)))
-                    .conclude(invocation, false);
+            String summary = "token " + name + ": " + rights;
+            Function<String, TokenChange> request =
+                    hash -> invocation.client().createToken(new CreateRequest(name, hash, grants, end));
+            return secret.issue(invocation, name, end, plan, summary, false, request);
         }
 
         private List<Grant> grants() {
@@ -215,9 +219,6 @@ public final class TokenCommand extends GroupCommand {
         @Mixin
         private NewSecret secret;
 
-        @Mixin
-        private ChangeOptions change;
-
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             checked(name);
@@ -229,18 +230,10 @@ public final class TokenCommand extends GroupCommand {
                     "Rotate the token " + name + " in " + invocation.context().name(),
                     List.of("give it a new secret, valid " + Lifetime.until(end)),
                     List.of(before + ", and any still older one at once"));
-            if (!new Confirmation(invocation, change).permitsEveryday(plan)) {
-                return ExitCode.OK;
-            }
-            return secret.issue(
-                            invocation,
-                            name,
-                            end,
-                            "token " + name + " has a new secret " + Lifetime.until(end) + ", and " + before,
-                            hash -> invocation
-                                    .client()
-                                    .rotateToken(new RotateRequest(name, hash, overlap.toMillis(), end)))
-                    .conclude(invocation, overlap.isZero());
+            String summary = "token " + name + " has a new secret " + Lifetime.until(end) + ", and " + before;
+            Function<String, TokenChange> request =
+                    hash -> invocation.client().rotateToken(new RotateRequest(name, hash, overlap.toMillis(), end));
+            return secret.issue(invocation, name, end, plan, summary, overlap.isZero(), request);
         }
     }
 
