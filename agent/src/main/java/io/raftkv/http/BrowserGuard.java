@@ -58,10 +58,15 @@ final class BrowserGuard {
         return origin != null && !authorityOf(origin).equalsIgnoreCase(headers.get(HttpHeader.HOST));
     }
 
-    /** Only what a browser would have asked about: it lets {@code text/plain; application/json} through. */
+    /**
+     * Only what a browser would have asked about: it lets {@code text/plain; application/json} through, and WebKit also the
+     * type of a blob in the mode {@code no-cors}.
+     */
     private static boolean isJson(HttpFields headers) {
         String type = headers.get(HttpHeader.CONTENT_TYPE);
-        return type != null && type.split(";", 2)[0].strip().equalsIgnoreCase("application/json");
+        return type != null
+                && !"no-cors".equals(headers.get("Sec-Fetch-Mode"))
+                && type.split(";", 2)[0].strip().equalsIgnoreCase("application/json");
     }
 
     private boolean isOwn(String host) {

@@ -21,10 +21,17 @@ final class BrowserGuardTest {
     }
 
     private RawClient.Answer send(String request, String host, String origin, String type) throws IOException {
+        return send(request, host, origin, type, null);
+    }
+
+    /** @param mode which browsers tell only to loopback and over https */
+    private RawClient.Answer send(String request, String host, String origin, String type, String mode)
+            throws IOException {
         try (RawClient client = server.client()) {
             client.send(request + " HTTP/1.1\r\nHost: " + host + "\r\n"
                     + (origin == null ? "" : "Origin: " + origin + "\r\n")
                     + (type == null ? "" : "Content-Type: " + type + "\r\n")
+                    + (mode == null ? "" : "Sec-Fetch-Mode: " + mode + "\r\n")
                     + "Content-Length: " + BATCH.length() + "\r\n\r\n" + BATCH);
             return client.answer(false);
         }
@@ -33,8 +40,9 @@ final class BrowserGuardTest {
     @ParameterizedTest(name = "{0}")
     @CsvSource({
         "a form, https://news.example, application/x-www-form-urlencoded",
+        "a form with a file, https://news.example, multipart/form-data; boundary=----WebKitFormBoundaryDILI9AjUHG44vPUJ",
         "a form that sends text, https://news.example, text/plain",
-        "fetch without cors, https://news.example, text/plain;charset=UTF-8",
+        "fetch without cors or a beacon, https://news.example, text/plain;charset=UTF-8",
         "a type that only ends like JSON, https://news.example, text/plain; application/json",
         "a blob without a type, https://news.example,",
         "a sandboxed frame or a page without referrer, null, text/plain",
@@ -64,6 +72,20 @@ final class BrowserGuardTest {
 
         assertThat(answer.status()).as(who).isEqualTo(200);
         assertThat(answer.header("X-Content-Type-Options")).isEqualTo("nosniff");
+    }
+
+    @Test
+    void shouldRefuseTheJsonThatWebKitSendsWithoutAsking() throws IOException {
+        server.start();
+
+        assertThat(send("POST /batch", "127.0.0.1:8080", "https://news.example", "application/json", "no-cors")
+                        .status())
+                .isEqualTo(403);
+        assertThat(server.kv.writes).isZero();
+        assertThat(send("POST /batch", "127.0.0.1:8080", "https://kv.example", "application/json", "cors")
+                        .status())
+                .as("a page of the same site behind nginx")
+                .isEqualTo(200);
     }
 
     @Test
