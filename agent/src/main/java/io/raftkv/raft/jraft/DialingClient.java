@@ -65,15 +65,16 @@ final class DialingClient extends BoltRpcClient {
                 super.invokeAsync(endpoint, sent, context, counted, timeoutMillis);
             } else {
                 dial(endpoint, () -> {
-                            super.invokeSync(endpoint, greeting(), null, Math.min(timeoutMillis, DIAL_MILLIS_MAX));
-                            super.invokeAsync(endpoint, sent, context, counted, timeoutMillis);
-                            return null;
-                        })
-                        .whenComplete((done, failure) -> {
-                            if (failure != null) {
-                                counted.complete(null, failure);
-                            }
-                        });
+                    try {
+                        super.invokeSync(endpoint, greeting(), null, Math.min(timeoutMillis, DIAL_MILLIS_MAX));
+                        super.invokeAsync(endpoint, sent, context, counted, timeoutMillis);
+                    } catch (InterruptedException | RemotingException | RuntimeException failure) {
+                        // Never on the caller's thread, however soon it fails. The caller may hold the lock of a
+                        // replicator; the callback would take it a second time, and the engine releases it only once.
+                        counted.complete(null, failure);
+                    }
+                    return null;
+                });
             }
         } catch (RemotingException e) {
             traffic.failed(endpoint);
