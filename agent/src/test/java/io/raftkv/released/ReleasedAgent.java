@@ -23,7 +23,10 @@ public final class ReleasedAgent {
             Path.of("../agent/target").toAbsolutePath().normalize();
     private static final Path HOME = TARGET.resolve("released-1.0.0");
 
-    /** With the libraries of today's agent, and the one that it no longer uses. */
+    /**
+     * With the libraries of today's agent, and the one that it no longer uses. Like an installed agent it has RocksDB
+     * unpacked and an archive of loaded classes, made from today's list of them.
+     */
     private static final String BUILD = """
             set -euo pipefail
             commit=$1 home=$2 java=$3 compress=$4 dist=$5
@@ -41,16 +44,19 @@ public final class ReleasedAgent {
             for jar in "$dist"/lib/*.jar; do
                 [[ $jar == */raftkv-agent-* ]] || ln -s "$jar" lib/
             done
-            cp -r source/dist/bin source/resources/META-INF -t .
+            ln -s "$dist/native" .
+            cp -r source/dist/bin source/resources/META-INF source/packaging/class-archive -t .
             chmod 755 bin/*
             mv META-INF classes/
             printf 'version=1.0.0\\nrevision=%s\\n' "${commit:0:12}" >classes/io/raftkv/main/build.properties
             find source/java -name '*.java' >sources
-            "$java/bin/javac" -nowarn -proc:none -parameters -XDignore.symbol.file -encoding UTF-8 \\
-                -d classes -cp 'lib/*' @sources
+            "$java/bin/javac" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -nowarn -proc:none -parameters \\
+                -XDignore.symbol.file -encoding UTF-8 -d classes -cp 'lib/*' @sources
             "$java/bin/jar" --create --file lib/raftkv-agent-1.0.0.jar -C classes .
             rm -rf source classes sources
             mv -T "$home.part" "$home"
+            # The archive is good only where it was made. Without it, the agent starts more slowly.
+            cp "$dist/lib/raftkv-agent.classes" "$home/lib/" && bash "$home/class-archive" "$home" || true
             """;
 
     private ReleasedAgent() {}
