@@ -1,6 +1,5 @@
 package io.raftkv.config;
 
-import java.util.Optional;
 import io.raftkv.config.ConfigKeys.ConfigKey;
 import io.raftkv.config.EffectiveSettings.EffectiveSetting;
 import io.raftkv.config.InvalidConfigException.ConfigProblem;
@@ -14,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 

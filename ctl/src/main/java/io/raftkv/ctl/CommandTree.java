@@ -1,11 +1,11 @@
 package io.raftkv.ctl;
 
-import io.raftkv.ctl.access.AccessCommand;
-import io.raftkv.ctl.access.RoundKind;
-import io.raftkv.ctl.access.SecretKind;
 import io.raftkv.ctl.Completion.CompletionCommand;
 import io.raftkv.ctl.Completion.CompletionScript;
+import io.raftkv.ctl.access.AccessCommand;
 import io.raftkv.ctl.access.LoginCommand;
+import io.raftkv.ctl.access.RoundKind;
+import io.raftkv.ctl.access.SecretKind;
 import io.raftkv.ctl.access.TokenCommand;
 import io.raftkv.ctl.access.WhoAmICommand;
 import io.raftkv.ctl.backup.BackupCommand;
@@ -113,7 +113,7 @@ final class CommandTree {
                     "Access",
                     List.of(
                             new Entry("access", AccessCommand::new),
- new Entry("login", LoginCommand::new),
+                            new Entry("login", LoginCommand::new),
                             new Entry("whoami", WhoAmICommand::new),
                             new Entry("token", TokenCommand::new),
                             new Entry("tls", TlsCommand::new))),
@@ -138,8 +138,8 @@ final class CommandTree {
                     new UpgradeKind(invocation),
                     new AuthorityChange(invocation),
                     new ConfigApply(invocation),
- new RoundKind(invocation),
- new SecretKind(invocation)));
+                    new RoundKind(invocation),
+                    new SecretKind(invocation)));
 
     private CommandTree() {}
 

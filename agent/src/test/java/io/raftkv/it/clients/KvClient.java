@@ -1,6 +1,5 @@
 package io.raftkv.it.clients;
 
-import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -25,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Carries out requests over HTTP, once each, and records what the answers say by the agent's own table of errors. */
 public final class KvClient {
@@ -113,8 +113,10 @@ public final class KvClient {
         return send(node, value == null ? "DELETE" : "PUT", "/keys/" + change.key(), value, tags(write));
     }
 
-    private HttpAnswer send(Server node, String method, String path, byte[] body, String... headers) throws IOException {
-        String[] all = Stream.concat(node.headers().stream(), Stream.of(headers)).toArray(String[]::new);
+    private HttpAnswer send(Server node, String method, String path, byte[] body, String... headers)
+            throws IOException {
+        String[] all =
+                Stream.concat(node.headers().stream(), Stream.of(headers)).toArray(String[]::new);
         return Http.send(answerWithin, method, node.url(path), body, all);
     }
 

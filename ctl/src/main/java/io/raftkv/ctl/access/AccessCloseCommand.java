@@ -36,10 +36,13 @@ final class AccessCloseCommand extends CtlCommand {
     @Option(
             names = "--quiet-for",
             paramLabel = "TIME",
-            description = "Close only if no client has come unprotected for this long (default: 25h, to include nightly jobs).")
+            description =
+                    "Close only if no client has come unprotected for this long (default: 25h, to include nightly jobs).")
     private String quietFor = "25h";
 
-    @Option(names = "--plain", description = "Only tokens, no TLS: for a network that encrypts, and keeps strangers from the Raft port.")
+    @Option(
+            names = "--plain",
+            description = "Only tokens, no TLS: for a network that encrypts, and keeps strangers from the Raft port.")
     private boolean plain;
 
     @Option(
@@ -55,8 +58,11 @@ final class AccessCloseCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) throws IOException {
         Duration wanted = quietWanted();
         ClusterAccess cluster = ClusterAccess.toChange(invocation);
-        boolean exposed = !plain && cluster.protections().stream().anyMatch(node -> node.http() == Stage.OPEN)
-                && cluster.members().stream().anyMatch(member -> member.config().value(SecretKind.KEY).isPresent());
+        boolean exposed = !plain
+                && cluster.protections().stream().anyMatch(node -> node.http() == Stage.OPEN)
+                && cluster.members().stream()
+                        .anyMatch(
+                                member -> member.config().value(SecretKind.KEY).isPresent());
         List<Round> rounds = new ArrayList<>(Round.toClose(cluster.protections(), !plain));
         Outfit outfit = Outfit.of(invocation, cluster, !plain, Optional.ofNullable(peerName));
         Rounds.requirePossible(invocation, cluster, rounds, outfit);
@@ -67,7 +73,9 @@ final class AccessCloseCommand extends CtlCommand {
         if (waits) {
             rounds.remove(rounds.size() - 1);
         }
-        if (!rounds.isEmpty() && !Rounds.arePermitted(invocation, change, cluster, plan(invocation, cluster, rounds, outfit, waits))) {
+        if (!rounds.isEmpty()
+                && !Rounds.arePermitted(
+                        invocation, change, cluster, plan(invocation, cluster, rounds, outfit, waits))) {
             return ExitCode.OK;
         }
         if (!change.dryRun()) {
@@ -75,12 +83,16 @@ final class AccessCloseCommand extends CtlCommand {
         }
         for (Round round : rounds) {
             new RoundKind(invocation).carryOut(cluster, round, round.equals(rounds.get(0)) ? outfit : Outfit.NONE);
-            cluster = follow(invocation, cluster, cluster.protections().stream().map(round::after).toList());
+            cluster = follow(
+                    invocation,
+                    cluster,
+                    cluster.protections().stream().map(round::after).toList());
         }
         Stragglers stragglers = Stragglers.of(cluster);
         Report report = AccessCommand.report(invocation, cluster, stragglers);
         if (exposed) {
-            report.line("the token of the members has crossed the network unencrypted so far; once closed: raftkvctl access rotate");
+            report.line(
+                    "the token of the members has crossed the network unencrypted so far; once closed: raftkvctl access rotate");
         }
         invocation.print(waits ? whatIsLeft(invocation, report, stragglers, wanted) : report);
         return waits ? ExitCode.PARTIAL : ExitCode.OK;
@@ -90,7 +102,8 @@ final class AccessCloseCommand extends CtlCommand {
         try {
             Duration wanted = HumanDuration.parse(quietFor);
             if (wanted.compareTo(Stragglers.KEPT) > 0) {
-                throw new CtlException(ExitCode.USAGE, "--quiet-for: nodes remember clients for " + HumanDuration.of(Stragglers.KEPT));
+                throw new CtlException(
+                        ExitCode.USAGE, "--quiet-for: nodes remember clients for " + HumanDuration.of(Stragglers.KEPT));
             }
             return wanted;
         } catch (IllegalArgumentException e) {
@@ -100,18 +113,21 @@ final class AccessCloseCommand extends CtlCommand {
 
     /** Where only the Raft port changes, no client has anything to do. */
     private boolean concernsClients(ClusterAccess cluster) {
-        return cluster.protections().stream().anyMatch(node -> node.closedTo(Stage.CHANGING, !plain).isLenient());
+        return cluster.protections().stream()
+                .anyMatch(node -> node.closedTo(Stage.CHANGING, !plain).isLenient());
     }
 
     private Plan plan(Invocation invocation, ClusterAccess cluster, List<Round> rounds, Outfit outfit, boolean waits) {
-        List<String> steps = new ArrayList<>(outfit.steps(invocation).stream().map(Step::name).toList());
+        List<String> steps = new ArrayList<>(
+                outfit.steps(invocation).stream().map(Step::name).toList());
         rounds.forEach(round -> steps.add(Rounds.step(cluster, round.words())));
         String name = invocation.context().name();
         String needs = plain ? "a token" : "https, the CA and a token";
         List<String> consequences = new ArrayList<>();
-        consequences.add(waits
-                ? "no client is locked out yet: that takes this command once more"
-                : "LOCKED OUT from then on: every client without " + needs);
+        consequences.add(
+                waits
+                        ? "no client is locked out yet: that takes this command once more"
+                        : "LOCKED OUT from then on: every client without " + needs);
         if (rounds.get(0).stage() != Stage.CLOSED) {
             consequences.add("context " + name + " gets " + needs);
         }
@@ -124,7 +140,8 @@ final class AccessCloseCommand extends CtlCommand {
      * @param nodes what they run with now
      * @return the cluster as that context sees it
      */
-    private ClusterAccess follow(Invocation invocation, ClusterAccess before, List<Protection> nodes) throws IOException {
+    private ClusterAccess follow(Invocation invocation, ClusterAccess before, List<Protection> nodes)
+            throws IOException {
         if (nodes.stream().noneMatch(node -> node.http() == Stage.OPEN)) {
             for (String id : before.ids()) {
                 NodeEntry node = invocation.context().node(id).orElseThrow();
@@ -142,11 +159,21 @@ final class AccessCloseCommand extends CtlCommand {
     private Report whatIsLeft(Invocation invocation, Report report, Stragglers stragglers, Duration wanted) {
         report.line("give each client a token: raftkvctl token create NAME --role write");
         if (!plain) {
-            report.line("let it use https", invocation.context().tls().ca().map(ca -> ", and trust " + ca).orElse(""));
+            report.line(
+                    "let it use https",
+                    invocation
+                            .context()
+                            .tls()
+                            .ca()
+                            .map(ca -> ", and trust " + ca)
+                            .orElse(""));
         }
         Duration left = wanted.minus(stragglers.quiet());
         return report.line(
                 "then run this command again",
-                left.isNegative() ? "" : ", not before " + Lifetime.shown(System.currentTimeMillis() + left.toMillis()) + "; or close now, with --anyway");
+                left.isNegative()
+                        ? ""
+                        : ", not before " + Lifetime.shown(System.currentTimeMillis() + left.toMillis())
+                                + "; or close now, with --anyway");
     }
 }

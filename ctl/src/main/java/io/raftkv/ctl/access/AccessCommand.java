@@ -16,11 +16,21 @@ import picocli.CommandLine.Command;
 @Command(
         name = "access",
         description = "Close a running cluster to strangers, open it again, or change its secret.",
-        subcommands = {AccessShowCommand.class, AccessCloseCommand.class, AccessOpenCommand.class, AccessRotateCommand.class})
+        subcommands = {
+            AccessShowCommand.class,
+            AccessCloseCommand.class,
+            AccessOpenCommand.class,
+            AccessRotateCommand.class
+        })
 public final class AccessCommand extends GroupCommand {
     /** @param state {@code open}, {@code changing}, {@code closed}, or {@code partly closed} */
     private record Access(
-            String cluster, String state, List<NodeAccess> nodes, List<String> silent, List<Unprotected> unprotected, long watchedMs) {}
+            String cluster,
+            String state,
+            List<NodeAccess> nodes,
+            List<String> silent,
+            List<Unprotected> unprotected,
+            long watchedMs) {}
 
     private record NodeAccess(String id, Stage http, Stage raft, Stage tokens) {}
 
@@ -30,28 +40,42 @@ public final class AccessCommand extends GroupCommand {
         List<Protection> all = cluster.protections();
         String state = state(all);
         List<NodeAccess> nodes = cluster.members().stream()
-                .map(member -> new NodeAccess(member.id(), member.protection().http(), member.protection().raft(), member.protection().tokens()))
+                .map(member -> new NodeAccess(
+                        member.id(),
+                        member.protection().http(),
+                        member.protection().raft(),
+                        member.protection().tokens()))
                 .toList();
-        Report report = Report.of("Access", new Access(name, state, nodes, cluster.silent(), stragglers.clients(), stragglers.watchedMs()))
+        Report report = Report.of(
+                        "Access",
+                        new Access(name, state, nodes, cluster.silent(), stragglers.clients(), stragglers.watchedMs()))
                 .name(state);
         Table table = Table.withHeadings("NODE", "HTTP PORT", "RAFT PORT", "TOKEN");
         for (Member member : cluster.members()) {
             Protection node = member.protection();
-            table.row(member.id(), portWords(node.http()), node.raft() == null ? "-" : portWords(node.raft()), tokenWords(node.tokens()));
+            table.row(
+                    member.id(),
+                    portWords(node.http()),
+                    node.raft() == null ? "-" : portWords(node.raft()),
+                    tokenWords(node.tokens()));
         }
         cluster.silent().forEach(id -> table.row(id, "no answer", "", ""));
-        report.line(name, " is ", switch (state) {
-                    case "open" -> "open: whoever reaches it can read and change everything";
-                    case "closed" -> "closed: both ports take only TLS, and clients need a token";
-                    case "changing" -> "changing over, and not closed yet";
-                    default -> "partly closed";
-                })
+        report.line(
+                        name,
+                        " is ",
+                        switch (state) {
+                            case "open" -> "open: whoever reaches it can read and change everything";
+                            case "closed" -> "closed: both ports take only TLS, and clients need a token";
+                            case "changing" -> "changing over, and not closed yet";
+                            default -> "partly closed";
+                        })
                 .table(table);
         return all.stream().anyMatch(Protection::isLenient) ? stragglers.addTo(report) : report;
     }
 
     private static String state(List<Protection> nodes) {
-        List<Stage> stages = nodes.stream().flatMap(Protection::parts).distinct().toList();
+        List<Stage> stages =
+                nodes.stream().flatMap(Protection::parts).distinct().toList();
         if (stages.contains(Stage.ABLE) || stages.contains(Stage.CHANGING)) {
             return "changing";
         }
@@ -78,7 +102,8 @@ public final class AccessCommand extends GroupCommand {
     /** {@code raftkvctl access show}. */
     @Command(
             name = "show",
-            description = "Show how far each node is closed and, while it changes over, which clients still come without TLS or a token.")
+            description =
+                    "Show how far each node is closed and, while it changes over, which clients still come without TLS or a token.")
     static final class AccessShowCommand extends CtlCommand {
         @Override
         protected ExitCode run(Invocation invocation) {

@@ -48,18 +48,24 @@ final class AccessOpenCommand extends CtlCommand {
         }
         ClusterAccess after = ClusterAccess.look(invocation);
         Report report = AccessCommand.report(invocation, after, Stragglers.of(after));
-        invocation.print(halfway ? report.line("go on with raftkvctl access open, or back with raftkvctl access close") : report);
+        invocation.print(
+                halfway
+                        ? report.line("go on with raftkvctl access open, or back with raftkvctl access close")
+                        : report);
         return ExitCode.OK;
     }
 
     private Plan plan(Invocation invocation, ClusterAccess cluster, List<Round> rounds) {
-        List<String> consequences = new ArrayList<>(List.of("OPEN TO ALL: whoever reaches a node can read and change everything"));
+        List<String> consequences =
+                new ArrayList<>(List.of("OPEN TO ALL: whoever reaches a node can read and change everything"));
         if (!halfway && cluster.protections().stream().anyMatch(node -> node.http() != Stage.OPEN)) {
             consequences.add("clients that use https fail from the last round on; --halfway gives them time to change");
         }
         return new Plan(
                 "Open " + invocation.context().name(),
-                rounds.stream().map(round -> Rounds.step(cluster, round.words())).toList(),
+                rounds.stream()
+                        .map(round -> Rounds.step(cluster, round.words()))
+                        .toList(),
                 consequences);
     }
 }

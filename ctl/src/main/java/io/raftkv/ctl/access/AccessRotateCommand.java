@@ -33,7 +33,9 @@ import picocli.CommandLine.Option;
 final class AccessRotateCommand extends CtlCommand {
     private static final String BY_HAND = "change it by hand: raftkvctl runbook show secret";
 
-    @Option(names = "--finish", description = "End the old secret and its JWTs. If no change was begun, make a whole one.")
+    @Option(
+            names = "--finish",
+            description = "End the old secret and its JWTs. If no change was begun, make a whole one.")
     private boolean finish;
 
     @Mixin
@@ -46,7 +48,8 @@ final class AccessRotateCommand extends CtlCommand {
         ClusterAccess cluster = ClusterAccess.toChange(invocation);
         cluster.members().forEach(member -> requireSecretInFile(invocation, member));
         SecretKind kind = new SecretKind(invocation);
-        List<String> files = AtOnce.each(cluster.ids(), node -> kind.fileOf(node).text());
+        List<String> files =
+                AtOnce.each(cluster.ids(), node -> kind.fileOf(node).text());
         int number = nextNumber(files);
         List<Turn> turns = Stream.of(Turn.values())
                 .filter(turn -> finish || turn != Turn.FORGET)
@@ -79,18 +82,24 @@ final class AccessRotateCommand extends CtlCommand {
 
     private static void requireSecretInFile(Invocation invocation, Member member) {
         if (member.config().value(SecretKind.KEY).isEmpty()) {
-            throw new CtlException(ExitCode.REFUSED, member.id() + " has no secret", "raftkvctl access close gives it one");
+            throw new CtlException(
+                    ExitCode.REFUSED, member.id() + " has no secret", "raftkvctl access close gives it one");
         }
         String origin = member.setting(SecretKind.KEY).orElseThrow().origin();
         SecretsFile file = new SecretKind(invocation).fileOf(member.id());
         if (!origin.equals(SECRET) || file.value(SECRET).isEmpty()) {
             throw new CtlException(
-                    ExitCode.REFUSED, member.id() + " has its secret from " + origin + ", and not from " + file.file().path(), BY_HAND);
+                    ExitCode.REFUSED,
+                    member.id() + " has its secret from " + origin + ", and not from "
+                            + file.file().path(),
+                    BY_HAND);
         }
     }
 
     private static boolean hasOwnClusterToken(Member member) {
-        return member.setting("auth.cluster_token").filter(setting -> !setting.source().equals("default")).isPresent();
+        return member.setting("auth.cluster_token")
+                .filter(setting -> !setting.source().equals("default"))
+                .isPresent();
     }
 
     /** Of the secret that the files are on their way to, or else of the next one. */
@@ -108,9 +117,10 @@ final class AccessRotateCommand extends CtlCommand {
             return highest + 1;
         }
         boolean ours = highest > 0
-                && withTwo.stream().allMatch(text -> Turn.USE.isMadeIn(text, highest)
-                        ? text.contains(SecretKind.SECOND_IS_OLD)
-                        : Turn.ACCEPT.isMadeIn(text, highest));
+                && withTwo.stream()
+                        .allMatch(text -> Turn.USE.isMadeIn(text, highest)
+                                ? text.contains(SecretKind.SECOND_IS_OLD)
+                                : Turn.ACCEPT.isMadeIn(text, highest));
         if (!ours) {
             throw new CtlException(
                     ExitCode.REFUSED,

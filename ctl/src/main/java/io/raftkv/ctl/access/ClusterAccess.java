@@ -1,8 +1,8 @@
 package io.raftkv.ctl.access;
 
-import io.raftkv.api.NodeApi.ConfigResponse.Setting;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.NodeApi.ConfigResponse;
+import io.raftkv.api.NodeApi.ConfigResponse.Setting;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.Operations;
@@ -30,23 +30,33 @@ record ClusterAccess(ClusterStatus status, List<Member> members, List<String> si
         }
 
         Optional<Setting> setting(String key) {
-            return config.settings().stream().filter(each -> each.key().equals(key)).findFirst();
+            return config.settings().stream()
+                    .filter(each -> each.key().equals(key))
+                    .findFirst();
         }
     }
 
     static ClusterAccess look(Invocation invocation) {
         invocation.client().nodes(); // says why, if nobody answers
         ClusterStatus status = invocation.survey().takeTwice();
-        List<Member> members = AtOnce.each(status.members().stream().filter(NodeStatus::isUp).toList(), node -> {
-            AgentClient agent = invocation
-                    .client()
-                    .at(invocation.context().node(node.id()).map(NodeEntry::http).orElse(node.http()));
-            return new Member(node.id(), agent, agent.config());
-        });
+        List<Member> members =
+                AtOnce.each(status.members().stream().filter(NodeStatus::isUp).toList(), node -> {
+                    AgentClient agent = invocation
+                            .client()
+                            .at(invocation
+                                    .context()
+                                    .node(node.id())
+                                    .map(NodeEntry::http)
+                                    .orElse(node.http()));
+                    return new Member(node.id(), agent, agent.config());
+                });
         return new ClusterAccess(
                 status,
                 members,
-                status.members().stream().filter(node -> !node.isUp()).map(NodeStatus::id).toList());
+                status.members().stream()
+                        .filter(node -> !node.isUp())
+                        .map(NodeStatus::id)
+                        .toList());
     }
 
     /**
@@ -55,7 +65,8 @@ record ClusterAccess(ClusterStatus status, List<Member> members, List<String> si
      * @throws CtlException unless every member answers, is new enough, and has a host in the context
      */
     static ClusterAccess toChange(Invocation invocation) throws IOException {
-        Operations.store(invocation.environment()).requireFree("context " + invocation.context().name());
+        Operations.store(invocation.environment())
+                .requireFree("context " + invocation.context().name());
         ClusterAccess cluster = look(invocation);
         if (!cluster.silent.isEmpty()) {
             String node = cluster.silent.get(0);
@@ -89,7 +100,12 @@ record ClusterAccess(ClusterStatus status, List<Member> members, List<String> si
         if (members.size() == 1 && context.nodes().isEmpty()) {
             boolean sudo = !Operator.of(invocation.environment()).user().equals("root");
             NodeEntry here = new NodeEntry(
-                    members.get(0).id(), context.endpoints().get(0), Optional.empty(), Optional.empty(), Optional.empty(), sudo);
+                    members.get(0).id(),
+                    context.endpoints().get(0),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    sudo);
             if (here.isLocal()) {
                 invocation.useContext(context.withNodes(List.of(here)));
                 return look(invocation);
@@ -109,7 +125,11 @@ record ClusterAccess(ClusterStatus status, List<Member> members, List<String> si
         Context context = invocation.context();
         if (!isStored(invocation) || Login.stored(invocation).nodes().isEmpty()) {
             Context known = isStored(invocation) ? Login.stored(invocation) : context;
-            invocation.contextStore().writable().with(known.withNodes(context.nodes())).save();
+            invocation
+                    .contextStore()
+                    .writable()
+                    .with(known.withNodes(context.nodes()))
+                    .save();
         }
     }
 

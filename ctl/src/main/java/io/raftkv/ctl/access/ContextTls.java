@@ -2,7 +2,6 @@ package io.raftkv.ctl.access;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.config.ConfigFile;
-import io.raftkv.config.EffectiveSettings.EffectiveSetting;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.Endpoint;
@@ -50,8 +49,10 @@ final class ContextTls {
         Optional<String> trusted = settings.value("tls.ca");
         Optional<Path> ca = trusted.isEmpty()
                 ? now.tls().ca()
-                : Optional.of(authorities(new RemoteFile(host, home.resolve(trusted.get()).toString())));
-        Context trying = now.withTls(new TlsFiles(ca, now.tls().certificate(), now.tls().key()).absolute());
+                : Optional.of(authorities(
+                        new RemoteFile(host, home.resolve(trusted.get()).toString())));
+        Context trying =
+                now.withTls(new TlsFiles(ca, now.tls().certificate(), now.tls().key()).absolute());
         Context stored = Login.stored(invocation);
         List<NodeEntry> nodes = stored.nodes().stream()
                 .map(each -> each.at(address(trying, each)))
@@ -61,8 +62,12 @@ final class ContextTls {
                 .toList();
         save(stored.withTls(trying.tls())
                 .withNodes(nodes)
-                .withEndpoints(endpoints.isEmpty() ? nodes.stream().map(NodeEntry::http).toList() : endpoints));
-        invocation.say("context " + now.name() + " now uses https" + ca.map(path -> ", and trusts " + path).orElse(""));
+                .withEndpoints(
+                        endpoints.isEmpty()
+                                ? nodes.stream().map(NodeEntry::http).toList()
+                                : endpoints));
+        invocation.say("context " + now.name() + " now uses https"
+                + ca.map(path -> ", and trusts " + path).orElse(""));
     }
 
     /** The file of the context's own CA if the node trusts that one; otherwise a copy of the node's file. */
@@ -95,7 +100,8 @@ final class ContextTls {
             throw new CtlException(
                     ExitCode.REFUSED,
                     node.id() + " cannot be reached with TLS: " + failure.get().getMessage(),
-                    "raftkvctl tls add " + node.id() + " --name " + Endpoint.parse(secure).host(),
+                    "raftkvctl tls add " + node.id() + " --name "
+                            + Endpoint.parse(secure).host(),
                     failure.get());
         }
         return failure.isPresent() && failure(trying, node.http()).isEmpty() ? node.http() : secure;
@@ -110,13 +116,14 @@ final class ContextTls {
         }
         String secure = withScheme(url, true);
         Optional<CtlException> failure = failure(trying, secure);
-        failure.ifPresent(why -> invocation.warn(
-                url + " is no longer an endpoint of the context, because it does not work with TLS: " + why.getMessage()));
+        failure.ifPresent(why -> invocation.warn(url
+                + " is no longer an endpoint of the context, because it does not work with TLS: " + why.getMessage()));
         return failure.isPresent() ? Optional.empty() : Optional.of(secure);
     }
 
     private Optional<CtlException> failure(Context context, String url) {
-        try (AgentClient agent = AgentClient.of(context.withEndpoints(List.of(url)), Optional.empty(), invocation.timeout())) {
+        try (AgentClient agent =
+                AgentClient.of(context.withEndpoints(List.of(url)), Optional.empty(), invocation.timeout())) {
             agent.health();
             return Optional.empty();
         } catch (CtlException e) {
@@ -135,7 +142,9 @@ final class ContextTls {
                 stored.endpoints().stream().map(plain).toList(),
                 Optional.empty(),
                 TlsFiles.NONE,
-                stored.nodes().stream().map(node -> node.at(plain.apply(node.http()))).toList());
+                stored.nodes().stream()
+                        .map(node -> node.at(plain.apply(node.http())))
+                        .toList());
         if (!open.equals(stored)) {
             save(open);
             invocation.say("context " + open.name() + " now uses http, and no token");

@@ -119,7 +119,8 @@ public final class Login {
             invocation
                     .contextStore()
                     .writable()
-                    .with(stored(invocation).withTokenFile(file)
+                    .with(stored(invocation)
+                            .withTokenFile(file)
                             .withTls(invocation.context().tls().absolute()))
                     .save();
             return personal.orElse(who);

@@ -39,7 +39,8 @@ record Outfit(List<String> certified, List<String> moreNames, String peerName, L
             return new Outfit(cluster.ids(), balancers(invocation), peerName.orElse(NONE.peerName), withSecret);
         }
         NodeEntry first = entries.get(foreign.indexOf(true));
-        String theirs = first.id() + " has a certificate of another CA than that of this context, in " + certificates.nodeFile(first);
+        String theirs = first.id() + " has a certificate of another CA than that of this context, in "
+                + certificates.nodeFile(first);
         if (foreign.contains(false)) {
             throw new CtlException(
                     ExitCode.REFUSED,
@@ -93,10 +94,13 @@ record Outfit(List<String> certified, List<String> moreNames, String peerName, L
     }
 
     private static List<NodeEntry> entries(Invocation invocation, List<String> ids) {
-        return ids.stream().map(id -> NodeArgument.entry(invocation.context(), id)).toList();
+        return ids.stream()
+                .map(id -> NodeArgument.entry(invocation.context(), id))
+                .toList();
     }
 
-    private record Certify(ClusterCertificates certificates, List<NodeEntry> nodes, List<String> moreNames) implements Step {
+    private record Certify(ClusterCertificates certificates, List<NodeEntry> nodes, List<String> moreNames)
+            implements Step {
         @Override
         public String name() {
             return "make a CA and a certificate for each node, unless they are there";

@@ -8,7 +8,6 @@ import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.setup.ConfigEdit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -23,18 +22,22 @@ record Round(boolean closing, boolean withTls, Stage stage) {
 
     /** Those that have something to do, in their order. */
     static List<Round> toClose(List<Protection> nodes, boolean withTls) {
-        return needed(nodes, Stream.of(Stage.ABLE, Stage.CHANGING, Stage.CLOSED).map(stage -> new Round(true, withTls, stage)));
+        return needed(
+                nodes,
+                Stream.of(Stage.ABLE, Stage.CHANGING, Stage.CLOSED).map(stage -> new Round(true, withTls, stage)));
     }
 
     static List<Round> toOpen(List<Protection> nodes) {
-        return needed(nodes, Stream.of(Stage.CHANGING, Stage.ABLE, Stage.OPEN).map(stage -> new Round(false, true, stage)));
+        return needed(
+                nodes, Stream.of(Stage.CHANGING, Stage.ABLE, Stage.OPEN).map(stage -> new Round(false, true, stage)));
     }
 
     /** A single node calls no members, so it leaves out the stage that is there for them. */
     private static List<Round> needed(List<Protection> nodes, Stream<Round> all) {
         List<Round> rounds = new ArrayList<>();
         List<Protection> now = nodes;
-        for (Round round : all.filter(each -> nodes.size() > 1 || each.stage != Stage.ABLE).toList()) {
+        for (Round round :
+                all.filter(each -> nodes.size() > 1 || each.stage != Stage.ABLE).toList()) {
             List<Protection> next = now.stream().map(round::after).toList();
             if (!next.equals(now)) {
                 rounds.add(round);
@@ -52,8 +55,14 @@ record Round(boolean closing, boolean withTls, Stage stage) {
     String words() {
         return switch (stage) {
             case OPEN -> "switch TLS and tokens off";
-            case ABLE -> !closing ? "call the other members without TLS" : withTls ? "take TLS and tokens too" : "take tokens too";
-            case CHANGING -> closing ? withTls ? "use TLS and tokens, but demand neither" : "take tokens too" : "serve clients without TLS or a token too";
+            case ABLE ->
+                !closing
+                        ? "call the other members without TLS"
+                        : withTls ? "take TLS and tokens too" : "take tokens too";
+            case CHANGING ->
+                closing
+                        ? withTls ? "use TLS and tokens, but demand neither" : "take tokens too"
+                        : "serve clients without TLS or a token too";
             case CLOSED -> withTls ? "refuse clients without TLS or a token" : "refuse clients without a token";
         };
     }

@@ -8,7 +8,6 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.OperationKind;
 import io.raftkv.ctl.cli.Operations;
-import io.raftkv.ctl.cluster.AtOnce;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.journal.Operation;
 import io.raftkv.ctl.journal.Procedure;
@@ -25,7 +24,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /** One {@link Round} of {@code access close} or {@code access open} as an operation: one node after another, while all serve. */
@@ -65,12 +63,16 @@ public final class RoundKind implements OperationKind {
             if (!round.after(now).equals(now)) {
                 Certificates certificates = outfit.certificatesOf(invocation, member.id());
                 moves.put(member.id(), new Move(round.edits(member, now, certificates), round.after(now)));
-                files.add(NodeFile.ofConfiguration(invocation, member.id(), member.config().file()));
+                files.add(NodeFile.ofConfiguration(
+                        invocation, member.id(), member.config().file()));
             }
         }
         RollingChange rolling = RollingChange.plan(invocation, cluster.status(), List.copyOf(moves.keySet()));
         Operations operations = new Operations(invocation);
-        operations.carryOut(this, procedure(new Parameters(round, outfit, rolling, files, moves)), operations.store().freeId());
+        operations.carryOut(
+                this,
+                procedure(new Parameters(round, outfit, rolling, files, moves)),
+                operations.store().freeId());
     }
 
     private Procedure procedure(Parameters parameters) {
@@ -81,7 +83,8 @@ public final class RoundKind implements OperationKind {
         steps.addAll(rolling.steps(invocation.cluster(), edit));
         return Procedure.ofContext(
                 name(),
-                (parameters.round().closing() ? "Close " : "Open ") + rolling.cluster() + ": " + parameters.round().words(),
+                (parameters.round().closing() ? "Close " : "Open ") + rolling.cluster() + ": "
+                        + parameters.round().words(),
                 rolling.cluster(),
                 rolling.clusterId(),
                 parameters,
@@ -104,13 +107,15 @@ public final class RoundKind implements OperationKind {
         Parameters parameters = Parameters.of(done.begun().parameters());
         Round round = parameters.round();
         RollingChange rolling = parameters.rolling();
-        Report report = Report.of("AccessRound", new Done(rolling.cluster(), round.closing(), round.stage(), rolling.ids()))
+        Report report = Report.of(
+                        "AccessRound", new Done(rolling.cluster(), round.closing(), round.stage(), rolling.ids()))
                 .line("all nodes of ", rolling.cluster(), " now ", round.words())
                 .names(rolling.ids());
         if (round.stage() == Stage.CLOSED || round.stage() == Stage.OPEN) {
             return report;
         }
-        return report.line("go on with: raftkvctl access ", round.closing() ? "close" : "open", round.withTls() ? "" : " --plain");
+        return report.line(
+                "go on with: raftkvctl access ", round.closing() ? "close" : "open", round.withTls() ? "" : " --plain");
     }
 
     private final class Files extends EditedFiles {
@@ -133,13 +138,17 @@ public final class RoundKind implements OperationKind {
 
         @Override
         protected String changed(NodeFile file, String text) {
-            return ConfigEdit.apply(file.node() + ": " + file.path(), text, parameters.moves().get(file.node()).edits());
+            return ConfigEdit.apply(
+                    file.node() + ": " + file.path(),
+                    text,
+                    parameters.moves().get(file.node()).edits());
         }
 
         @Override
         public void require(String node) {
             NodeEntry entry = NodeArgument.entry(invocation.context(), node);
-            if (!Protection.of(invocation.client().at(entry.http()).config()).equals(parameters.moves().get(node).to())) {
+            if (!Protection.of(invocation.client().at(entry.http()).config())
+                    .equals(parameters.moves().get(node).to())) {
                 throw new CtlException(
                         ExitCode.FAILURE,
                         node + " does not run with what its file says now: a variable or an option of its service wins",

@@ -1,16 +1,16 @@
 package io.raftkv.ctl.access;
 
-import io.raftkv.ctl.setup.ConfigEdit;
-import io.raftkv.ctl.setup.EditedFiles.NodeFile;
-import io.raftkv.ctl.hosts.Host;
-import io.raftkv.ctl.hosts.RemoteFile;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.access.ClusterAccess.Member;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.Plan;
+import io.raftkv.ctl.hosts.Host;
+import io.raftkv.ctl.hosts.RemoteFile;
 import io.raftkv.ctl.node.RollingChange;
+import io.raftkv.ctl.setup.ConfigEdit;
+import io.raftkv.ctl.setup.EditedFiles.NodeFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,10 +22,11 @@ final class Rounds {
     /** @throws io.raftkv.ctl.output.CtlException if a setting could not be changed in one of the rounds */
     static void requirePossible(Invocation invocation, ClusterAccess cluster, List<Round> rounds, Outfit outfit) {
         if (rounds.isEmpty()) {
- return;
- }
+            return;
+        }
         for (Member member : cluster.members()) {
-            NodeFile file = NodeFile.ofConfiguration(invocation, member.id(), member.config().file());
+            NodeFile file = NodeFile.ofConfiguration(
+                    invocation, member.id(), member.config().file());
             Host host = invocation.hosts().host(NodeArgument.entry(invocation.context(), member.id()));
             String text = new RemoteFile(host, file.path()).text();
             Protection now = member.protection();
@@ -43,11 +44,13 @@ final class Rounds {
     }
 
     /** @return false after a dry run */
-    static boolean arePermitted(Invocation invocation, ChangeOptions change, ClusterAccess cluster, Plan plan) throws IOException {
+    static boolean arePermitted(Invocation invocation, ChangeOptions change, ClusterAccess cluster, Plan plan)
+            throws IOException {
         RollingChange rolling = RollingChange.plan(invocation, cluster.status(), cluster.ids());
         List<String> consequences = new ArrayList<>(plan.consequences());
         consequences.addAll(rolling.consequences(RoundKind.TRIAL));
-        if (!rolling.isPermitted(new Confirmation(invocation, change), new Plan(plan.title(), plan.steps(), consequences))) {
+        if (!rolling.isPermitted(
+                new Confirmation(invocation, change), new Plan(plan.title(), plan.steps(), consequences))) {
             return false;
         }
         ClusterAccess.storeContext(invocation);

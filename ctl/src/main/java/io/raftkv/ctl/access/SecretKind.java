@@ -31,7 +31,8 @@ import java.util.stream.Stream;
 public final class SecretKind implements OperationKind {
     static final String KEY = "auth.jwt_secret";
     /** A second secret without a number could otherwise be a new one that somebody has put there by hand. */
-    static final String SECOND_IS_OLD = "# " + SECOND_SECRET + " is the old secret, until: raftkvctl access rotate --finish\n";
+    static final String SECOND_IS_OLD =
+            "# " + SECOND_SECRET + " is the old secret, until: raftkvctl access rotate --finish\n";
 
     private final Invocation invocation;
 
@@ -71,12 +72,15 @@ public final class SecretKind implements OperationKind {
         }
 
         private static boolean has(String text, String variable, int number) {
-            return SecretsFile.valueIn(text, variable).map(ClusterSecret::number).equals(Optional.of(number));
+            return SecretsFile.valueIn(text, variable)
+                    .map(ClusterSecret::number)
+                    .equals(Optional.of(number));
         }
     }
 
     /** As stored in the journal. @param members also those that are past this turn */
-    private record Parameters(Turn turn, int number, List<String> members, RollingChange rolling, List<NodeFile> files) {
+    private record Parameters(
+            Turn turn, int number, List<String> members, RollingChange rolling, List<NodeFile> files) {
         static Parameters of(JsonNode json) {
             return Procedure.readParameters(json, Parameters.class);
         }
@@ -93,10 +97,15 @@ public final class SecretKind implements OperationKind {
         List<String> behind = cluster.ids().stream()
                 .filter(node -> !turn.isMadeIn(fileOf(node).text(), number))
                 .toList();
-        List<NodeFile> files = behind.stream().map(node -> NodeFile.of(node, fileOf(node).file())).toList();
+        List<NodeFile> files = behind.stream()
+                .map(node -> NodeFile.of(node, fileOf(node).file()))
+                .toList();
         RollingChange rolling = RollingChange.plan(invocation, cluster.status(), behind);
         Operations operations = new Operations(invocation);
-        operations.carryOut(this, procedure(new Parameters(turn, number, cluster.ids(), rolling, files)), operations.store().freeId());
+        operations.carryOut(
+                this,
+                procedure(new Parameters(turn, number, cluster.ids(), rolling, files)),
+                operations.store().freeId());
     }
 
     private Procedure procedure(Parameters parameters) {
@@ -104,7 +113,8 @@ public final class SecretKind implements OperationKind {
         Files edit = new Files(parameters);
         return Procedure.ofContext(
                 name(),
-                "Change the secret of " + rolling.cluster() + ": " + parameters.turn().words(),
+                "Change the secret of " + rolling.cluster() + ": "
+                        + parameters.turn().words(),
                 rolling.cluster(),
                 rolling.clusterId(),
                 parameters,
@@ -132,8 +142,14 @@ public final class SecretKind implements OperationKind {
     public Report report(Operation done) {
         Parameters parameters = Parameters.of(done.begun().parameters());
         RollingChange rolling = parameters.rolling();
-        Report report = Report.of("SecretRound", new Done(rolling.cluster(), parameters.turn().words(), rolling.ids()))
-                .line("all nodes of ", rolling.cluster(), " now ", parameters.turn().words())
+        Report report = Report.of(
+                        "SecretRound",
+                        new Done(rolling.cluster(), parameters.turn().words(), rolling.ids()))
+                .line(
+                        "all nodes of ",
+                        rolling.cluster(),
+                        " now ",
+                        parameters.turn().words())
                 .names(rolling.ids());
         return switch (parameters.turn()) {
             case ACCEPT -> report.line("go on with: raftkvctl access rotate");
@@ -168,9 +184,14 @@ public final class SecretKind implements OperationKind {
             }
             return switch (parameters.turn()) {
                 case ACCEPT -> SecretsFile.with(text, SECOND_SECRET, Optional.of(fresh()));
-                case USE -> SecretsFile.with(
-                        SecretsFile.with(text, SECRET, Optional.of(fresh())), SECOND_SECRET, SecretsFile.valueIn(text, SECRET)) + SECOND_IS_OLD;
-                case FORGET -> SecretsFile.with(text, SECOND_SECRET, Optional.empty()).replace(SECOND_IS_OLD, "");
+                case USE ->
+                    SecretsFile.with(
+                                    SecretsFile.with(text, SECRET, Optional.of(fresh())),
+                                    SECOND_SECRET,
+                                    SecretsFile.valueIn(text, SECRET))
+                            + SECOND_IS_OLD;
+                case FORGET ->
+                    SecretsFile.with(text, SECOND_SECRET, Optional.empty()).replace(SECOND_IS_OLD, "");
             };
         }
 
@@ -179,7 +200,8 @@ public final class SecretKind implements OperationKind {
             if (fresh == null) {
                 fresh = parameters.members().stream()
                         .map(node -> fileOf(node).text())
-                        .flatMap(text -> Stream.of(SECRET, SECOND_SECRET).flatMap(name -> SecretsFile.valueIn(text, name).stream()))
+                        .flatMap(text -> Stream.of(SECRET, SECOND_SECRET)
+                                .flatMap(name -> SecretsFile.valueIn(text, name).stream()))
                         .filter(secret -> ClusterSecret.number(secret) == parameters.number())
                         .findFirst()
                         .orElseGet(this::made);

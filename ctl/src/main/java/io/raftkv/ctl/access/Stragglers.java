@@ -32,12 +32,15 @@ record Stragglers(List<Unprotected> clients, long watchedMs) {
 
     static Stragglers of(ClusterAccess cluster) {
         return of(AtOnce.each(
-                cluster.members().stream().filter(member -> member.protection().isLenient()).toList(),
+                cluster.members().stream()
+                        .filter(member -> member.protection().isLenient())
+                        .toList(),
                 member -> member.agent().access()));
     }
 
     static Stragglers of(List<AccessResponse> answers) {
-        long watched = answers.stream().mapToLong(AccessResponse::watchedMs).min().orElse(0);
+        long watched =
+                answers.stream().mapToLong(AccessResponse::watchedMs).min().orElse(0);
         Map<List<Object>, Unprotected> clients = new LinkedHashMap<>();
         answers.stream()
                 .flatMap(answer -> answer.unprotected().stream())
@@ -67,12 +70,20 @@ record Stragglers(List<Unprotected> clients, long watchedMs) {
 
     /** For how long it is known that none came. */
     Duration quiet() {
-        return Duration.ofMillis(clients.isEmpty() ? watchedMs : Math.min(watchedMs, clients.get(0).agoMs()));
+        return Duration.ofMillis(
+                clients.isEmpty()
+                        ? watchedMs
+                        : Math.min(watchedMs, clients.get(0).agoMs()));
     }
 
     /** Names of the tokens and JWTs that anybody on the network could read. */
     List<String> exposedTokens() {
-        return clients.stream().map(Unprotected::token).filter(Objects::nonNull).distinct().sorted().toList();
+        return clients.stream()
+                .map(Unprotected::token)
+                .filter(Objects::nonNull)
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     Report addTo(Report report) {

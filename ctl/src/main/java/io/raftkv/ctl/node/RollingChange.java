@@ -1,6 +1,5 @@
 package io.raftkv.ctl.node;
 
-import java.time.Duration;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
@@ -16,6 +15,7 @@ import io.raftkv.ctl.journal.Step;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -182,8 +182,7 @@ public record RollingChange(
             words.add("writes pause for a moment while leadership is transferred");
         }
         if (!trial.isZero()) {
-            words.add("each node has to serve well for " + HumanDuration.of(trial)
-                    + " before the next one is touched");
+            words.add("each node has to serve well for " + HumanDuration.of(trial) + " before the next one is touched");
             words.add("a node that does not gets back what it had, and the operation stops there");
         }
         return words;

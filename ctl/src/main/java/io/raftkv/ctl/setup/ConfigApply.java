@@ -1,16 +1,12 @@
 package io.raftkv.ctl.setup;
 
-import io.raftkv.ctl.setup.EditedFiles.NodeFile;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
-import io.raftkv.check.Sha256;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.OperationKind;
 import io.raftkv.ctl.cli.OperationKind.LeaseCover;
 import io.raftkv.ctl.context.NodeEntry;
-import io.raftkv.ctl.hosts.RemoteFile;
 import io.raftkv.ctl.journal.Operation;
 import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.node.NodeEdit;
@@ -18,6 +14,7 @@ import io.raftkv.ctl.node.RollingChange;
 import io.raftkv.ctl.node.RollingChange.ChangedNode;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
+import io.raftkv.ctl.setup.EditedFiles.NodeFile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -65,7 +62,10 @@ public final class ConfigApply implements OperationKind {
      */
     Procedure procedure(RollingChange rolling, List<ConfigEdit> edits) {
         List<NodeFile> files = rolling.ids().stream()
-                .map(node -> NodeFile.ofConfiguration(invocation, node, invocation.client().at(entry(node).http()).config().file()))
+                .map(node -> NodeFile.ofConfiguration(
+                        invocation,
+                        node,
+                        invocation.client().at(entry(node).http()).config().file()))
                 .toList();
         Parameters parameters = new Parameters(rolling.toJson(), edits, files);
         new Files(parameters).requireValid(rolling.ids());

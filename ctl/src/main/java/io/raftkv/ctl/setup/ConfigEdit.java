@@ -1,7 +1,5 @@
 package io.raftkv.ctl.setup;
 
-import org.yaml.snakeyaml.nodes.SequenceNode;
-import org.yaml.snakeyaml.error.Mark;
 import io.raftkv.api.ExitCode;
 import io.raftkv.config.ConfigFile;
 import io.raftkv.config.EffectiveSettings.EffectiveSetting;
@@ -15,11 +13,13 @@ import java.util.Map;
 import java.util.Optional;
 import org.yaml.snakeyaml.DumperOptions.FlowStyle;
 import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /**
  * A change to some keys in the text of an agent's configuration. Every other line stays as it is, with its comments.
@@ -105,11 +105,15 @@ public record ConfigEdit(String key, String value) {
 
     /** A section in braces, written with a line for each key. */
     private static String asBlock(String text, NodeTuple section, MappingNode inBraces) {
-        StringBuilder block = new StringBuilder(text.substring(0, offset(text, inBraces.getStartMark())).stripTrailing());
+        StringBuilder block = new StringBuilder(
+                text.substring(0, offset(text, inBraces.getStartMark())).stripTrailing());
         for (NodeTuple each : inBraces.getValue()) {
             block.append('\n')
                     .append(" ".repeat(column(section) + INDENT))
-                    .append(text, offset(text, each.getKeyNode().getStartMark()), offset(text, each.getValueNode().getEndMark()));
+                    .append(
+                            text,
+                            offset(text, each.getKeyNode().getStartMark()),
+                            offset(text, each.getValueNode().getEndMark()));
         }
         return block + text.substring(offset(text, inBraces.getEndMark()));
     }

@@ -1,17 +1,16 @@
 package io.raftkv.ctl.setup;
 
-import io.raftkv.ctl.cluster.AtOnce;
-import io.raftkv.ctl.hosts.Software;
 import io.raftkv.api.ExitCode;
 import io.raftkv.check.Sha256;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.cluster.AtOnce;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.RemoteFile;
+import io.raftkv.ctl.hosts.Software;
 import io.raftkv.ctl.node.NodeEdit;
 import io.raftkv.ctl.output.CtlException;
 import java.util.List;
-import java.util.Optional;
 
 /** One file of each node gets another text while the node is down. The text of before is kept beside it. */
 public abstract class EditedFiles implements NodeEdit {
@@ -47,7 +46,9 @@ public abstract class EditedFiles implements NodeEdit {
                         node + " was started without a configuration file",
                         "its settings are on its command line, or in its environment");
             }
-            return of(node, new RemoteFile(invocation.hosts().host(NodeArgument.entry(invocation.context(), node)), path));
+            return of(
+                    node,
+                    new RemoteFile(invocation.hosts().host(NodeArgument.entry(invocation.context(), node)), path));
         }
     }
 
@@ -56,9 +57,12 @@ public abstract class EditedFiles implements NodeEdit {
 
     /** @throws CtlException if the agent of one of these nodes would not start with its changed file as its configuration */
     public void requireValid(List<String> nodes) {
-        AtOnce.each(nodes, this::problems).stream().flatMap(List::stream).findFirst().ifPresent(problem -> {
-            throw new CtlException(ExitCode.REFUSED, problem);
-        });
+        AtOnce.each(nodes, this::problems).stream()
+                .flatMap(List::stream)
+                .findFirst()
+                .ifPresent(problem -> {
+                    throw new CtlException(ExitCode.REFUSED, problem);
+                });
     }
 
     private List<String> problems(String node) {
@@ -74,11 +78,15 @@ public abstract class EditedFiles implements NodeEdit {
     }
 
     private NodeFile begunWith(String node) {
-        return files.stream().filter(each -> each.node().equals(node)).findFirst().orElseThrow();
+        return files.stream()
+                .filter(each -> each.node().equals(node))
+                .findFirst()
+                .orElseThrow();
     }
 
     private RemoteFile file(String node) {
-        return new RemoteFile(invocation.hosts().host(entry(node)), begunWith(node).path());
+        return new RemoteFile(
+                invocation.hosts().host(entry(node)), begunWith(node).path());
     }
 
     private boolean isOfBefore(String node, byte[] saved) {
@@ -113,7 +121,8 @@ public abstract class EditedFiles implements NodeEdit {
         if (!isOfBefore(node, before)) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    node + ": somebody has changed " + file.path() + BEFORE + ", which held the configuration of before",
+                    node + ": somebody has changed " + file.path() + BEFORE
+                            + ", which held the configuration of before",
                     "put the configuration right by hand, then: raftkvctl node restart " + node);
         }
         file.followed().write(before, file.rights());

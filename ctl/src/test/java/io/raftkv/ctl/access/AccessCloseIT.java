@@ -2,13 +2,12 @@ package io.raftkv.ctl.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.ctl.testing.Await;
-import java.time.Duration;
 import io.raftkv.api.ExitCode;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.context.Context.TlsFiles;
 import io.raftkv.ctl.hosts.SecretsFile;
+import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.MortalProgram;
 import io.raftkv.ctl.testing.SilentPlaygroundAgents;
@@ -21,7 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -88,10 +87,17 @@ final class AccessCloseIT {
 
             Path ca = home.resolve("config/raftkvctl/ca/playground/ca.pem");
             Http.trust(ca);
-            token = Optional.of(program.succeed("token", "create", "clients", "--role", "write").out().strip());
+            token = Optional.of(program.succeed("token", "create", "clients", "--role", "write")
+                    .out()
+                    .strip());
             TlsFiles trust = new TlsFiles(Optional.of(ca), Optional.empty(), Optional.empty());
             whileWriting(Context.of("closed", secure).withTls(trust), () -> {
-                Await.that("no client comes unprotected", Duration.ofMinutes(1), () -> program.ctl("access", "close", "--quiet-for", "2s", "--dry-run").code() == ExitCode.OK);
+                Await.that(
+                        "no client comes unprotected",
+                        Duration.ofMinutes(1),
+                        () -> program.ctl("access", "close", "--quiet-for", "2s", "--dry-run")
+                                        .code()
+                                == ExitCode.OK);
                 killedAndResumed(1, "access", "close", "--quiet-for", "2s");
                 shouldRefuseStrangers(plain);
                 shouldChangeTheSecret();
@@ -104,7 +110,8 @@ final class AccessCloseIT {
         }
         assertThat(program.succeed("access", "show", "-o", "name").out()).isEqualTo("open\n");
         assertThat(program.agents()).isEqualTo(agents);
-        acknowledged.removeAll(new HashSet<>(program.succeed("kv", "list", "-o", "name").outLines()));
+        acknowledged.removeAll(
+                new HashSet<>(program.succeed("kv", "list", "-o", "name").outLines()));
         assertThat(acknowledged).as("acknowledged and not there").isEmpty();
         assertThat(kills).isGreaterThan(8);
         shouldHaveLeftNoSecretBehind();
@@ -143,7 +150,8 @@ final class AccessCloseIT {
         CtlRun again = program.ctl("access", "close", "--quiet-for", "2s");
 
         assertThat(again.code()).as(again.err()).isEqualTo(ExitCode.PARTIAL);
-        assertThat(again.out()).containsPattern("127.0.0.1 .* ago +no TLS, no valid token +\\w+ /(keys|batch).*Java-http-client");
+        assertThat(again.out())
+                .containsPattern("127.0.0.1 .* ago +no TLS, no valid token +\\w+ /(keys|batch).*Java-http-client");
     }
 
     private void shouldRefuseStrangers(List<String> urls) throws IOException {
@@ -175,7 +183,12 @@ final class AccessCloseIT {
         Path file = secrets.resolve(name);
         String agent = MortalProgram.AGENT.resolve("bin/raftkv-agent").toString();
         Process sign = new ProcessBuilder(
-                        agent, "token", "--config", node("node1").resolve("config.yaml").toString(), "--role=read", name)
+                        agent,
+                        "token",
+                        "--config",
+                        node("node1").resolve("config.yaml").toString(),
+                        "--role=read",
+                        name)
                 .redirectOutput(file.toFile())
                 .start();
         assertThat(sign.waitFor()).isZero();
@@ -187,7 +200,8 @@ final class AccessCloseIT {
                 .hasValueSatisfying(secret -> assertThat(secret).startsWith("v2_"));
         try (Stream<Path> files = Files.walk(home)) {
             for (Path file : files.filter(Files::isRegularFile)
-                    .filter(path -> !path.toString().matches(".*/(raftkv\\.env|node\\.pem|ca\\.key|tokens/playground|data/(?!audit).*)"))
+                    .filter(path -> !path.toString()
+                            .matches(".*/(raftkv\\.env|node\\.pem|ca\\.key|tokens/playground|data/(?!audit).*)"))
                     .toList()) {
                 assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
                         .as("%s", file)
@@ -224,7 +238,9 @@ final class AccessCloseIT {
         try (writer) {
             work.run();
         }
-        assertThat(writer.failures()).as("errors at the client %s", cluster.name()).isZero();
+        assertThat(writer.failures())
+                .as("errors at the client %s", cluster.name())
+                .isZero();
         assertThat(writer.acknowledged()).isNotEmpty();
         acknowledged.addAll(writer.acknowledged());
     }
@@ -263,7 +279,8 @@ final class AccessCloseIT {
 
         @Override
         public List<String> headers() {
-            return token.map(secret -> List.of("Authorization", "Bearer " + secret)).orElse(List.of());
+            return token.map(secret -> List.of("Authorization", "Bearer " + secret))
+                    .orElse(List.of());
         }
     }
 }

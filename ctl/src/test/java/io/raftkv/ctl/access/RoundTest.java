@@ -35,7 +35,8 @@ final class RoundTest {
     static Stream<Protection> startingPoints() {
         List<Stage> ends = List.of(Stage.OPEN, Stage.CLOSED);
         return ends.stream()
-                .flatMap(http -> ends.stream().flatMap(raft -> ends.stream().map(tokens -> new Protection(http, raft, tokens))));
+                .flatMap(http ->
+                        ends.stream().flatMap(raft -> ends.stream().map(tokens -> new Protection(http, raft, tokens))));
     }
 
     @ParameterizedTest
@@ -69,7 +70,9 @@ final class RoundTest {
         String plain = "http://node1:8080/cluster/join, node3:8080";
         String secure = plain.replace("http:", "https:");
         assertThat(urls).containsExactly(plain, secure, secure, secure, plain, plain);
-        assertThat(text).contains("advertise_http: http://node2:8080   # behind NAT").doesNotContain(".pem");
+        assertThat(text)
+                .contains("advertise_http: http://node2:8080   # behind NAT")
+                .doesNotContain(".pem");
         assertThat(member(text).protection()).isEqualTo(Protection.OPEN);
     }
 
@@ -78,8 +81,12 @@ final class RoundTest {
         Protection able = Protection.OPEN.closedTo(Stage.ABLE, true);
 
         assertThat(Round.toClose(List.of(able, Protection.OPEN), true)).hasSize(3);
-        assertThat(Round.toClose(List.of(able, able), true)).extracting(Round::stage).containsExactly(Stage.CHANGING, Stage.CLOSED);
-        assertThat(Round.toOpen(List.of(able, Protection.OPEN))).extracting(Round::stage).containsExactly(Stage.OPEN);
+        assertThat(Round.toClose(List.of(able, able), true))
+                .extracting(Round::stage)
+                .containsExactly(Stage.CHANGING, Stage.CLOSED);
+        assertThat(Round.toOpen(List.of(able, Protection.OPEN)))
+                .extracting(Round::stage)
+                .containsExactly(Stage.OPEN);
         assertThat(Round.toClose(List.of(Protection.CLOSED), true)).isEmpty();
     }
 
@@ -110,7 +117,11 @@ final class RoundTest {
     private static Member member(String text) {
         List<Setting> settings = ConfigFile.read("f", new StringReader(text)).settings().stream()
                 .map(each -> new Setting(
-                        each.key(), each.value().orElse(null), each.source().name().toLowerCase(Locale.ROOT), each.origin(), false))
+                        each.key(),
+                        each.value().orElse(null),
+                        each.source().name().toLowerCase(Locale.ROOT),
+                        each.origin(),
+                        false))
                 .toList();
         return new Member("node2", null, new ConfigResponse("node2", "f", settings, List.of()));
     }

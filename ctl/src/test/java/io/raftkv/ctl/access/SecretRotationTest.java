@@ -19,9 +19,13 @@ final class SecretRotationTest {
     @Test
     void shouldBeginTheNextChangeOnlyWhenNoNodeHasTwoSecrets() {
         assertThat(AccessRotateCommand.nextNumber(List.of(file(BY_HAND, "")))).isEqualTo(1);
-        assertThat(AccessRotateCommand.nextNumber(List.of(file(BY_HAND, FIRST), file(BY_HAND, "")))).isEqualTo(1);
-        assertThat(AccessRotateCommand.nextNumber(List.of(file(SECOND, ""), file(SECOND, FIRST) + SecretKind.SECOND_IS_OLD))).isEqualTo(2);
-        assertThat(AccessRotateCommand.nextNumber(List.of(file(SECOND, ""), file(SECOND, "")))).isEqualTo(3);
+        assertThat(AccessRotateCommand.nextNumber(List.of(file(BY_HAND, FIRST), file(BY_HAND, ""))))
+                .isEqualTo(1);
+        assertThat(AccessRotateCommand.nextNumber(
+                        List.of(file(SECOND, ""), file(SECOND, FIRST) + SecretKind.SECOND_IS_OLD)))
+                .isEqualTo(2);
+        assertThat(AccessRotateCommand.nextNumber(List.of(file(SECOND, ""), file(SECOND, ""))))
+                .isEqualTo(3);
     }
 
     @Test
@@ -40,7 +44,8 @@ final class SecretRotationTest {
 
     @Test
     void shouldReadAndChangeAFileAsPeopleSaveIt() {
-        String saved = "# Secrets\r\n#RAFTKV_JWT_SECRET=\r\nRAFTKV_JWT_SECRET=old\r\nJAVA_OPTS=-Dx=1\r\n RAFTKV_JWT_SECRET = \"a b=\" ";
+        String saved =
+                "# Secrets\r\n#RAFTKV_JWT_SECRET=\r\nRAFTKV_JWT_SECRET=old\r\nJAVA_OPTS=-Dx=1\r\n RAFTKV_JWT_SECRET = \"a b=\" ";
 
         assertThat(SecretsFile.valueIn(saved, SecretsFile.SECRET)).hasValue("\"a b=\"");
         assertThat(SecretsFile.valueIn(saved, SecretsFile.SECOND_SECRET)).isEmpty();
@@ -50,7 +55,9 @@ final class SecretRotationTest {
 
     private static List<Turn> turnsLeft(String file) {
         int number = AccessRotateCommand.nextNumber(List.of(file));
-        return Stream.of(Turn.values()).filter(turn -> !turn.isMadeIn(file, number)).toList();
+        return Stream.of(Turn.values())
+                .filter(turn -> !turn.isMadeIn(file, number))
+                .toList();
     }
 
     private static String file(String used, String also) {

@@ -14,13 +14,15 @@ final class StragglersTest {
 
     @Test
     void shouldKnowOfNoQuietBeforeTheLastStartOfANode() {
-        assertThat(Stragglers.of(List.of(node(30 * HOUR), node(2 * HOUR))).quiet()).hasHours(2);
+        assertThat(Stragglers.of(List.of(node(30 * HOUR), node(2 * HOUR))).quiet())
+                .hasHours(2);
     }
 
     @Test
     void shouldCountFromTheLastRequestAtAnyNode() {
         Stragglers seen = Stragglers.of(List.of(
-                node(40 * HOUR, request("curl/8", "GET /keys", 30 * HOUR)), node(40 * HOUR, request("curl/8", "POST /batch", 3 * HOUR))));
+                node(40 * HOUR, request("curl/8", "GET /keys", 30 * HOUR)),
+                node(40 * HOUR, request("curl/8", "POST /batch", 3 * HOUR))));
 
         assertThat(seen.quiet()).hasHours(3);
         assertThat(seen.clients()).extracting(Unprotected::route).containsExactly("POST /batch");
@@ -31,8 +33,10 @@ final class StragglersTest {
         Unprotected ofTheRound = request("raftkvctl", "GET /admin/config", 30 * HOUR - 5000);
         Unprotected nightly = request("raftkvctl", "GET /admin/backup", 20 * HOUR);
 
-        assertThat(Stragglers.of(List.of(node(30 * HOUR, ofTheRound))).clients()).isEmpty();
-        assertThat(Stragglers.of(List.of(node(30 * HOUR, ofTheRound, nightly))).quiet()).hasHours(20);
+        assertThat(Stragglers.of(List.of(node(30 * HOUR, ofTheRound))).clients())
+                .isEmpty();
+        assertThat(Stragglers.of(List.of(node(30 * HOUR, ofTheRound, nightly))).quiet())
+                .hasHours(20);
     }
 
     private static AccessResponse node(long watchedMillis, Unprotected... seen) {

@@ -23,14 +23,16 @@ final class LabAccessIT {
         try (Lab lab = Lab.upBare(4)) {
             Operator operator = new Operator(lab, directory, lab.sshConfiguration());
             String agent = Lab.built("raftkv-agent_*_amd64.deb").toString();
-            operator.succeed("cluster", "create", "node1", "node2", "node3", "--name", "lab", "--package", agent, "--yes");
+            operator.succeed(
+                    "cluster", "create", "node1", "node2", "node3", "--name", "lab", "--package", agent, "--yes");
             AtomicBoolean over = new AtomicBoolean();
             FutureTask<List<String>> written = new FutureTask<>(() -> write(operator, over));
             new Thread(written, "client").start();
             try {
                 operator.end(ExitCode.PARTIAL, "access", "close", "--yes");
                 operator.succeed("access", "close", "--anyway", "--yes");
-                assertThat(lab.require("exec", "lan", "curl", "-sk", "https://node2:8080/keys")).contains("UNAUTHENTICATED");
+                assertThat(lab.require("exec", "lan", "curl", "-sk", "https://node2:8080/keys"))
+                        .contains("UNAUTHENTICATED");
                 shouldGiveAndTakeBackOnePrefix(operator);
                 shouldRenewWithoutARestart(operator);
                 operator.succeed("tls", "renew", "--new-ca", "--yes");
@@ -41,7 +43,8 @@ final class LabAccessIT {
                 over.set(true);
             }
             assertThat(operator.keys()).containsAll(written.get());
-            assertThat(lab.require("exec", "lan", "curl", "-s", "http://node2:8080/keys/written/1")).isEqualTo("1");
+            assertThat(lab.require("exec", "lan", "curl", "-s", "http://node2:8080/keys/written/1"))
+                    .isEqualTo("1");
             System.out.println(written.get().size() + " writes, and none failed");
         }
     }
@@ -49,7 +52,12 @@ final class LabAccessIT {
     @Test
     void shouldCloseASingleNodeAsItsWarningSaysWithoutAContext() throws Exception {
         try (Lab lab = Lab.upBare(1)) {
-            lab.require("push", "node1", Lab.built("raftkv-agent_*_amd64.deb").toString(), Lab.built("raftkvctl_*.deb").toString(), "/tmp");
+            lab.require(
+                    "push",
+                    "node1",
+                    Lab.built("raftkv-agent_*_amd64.deb").toString(),
+                    Lab.built("raftkvctl_*.deb").toString(),
+                    "/tmp");
             lab.require("exec", "node1", "dpkg -i /tmp/*.deb && systemctl start raftkv");
             String asUser = "runuser -u deploy -- env HOME=/home/deploy raftkvctl ";
             lab.require("exec", "node1", asUser + "kv put before 1");
@@ -57,9 +65,11 @@ final class LabAccessIT {
             lab.require("exec", "node1", asUser + "access close --anyway --confirm local");
 
             assertThat(lab.require("exec", "node1", asUser + "kv get before")).startsWith("1");
-            assertThat(lab.require("exec", "node1", "curl -sk https://localhost:8080/keys/before")).contains("UNAUTHENTICATED");
+            assertThat(lab.require("exec", "node1", "curl -sk https://localhost:8080/keys/before"))
+                    .contains("UNAUTHENTICATED");
             lab.require("exec", "node1", asUser + "access open --confirm local");
-            assertThat(lab.require("exec", "node1", "curl -s http://localhost:8080/keys/before")).isEqualTo("1");
+            assertThat(lab.require("exec", "node1", "curl -s http://localhost:8080/keys/before"))
+                    .isEqualTo("1");
         }
     }
 
@@ -99,7 +109,8 @@ final class LabAccessIT {
 
         operator.succeed("join", "node4", "node4", "--install", "--yes");
         assertThat(operator.succeed("status")).contains("HEALTHY", "voters 4");
-        assertThat(operator.lab().require("exec", "node4", "stat -c '%a %U:%G' " + TLS + "/node.pem /etc/raftkv/raftkv.env"))
+        assertThat(operator.lab()
+                        .require("exec", "node4", "stat -c '%a %U:%G' " + TLS + "/node.pem /etc/raftkv/raftkv.env"))
                 .isEqualTo("640 root:raftkv\n".repeat(2));
     }
 }

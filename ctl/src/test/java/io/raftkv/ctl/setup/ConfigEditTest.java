@@ -93,7 +93,8 @@ final class ConfigEditTest {
         String rest = "# the cache\ncache:\n  ttl: 0\n";
 
         assertThat(apply(list + rest, set("raft.enabled", "true"))).isEqualTo(list + "  enabled: true\n" + rest);
-        assertThat(apply(list + rest, set("raft.join_addr", "c:8080"))).isEqualTo("raft:\n  join_addr: c:8080\n" + rest);
+        assertThat(apply(list + rest, set("raft.join_addr", "c:8080")))
+                .isEqualTo("raft:\n  join_addr: c:8080\n" + rest);
     }
 
     @Test
@@ -101,7 +102,8 @@ final class ConfigEditTest {
         String text = "cache: {max_size: 7, ttl: '0'}  # small\n";
 
         assertThat(apply(text, set("cache.max_size", null))).isEqualTo("cache:\n  ttl: '0'  # small\n");
-        assertThat(apply("log: {level: warn}\n", set("log.access", "true"))).isEqualTo("log:\n  level: warn\n  access: true\n");
+        assertThat(apply("log: {level: warn}\n", set("log.access", "true")))
+                .isEqualTo("log:\n  level: warn\n  access: true\n");
     }
 
     @Test
