@@ -212,6 +212,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         } else {
             trial.run(backups.commands().get(0));
         }
+        trial.requireReadable(invocation.context().tls());
         backups.copiedTo()
                 .ifPresent(second -> trial.look(
                         program.toString(),

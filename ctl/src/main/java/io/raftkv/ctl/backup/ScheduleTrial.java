@@ -1,6 +1,7 @@
 package io.raftkv.ctl.backup;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.context.Context.TlsFiles;
 import io.raftkv.ctl.hosts.CommandRunner.CommandOutcome;
 import io.raftkv.ctl.hosts.Host;
 import io.raftkv.ctl.hosts.HostCommand;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -73,6 +75,31 @@ record ScheduleTrial(Host machine, String user) {
         String me = System.getProperty("user.name");
         if (me.equals(user) || me.equals(ROOT)) {
             attempt("a look at the second repository", List.of(command), LASTING);
+        }
+    }
+
+    /**
+     * To a dry run, a file for TLS that its user may not read looks like a cluster that does not answer now.
+     *
+     * @param files after {@link #run}
+     */
+    void requireReadable(TlsFiles files) {
+        if (user.equals(ROOT) || !System.getProperty("user.name").equals(ROOT)) {
+            return;
+        }
+        for (Optional<Path> given : List.of(files.ca(), files.certificate(), files.key())) {
+            given.map(Path::toAbsolutePath).ifPresent(this::requireReadable);
+        }
+    }
+
+    private void requireReadable(Path file) {
+        HostCommand test = HostCommand.of("runuser", "-u", user, "--", "test", "-r", file.toString());
+        if (!machine.run(test).isSuccess()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "the schedule would fail each time: user " + user + " may not read " + file,
+                    "let that user read it and enter its directory (chmod go+x " + file.getParent()
+                            + "), then install the schedule again; nothing was changed");
         }
     }
 

@@ -51,6 +51,10 @@ final class ScheduleTokenIT {
                 .as("a schedule from the time when the cluster was open")
                 .contains("uses the administrator's token", "backup schedule install again");
 
+        CtlRun stranger = program.ctl(
+                "backup", "schedule", "install", "--cron", "--user=nobody", "--program=/bin/true", "--dry-run");
+        assertThat(stranger.err()).contains("user nobody may not read", "ca.pem");
+
         onMachine(install());
 
         String name = tokens().get(0);
