@@ -59,6 +59,8 @@
     <raftkv.lab>**/LabPackagesIT.java</raftkv.lab>
     <!-- The JDK's small HTTP server, which stands for agents in tests, answers 40 ms late without its property. -->
     <raftkv.test.jvm>-Xmx1g -Djava.awt.headless=true -Dsun.net.httpserver.nodelay=true</raftkv.test.jvm>
+    <!-- For tests that run most code only a few times: the optimizing compiler would cost them more than it saves. -->
+    <raftkv.test.brief>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</raftkv.test.brief>
     <raftkv.torture>false</raftkv.torture>
   </properties>
 
@@ -380,7 +382,7 @@
               <exclude>**/Lab*IT.java</exclude>
             </excludes>
             <rerunFailingTestsCount>1</rerunFailingTestsCount>
-            <argLine>${raftkv.test.jvm} -Draftkv.fork=${surefire.forkNumber}</argLine>
+            <argLine>${raftkv.test.jvm} ${raftkv.test.brief} -Draftkv.fork=${surefire.forkNumber}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- Several at a time: a cluster waits for disks and deadlines more than it computes. Ports and names are the fork's own. -->
             <forkCount>${raftkv.it.forks}</forkCount>
@@ -415,6 +417,7 @@
       <id>torture</id>
       <properties>
         <raftkv.torture>true</raftkv.torture>
+        <raftkv.test.brief/>
       </properties>
     </profile>
     <!-- With all tests on a lab of real hosts (packaging/lab), which take many minutes more. -->
