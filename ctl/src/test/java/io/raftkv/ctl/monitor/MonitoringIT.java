@@ -25,7 +25,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -43,6 +46,9 @@ final class MonitoringIT {
     private static final Duration DATA_MAX = Duration.ofMinutes(1);
     /** Members that are down are missing soon, too; and who reads what is not there never reads it from the cache. */
     private static final Set<String> FOLLOWING = Set.of("RaftMembersDown", "LowCacheHitRate");
+    /** The alerts look at shares of the requests, so a few between two scrapes are enough. */
+    private static final long BETWEEN_READS_MILLIS = 100;
+
     /** Of an alerting rule: how often and how long it looks. */
     private static final Pattern TIME = Pattern.compile("(?<=for: |interval: |\\[)\\d+[smh]");
 
@@ -147,17 +153,18 @@ final class MonitoringIT {
             succeed("playground", "kill", "node3");
             awaitFiring(prometheus, "ServiceDown", "RaftQuorumAtRisk");
             succeed("playground", "kill", "node2");
-            AtomicBoolean enough = new AtomicBoolean();
-            Thread client = new Thread(() -> readWhatIsNotThere(prometheus, enough), "client");
-            client.start();
+            ScheduledExecutorService client = Executors.newSingleThreadScheduledExecutor();
+            Future<?> reading = client.scheduleWithFixedDelay(
+                    readWhatIsNotThere(prometheus), 0, BETWEEN_READS_MILLIS, TimeUnit.MILLISECONDS);
             try {
                 awaitFiring(prometheus, "ServiceDown", "RaftNoLeader", "HighErrorRate");
                 succeed("node", "start", "node2", "--context", "playground");
                 succeed("node", "start", "node3", "--context", "playground");
                 awaitFiring(prometheus, "LowCacheHitRate");
             } finally {
-                enough.set(true);
-                client.join();
+                reading.cancel(false);
+                client.shutdown();
+                client.awaitTermination(DATA_MAX.toSeconds(), TimeUnit.SECONDS);
             }
 
             Path nodes = home.resolve(".local/state/raftkvctl/playgrounds/playground");
@@ -232,24 +239,25 @@ final class MonitoringIT {
     }
 
     /** From every agent, whatever it answers. */
-    private static void readWhatIsNotThere(PrometheusClient prometheus, AtomicBoolean enough) {
+    private static Runnable readWhatIsNotThere(PrometheusClient prometheus) {
         HttpClient client = HttpClient.newHttpClient();
-        List<URI> keys = prometheus.targets().stream()
+        List<HttpRequest> requests = prometheus.targets().stream()
                 .map(target -> target.path("scrapeUrl").asText().replace("/metrics", "/keys/none"))
-                .map(URI::create)
-                .toList();
-        for (int i = 0; !enough.get(); i++) {
-            try {
-                HttpRequest request = HttpRequest.newBuilder(keys.get(i % keys.size()))
+                .map(key -> HttpRequest.newBuilder(URI.create(key))
                         .timeout(DATA_MAX)
-                        .build();
-                client.send(request, BodyHandlers.discarding());
-            } catch (IOException down) {
-                // The others are asked next.
-            } catch (InterruptedException e) {
-                throw new AssertionError(e);
+                        .build())
+                .toList();
+        return () -> {
+            for (HttpRequest request : requests) {
+                try {
+                    client.send(request, BodyHandlers.discarding());
+                } catch (IOException down) {
+                    // The others are asked next.
+                } catch (InterruptedException e) {
+                    throw new AssertionError(e);
+                }
             }
-        }
+        };
     }
 
     /** These and no others, except for what follows from them sooner or later. */
