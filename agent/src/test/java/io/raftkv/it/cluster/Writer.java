@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.campaign.Campaign;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,9 +20,6 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class Writer implements AutoCloseable {
     private static final int PAUSE_MILLIS_MAX = 10;
-    /** After a node that runs did not listen yet. */
-    private static final int PAUSE_FOR_A_START_MILLIS_MAX = 200;
-
     private static final int PAGE = 1_000;
     private static final int READ_ONE_OF = 20;
 
@@ -119,13 +115,11 @@ public final class Writer implements AutoCloseable {
     }
 
     private void run(String prefix) {
-        int pauseMillisMax = PAUSE_MILLIS_MAX;
         for (int i = 0; !stopping; i++) {
             String key = prefix + i;
             String value = "value of " + key;
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(
-                    Campaign.scaled(ThreadLocalRandom.current().nextInt(pauseMillisMax), 0)));
-            pauseMillisMax = PAUSE_MILLIS_MAX;
+                    Campaign.scaled(ThreadLocalRandom.current().nextInt(PAUSE_MILLIS_MAX), 0)));
             List<TestNode> alive = cluster.alive();
             if (alive.isEmpty()) {
                 continue;
@@ -136,8 +130,6 @@ public final class Writer implements AutoCloseable {
                 if (answer.status() == 201) {
                     acknowledged.put(key, new Acknowledged(value, answer.revision()));
                 }
-            } catch (ConnectException starting) {
-                pauseMillisMax = PAUSE_FOR_A_START_MILLIS_MAX;
             } catch (IOException unanswered) {
                 // It may have happened; the key is not written again.
                 continue;
