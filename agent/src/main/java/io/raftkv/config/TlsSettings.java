@@ -137,8 +137,7 @@ record TlsSettings(
                     file + " is valid only from " + own.getNotBefore().toInstant()
                             + " on: wait until then, or correct the clock of this machine");
         }
-        X509Certificate last = chain.get(chain.size() - 1);
-        if (authorities.isPresent() && !PemFiles.isSigned(last, authorities.get())) {
+        if (authorities.isPresent() && chain.stream().noneMatch(link -> PemFiles.isSigned(link, authorities.get()))) {
             settings.problem(
                     certificate,
                     file + " is not signed by any CA in " + tls.ca().orElseThrow());

@@ -90,8 +90,9 @@ public record PortFiles(Path certificate, Path key, Optional<Path> ca, boolean m
         }
     }
 
+    /** The chain may go on beyond a CA of the file, for clients that know only an earlier one. */
     private static boolean isSigned(Credentials read) {
-        return PemFiles.isSigned(read.chain().get(read.chain().size() - 1), read.authorities());
+        return read.chain().stream().anyMatch(link -> PemFiles.isSigned(link, read.authorities()));
     }
 
     private boolean servesClients(X509Certificate own) throws IOException {
