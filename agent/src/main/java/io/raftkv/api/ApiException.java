@@ -22,5 +22,8 @@ public class ApiException extends RuntimeException {
      * @param code for programs, an {@link ErrorCode}
      * @param revision the key's current revision, with {@code CONDITION_FAILED} only
      */
-    public record ApiError(String error, String code, String requestId, Long revision) {}
+    public record ApiError(String error, String code, String requestId, Long revision) {
+        /** The answer of a port that wants TLS to a request without. */
+        public static final String SPEAKS_HTTPS = "this port speaks https: call it with https:// in place of http://";
+    }
 }

@@ -24,6 +24,9 @@ final class BrowserGuard {
     /** None of them can be registered by a stranger: IP addresses, and names without a dot. */
     private static final Pattern LOCAL_NAME = Pattern.compile("[^.]*|[0-9.]+|\\[.*]");
 
+    /** Chrome and its relatives call themselves AppleWebKit too, and have kept the version 537 ever since they parted. */
+    private static final Pattern WEBKIT = Pattern.compile("AppleWebKit/(?!537\\.)");
+
     private final List<String> names;
     private final Supplier<Stream<String>> ownUrls;
 
@@ -44,6 +47,12 @@ final class BrowserGuard {
                     "a web page of another site may not send this. If the page is yours, let it send"
                             + " Content-Type: application/json");
         }
+        if (method.equals("POST") && isForeign(headers) && mayNotHaveAsked(headers)) {
+            throw new ApiException(
+                    ErrorCode.FORBIDDEN,
+                    "a web page of another site may not send this. If the page is yours and a proxy is in between, let that pass"
+                            + " on the Host header; in nginx: proxy_set_header Host $http_host");
+        }
         String host = names.isEmpty() ? null : headers.get(HttpHeader.HOST);
         if (host != null && !isOwn(hostOf(host))) {
             throw new ApiException(
@@ -58,15 +67,22 @@ final class BrowserGuard {
         return origin != null && !authorityOf(origin).equalsIgnoreCase(headers.get(HttpHeader.HOST));
     }
 
-    /**
-     * Only what a browser would have asked about: it lets {@code text/plain; application/json} through, and WebKit also the
-     * type of a blob in the mode {@code no-cors}.
-     */
+    /** Only what a browser would have asked about: it lets {@code text/plain; application/json} through. */
     private static boolean isJson(HttpFields headers) {
         String type = headers.get(HttpHeader.CONTENT_TYPE);
-        return type != null
-                && !"no-cors".equals(headers.get("Sec-Fetch-Mode"))
-                && type.split(";", 2)[0].strip().equalsIgnoreCase("application/json");
+        return type != null && type.split(";", 2)[0].strip().equalsIgnoreCase("application/json");
+    }
+
+    /**
+     * In the mode {@code no-cors}, WebKit sends a blob with any type without asking. Browsers tell the mode only to loopback and
+     * over https; elsewhere, only the name of the browser is left, which no page can change in that mode.
+     */
+    private static boolean mayNotHaveAsked(HttpFields headers) {
+        String mode = headers.get("Sec-Fetch-Mode");
+        String browser = headers.get(HttpHeader.USER_AGENT);
+        return mode != null
+                ? mode.equals("no-cors")
+                : browser != null && WEBKIT.matcher(browser).find();
     }
 
     private boolean isOwn(String host) {

@@ -113,7 +113,7 @@ final class LeaderClient implements AutoCloseable {
      */
     void send(Exchange exchange, String leaderHttp, Runnable noEffect) {
         String url = calls.toRecorded(leaderHttp);
-        String proof = calls.showsSecretsTo(url) ? mark.value() : ForwardingMark.UNPROVEN;
+        boolean withSecrets = calls.showsSecretsTo(url);
         URI leader = URI.create(url);
         AtomicBoolean begun = new AtomicBoolean();
         long startNanos = System.nanoTime();
@@ -125,7 +125,7 @@ final class LeaderClient implements AutoCloseable {
                 .timeout(remainingMillis(exchange), TimeUnit.MILLISECONDS)
                 // While we wait for an answer, the time limit above applies, which is longer for some routes.
                 .idleTimeout(0, TimeUnit.MILLISECONDS)
-                .headers(headers -> copyHeaders(exchange, proof, headers))
+                .headers(headers -> copyHeaders(exchange, withSecrets, headers))
                 .onRequestBegin(beginning -> {
                     if (exchange.handOver()) {
                         begun.set(true);
@@ -177,7 +177,8 @@ final class LeaderClient implements AutoCloseable {
         return Math.max(1, limit.toMillis() - spentMillis);
     }
 
-    private static void copyHeaders(Exchange exchange, String proof, HttpFields.Mutable headers) {
+    /** @param withSecrets if not, the leader serves anybody, and this node has checked the client's rights */
+    private void copyHeaders(Exchange exchange, boolean withSecrets, HttpFields.Mutable headers) {
         for (HttpHeader header : PASSED_ON) {
             for (String value : exchange.request().getHeaders().getValuesList(header)) {
                 headers.add(header, value);
@@ -190,7 +191,10 @@ final class LeaderClient implements AutoCloseable {
             }
         }
         headers.put(Exchange.REQUEST_ID, exchange.requestId());
-        headers.put(ForwardingMark.HEADER, proof);
+        headers.put(ForwardingMark.HEADER, withSecrets ? mark.value() : ForwardingMark.UNPROVEN);
+        if (!withSecrets) {
+            headers.remove(HttpHeader.AUTHORIZATION);
+        }
         headers.put(ForwardedBy.HEADER, ForwardedBy.header(exchange));
     }
 

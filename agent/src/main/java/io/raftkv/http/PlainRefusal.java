@@ -34,11 +34,7 @@ final class PlainRefusal extends AbstractConnection implements Connection.Upgrad
 
     private static byte[] answer() {
         String body = new String(
-                ErrorBody.of(new ApiError(
-                        "this port speaks https: call it with https:// in place of http://",
-                        ErrorCode.BAD_REQUEST.name(),
-                        "none",
-                        null)),
+                ErrorBody.of(new ApiError(ApiError.SPEAKS_HTTPS, ErrorCode.BAD_REQUEST.name(), "none", null)),
                 StandardCharsets.UTF_8);
         return ("HTTP/1.1 400 Bad Request\r\nContent-Type: application/json\r\nContent-Length: " + body.length()
                         + "\r\nConnection: close\r\n\r\n" + body)

@@ -88,6 +88,27 @@ final class BrowserGuardTest {
                 .isEqualTo(200);
     }
 
+    /** Over plain http to another machine, no browser tells its mode. JSON from the others has come through a proxy. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "403|Mozilla/5.0 (Macintosh) AppleWebKit/605.1.15 (KHTML, like Gecko) Version/18.1 Safari/605.1.15",
+                "403|Mozilla/5.0 (iPhone) AppleWebKit/605.1.15 (KHTML, like Gecko) CriOS/131.0 Mobile/15E148 Safari/604.1",
+                "200|Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/131.0.0.0 Safari/537.36",
+                "200|Mozilla/5.0 (X11; Linux x86_64; rv:128.0) Gecko/20100101 Firefox/128.0"
+            })
+    void shouldKnowWebKitByItsNameWhereItDoesNotTellItsMode(int status, String browser) throws IOException {
+        server.start();
+
+        try (RawClient client = server.client()) {
+            client.send("POST /batch HTTP/1.1\r\nHost: node1:8080\r\nOrigin: http://news.example\r\nUser-Agent: "
+                    + browser + "\r\nContent-Type: application/json\r\nContent-Length: " + BATCH.length() + "\r\n\r\n"
+                    + BATCH);
+            assertThat(client.answer(false).status()).isEqualTo(status);
+        }
+    }
+
     @Test
     void shouldAllowNothingWhenABrowserAsksFirst() throws IOException {
         server.start();

@@ -166,7 +166,7 @@ final class MixedPortTest {
     }
 
     @Test
-    void shouldForwardByTlsOnceAllHaveItAndShowItsProofOnlyThen() throws IOException {
+    void shouldForwardByTlsOnceAllHaveItAndShowSecretsOnlyThen() throws IOException {
         changingOver(server, PlainConnections.ACCEPTED).start();
         for (PlainConnections plain : List.of(PlainConnections.USED, PlainConnections.ACCEPTED)) {
             try (TestServer follower = changingOver(new TestServer(), plain).start();
@@ -174,7 +174,7 @@ final class MixedPortTest {
                 follower.cluster.before =
                         () -> CompletableFuture.failedFuture(new NotLeaderException(Optional.of(server.url())));
 
-                assertThat(client.post("/cluster/transfer", "{}", "X-Request-ID: " + plain)
+                assertThat(client.post("/cluster/transfer", "{}", ADMIN, "X-Request-ID: " + plain)
                                 .status())
                         .isEqualTo(200);
             }
@@ -187,6 +187,10 @@ final class MixedPortTest {
                     .filteredOn(entry -> entry.has("forwarded_by"))
                     .extracting(entry -> entry.path("request_id").asText())
                     .containsExactly("ACCEPTED");
+            assertThat(entries)
+                    .filteredOn(entry -> entry.path("principal").asText().equals("anonymous"))
+                    .extracting(entry -> entry.path("request_id").asText())
+                    .containsExactly("USED");
         }
     }
 

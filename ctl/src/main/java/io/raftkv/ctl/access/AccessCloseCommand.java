@@ -135,7 +135,7 @@ final class AccessCloseCommand extends CtlCommand {
     }
 
     /**
-     * Gives the context what all nodes take by now, TLS first, so that its token never crosses the network without.
+     * Gives the context what all nodes take by now, TLS first, and a token only once they use TLS among each other too.
      *
      * @param nodes what they run with now
      * @return the cluster as that context sees it
@@ -150,7 +150,9 @@ final class AccessCloseCommand extends CtlCommand {
                 }
             }
         }
-        if (nodes.stream().allMatch(node -> node.tokens() != Stage.OPEN && (plain || node.http() != Stage.OPEN))) {
+        if (nodes.stream()
+                .allMatch(node ->
+                        node.tokens() != Stage.OPEN && (plain || !node.http().isBefore(Stage.CHANGING)))) {
             new Login(invocation).ensureAdministrator(before.ids().get(0));
         }
         return ClusterAccess.toChange(invocation);

@@ -9,6 +9,7 @@ import io.raftkv.ctl.client.Requests;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.context.Context.TlsFiles;
 import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.context.SecretFile;
 import io.raftkv.ctl.hosts.Host;
 import io.raftkv.ctl.hosts.RemoteFile;
 import io.raftkv.ctl.output.CtlException;

@@ -14,6 +14,7 @@ import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.AgentException;
 import io.raftkv.ctl.context.Context;
+import io.raftkv.ctl.context.SecretFile;
 import io.raftkv.ctl.hosts.Software;
 import io.raftkv.ctl.journal.Operator;
 import io.raftkv.ctl.output.CtlException;

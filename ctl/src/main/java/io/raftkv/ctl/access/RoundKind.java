@@ -8,6 +8,8 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.OperationKind;
 import io.raftkv.ctl.cli.Operations;
+import io.raftkv.ctl.cluster.Patience;
+import io.raftkv.ctl.cluster.Patience.Missing;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.journal.Operation;
 import io.raftkv.ctl.journal.Procedure;
@@ -25,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** One {@link Round} of {@code access close} or {@code access open} as an operation: one node after another, while all serve. */
 public final class RoundKind implements OperationKind {
@@ -56,6 +59,7 @@ public final class RoundKind implements OperationKind {
 
     /** Returns when all nodes that were not there yet have moved. */
     void carryOut(ClusterAccess cluster, Round round, Outfit outfit) throws IOException {
+        awaitUrls(cluster);
         Map<String, Move> moves = new TreeMap<>();
         List<NodeFile> files = new ArrayList<>();
         for (Member member : cluster.members()) {
@@ -73,6 +77,29 @@ public final class RoundKind implements OperationKind {
                 this,
                 procedure(new Parameters(round, outfit, rolling, files, moves)),
                 operations.store().freeId());
+    }
+
+    /** The next stage may no longer take the scheme that a member had before the last round. */
+    private void awaitUrls(ClusterAccess cluster) {
+        Patience patience = invocation.cluster().patience();
+        patience.until(
+                patience.progress(),
+                () -> cluster.members().stream()
+                        .flatMap(asked -> outdated(cluster, asked))
+                        .findFirst(),
+                words -> {},
+                words -> new CtlException(ExitCode.TIMEOUT, words, "raftkvctl doctor; then run this command again"));
+    }
+
+    private static Stream<Missing> outdated(ClusterAccess cluster, Member asked) {
+        return asked.agent().nodes().nodes().stream()
+                .filter(listed -> listed.http() != null)
+                .flatMap(listed -> cluster.members().stream()
+                        .filter(member -> member.id().equals(listed.id()))
+                        .flatMap(member -> member.config().value("server.advertise_http").stream())
+                        .filter(own -> own.startsWith("https:") != listed.http().startsWith("https:"))
+                        .map(own -> new Missing(asked.id() + " still calls " + listed.id() + " at " + listed.http()
+                                + ", and not at " + own)));
     }
 
     private Procedure procedure(Parameters parameters) {

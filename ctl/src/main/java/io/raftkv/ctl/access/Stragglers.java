@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -29,6 +30,9 @@ record Stragglers(List<Unprotected> clients, long watchedMs) {
 
     /** A round goes on for a moment after its last restart, and only then does the context get a token. */
     private static final Duration END_OF_ROUND = Duration.ofSeconds(30);
+
+    /** What the command asks before it logs in, when it is run again after a resumed round. */
+    private static final Set<String> FIRST_LOOK = Set.of("GET /admin/config", "GET /admin/access", "GET /whoami");
 
     static Stragglers of(ClusterAccess cluster) {
         return of(AtOnce.each(
@@ -61,11 +65,11 @@ record Stragglers(List<Unprotected> clients, long watchedMs) {
     }
 
     private static boolean isOfTheRound(Unprotected seen, long watchedMillis) {
-        return seen.program() != null
-                && seen.program().startsWith(AgentClient.PROGRAM)
-                && seen.route() != null
-                && !seen.route().contains("/keys")
-                && seen.agoMs() > watchedMillis - END_OF_ROUND.toMillis();
+        if (!AgentClient.PROGRAM.equals(seen.program()) || seen.route() == null) {
+            return false;
+        }
+        return FIRST_LOOK.contains(seen.route())
+                || !seen.route().contains("/keys") && seen.agoMs() > watchedMillis - END_OF_ROUND.toMillis();
     }
 
     /** For how long it is known that none came. */

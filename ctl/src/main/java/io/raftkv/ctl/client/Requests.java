@@ -184,6 +184,14 @@ public final class Requests {
             super(cause.isTimeout() ? ExitCode.TIMEOUT : ExitCode.FAILURE, cause.getMessage(), cause.remedy(), cause);
         }
 
+        /** The port wants TLS. */
+        UnansweredException(Endpoint endpoint) {
+            super(
+                    ExitCode.FAILURE,
+                    endpoint + " speaks only https",
+                    "use https:// and --ca FILE; with ssh to the hosts, this mends your context: raftkvctl login --host NODE");
+        }
+
         /** A proxy answered in place of an agent. */
         UnansweredException(Endpoint endpoint, int status) {
             super(ExitCode.FAILURE, gateway(endpoint, status), "does the proxy there reach a running agent?");
@@ -202,6 +210,9 @@ public final class Requests {
     private static CtlException error(Endpoint endpoint, HttpCall call, HttpReply reply) {
         int status = reply.status();
         Optional<ApiError> error = explanation(reply, ApiError.class).filter(told -> told.code() != null);
+        if (error.filter(told -> ApiError.SPEAKS_HTTPS.equals(told.error())).isPresent()) {
+            return new UnansweredException(endpoint);
+        }
         if (error.isPresent()) {
             return new AgentException(
                     codeOf(error.get().code(), status), error.get().error());

@@ -2,8 +2,8 @@ package io.raftkv.ctl.tls;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.check.ProblemWords;
-import io.raftkv.ctl.access.SecretFile;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.context.SecretFile;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.pem.CertificateMaker;

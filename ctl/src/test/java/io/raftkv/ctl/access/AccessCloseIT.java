@@ -141,7 +141,8 @@ final class AccessCloseIT {
         program.succeed("access", "close", "--anyway", "--confirm", "playground");
         assertThat(program.ctl("access", "rotate").err()).contains("has its secret from", "runbook show secret");
         String colleague = "--config=" + ofColleague;
-        assertThat(program.ctl("kv", "put", "a", "1", colleague).code()).isNotEqualTo(ExitCode.OK);
+        assertThat(program.ctl("kv", "put", "a", "1", colleague).err())
+                .contains("speaks only https", "raftkvctl login --host");
         program.succeed("login", "--host", "node1", colleague);
         program.succeed("kv", "put", "a", "1", colleague);
     }

@@ -30,7 +30,7 @@ final class StragglersTest {
 
     @Test
     void shouldTellTheNightlyBackupFromTheRequestsOfTheRoundItself() {
-        Unprotected ofTheRound = request("raftkvctl", "GET /admin/config", 30 * HOUR - 5000);
+        Unprotected ofTheRound = request("raftkvctl", "POST /admin/drain", 30 * HOUR - 5000);
         Unprotected nightly = request("raftkvctl", "GET /admin/backup", 20 * HOUR);
 
         assertThat(Stragglers.of(List.of(node(30 * HOUR, ofTheRound))).clients())

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.TokenSecret;
+import io.raftkv.ctl.context.SecretFile;
 import io.raftkv.ctl.testing.CtlRun;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package io.raftkv.ctl.access;
+package io.raftkv.ctl.context;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.check.ProblemWords;
