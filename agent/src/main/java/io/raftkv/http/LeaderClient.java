@@ -28,6 +28,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import javax.net.ssl.SSLHandshakeException;
 import org.eclipse.jetty.client.BufferingResponseListener;
 import org.eclipse.jetty.client.BytesRequestContent;
 import org.eclipse.jetty.client.HttpClient;
@@ -116,6 +117,7 @@ final class LeaderClient implements AutoCloseable {
         boolean withSecrets = calls.showsSecretsTo(url);
         URI leader = URI.create(url);
         AtomicBoolean begun = new AtomicBoolean();
+        AtomicBoolean written = new AtomicBoolean();
         long startNanos = System.nanoTime();
         int port = leader.getPort() > 0 ? leader.getPort() : leader.getScheme().equals("https") ? 443 : 80;
         Request request = client.newRequest(leader.getHost(), port)
@@ -132,7 +134,8 @@ final class LeaderClient implements AutoCloseable {
                     } else {
                         beginning.abort(new CancellationException("answered before it could be sent"));
                     }
-                });
+                })
+                .onRequestCommit(head -> written.set(true));
         if (exchange.body().length > 0) {
             request.body(new BytesRequestContent(contentType(exchange), exchange.body()));
         }
@@ -143,6 +146,11 @@ final class LeaderClient implements AutoCloseable {
                     exchange.trace().add(Part.FORWARD, System.nanoTime() - startNanos);
                     if (result.isSucceeded()) {
                         passBack(exchange, result, getContent(), noEffect);
+                    } else if (result.getFailure() instanceof SSLHandshakeException && !written.get()) {
+                        // A request begins before the handshake of its connection, and nothing of it is sent until that
+                        // is done.
+                        exchange.takeBack();
+                        noEffect.run();
                     } else {
                         failed(exchange, result.getFailure(), begun.get(), noEffect);
                     }

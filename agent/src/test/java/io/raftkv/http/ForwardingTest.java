@@ -114,6 +114,17 @@ final class ForwardingTest {
         }
     }
 
+    /** As for a moment after a start, when the node still has the URL that its leader had before the cluster was opened. */
+    @Test
+    void shouldSayNoLeaderWhenTheHandshakeWithItFails() throws IOException {
+        pointTo(Optional.of(leader.url().replace("http:", "https:")));
+        try (RawClient client = follower.client()) {
+            RawClient.Answer answer = client.put("/keys/a", "x");
+            assertThat(answer.code()).as(answer.text()).isEqualTo("NO_LEADER");
+        }
+        assertThat(leader.kv.writes).isZero();
+    }
+
     @Test
     void shouldSayOutcomeUnknownWhenTheLeaderIsLostAfterSending() throws Exception {
         try (ServerSocket deaf = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {

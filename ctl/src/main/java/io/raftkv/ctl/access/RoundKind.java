@@ -47,11 +47,7 @@ public final class RoundKind implements OperationKind {
 
     /** As stored in the journal. */
     private record Parameters(
-            Round round, Outfit outfit, RollingChange rolling, List<NodeFile> files, Map<String, Move> moves) {
-        static Parameters of(JsonNode json) {
-            return Procedure.readParameters(json, Parameters.class);
-        }
-    }
+            Round round, Outfit outfit, RollingChange rolling, List<NodeFile> files, Map<String, Move> moves) {}
 
     private record Move(List<ConfigEdit> edits, Protection to) {}
 
@@ -121,17 +117,17 @@ public final class RoundKind implements OperationKind {
 
     @Override
     public Procedure rebuild(Operation operation) {
-        return procedure(Parameters.of(operation.begun().parameters()));
+        return procedure(operation.parameters(Parameters.class));
     }
 
     @Override
     public LeaseCover lease(JsonNode parameters) {
-        return Parameters.of(parameters).rolling().lease();
+        return Procedure.readParameters(parameters, Parameters.class).rolling().lease();
     }
 
     @Override
     public Report report(Operation done) {
-        Parameters parameters = Parameters.of(done.begun().parameters());
+        Parameters parameters = done.parameters(Parameters.class);
         Round round = parameters.round();
         RollingChange rolling = parameters.rolling();
         Report report = Report.of(

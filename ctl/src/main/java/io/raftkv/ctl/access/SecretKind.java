@@ -80,11 +80,7 @@ public final class SecretKind implements OperationKind {
 
     /** As stored in the journal. @param members also those that are past this turn */
     private record Parameters(
-            Turn turn, int number, List<String> members, RollingChange rolling, List<NodeFile> files) {
-        static Parameters of(JsonNode json) {
-            return Procedure.readParameters(json, Parameters.class);
-        }
-    }
+            Turn turn, int number, List<String> members, RollingChange rolling, List<NodeFile> files) {}
 
     private record Done(String cluster, String done, List<String> nodes) {}
 
@@ -124,23 +120,23 @@ public final class SecretKind implements OperationKind {
 
     @Override
     public Procedure rebuild(Operation operation) {
-        return procedure(Parameters.of(operation.begun().parameters()));
+        return procedure(operation.parameters(Parameters.class));
     }
 
     @Override
     public LeaseCover lease(JsonNode parameters) {
-        return Parameters.of(parameters).rolling().lease();
+        return Procedure.readParameters(parameters, Parameters.class).rolling().lease();
     }
 
     /** No copy of a secret is left lying around. */
     @Override
     public void tidy(Operation ended) {
-        new Files(Parameters.of(ended.begun().parameters())).forgetBefore();
+        new Files(ended.parameters(Parameters.class)).forgetBefore();
     }
 
     @Override
     public Report report(Operation done) {
-        Parameters parameters = Parameters.of(done.begun().parameters());
+        Parameters parameters = done.parameters(Parameters.class);
         RollingChange rolling = parameters.rolling();
         Report report = Report.of(
                         "SecretRound",

@@ -36,8 +36,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Real agents are closed, get a new secret and are opened again, while clients write. raftkvctl is killed with -9 after records
- * of its journals: a sample of them on three nodes, each of them on five under torture.
+ * Real agents are closed and opened again, while clients write. raftkvctl is killed with -9 after records of its journals: a
+ * sample of them on three nodes. Under torture it is each of them on five, which also get a new secret on the way.
  */
 @ExtendWith(SilentPlaygroundAgents.class)
 final class AccessCloseIT {
@@ -72,7 +72,7 @@ final class AccessCloseIT {
     }
 
     @Test
-    void shouldCloseChangeTheSecretAndOpenWithoutAnErrorAtTheClients() throws Exception {
+    void shouldCloseAndOpenWithoutAnErrorAtTheClients() throws Exception {
         program.succeed("playground", "start", "--nodes", String.valueOf(Campaign.scaled(3, 5)));
         program.succeed("context", "use", "playground");
         Map<String, String> agents = program.agents();
@@ -100,7 +100,9 @@ final class AccessCloseIT {
                                 == ExitCode.OK);
                 killedAndResumed(1, "access", "close", "--quiet-for", "2s");
                 shouldRefuseStrangers(plain);
-                shouldChangeTheSecret();
+                for (int change = 0; change < Campaign.scaled(0, 1); change++) {
+                    shouldChangeTheSecret();
+                }
                 killedAndResumed(1, "access", "open", "--halfway");
             });
 
@@ -113,20 +115,18 @@ final class AccessCloseIT {
         acknowledged.removeAll(
                 new HashSet<>(program.succeed("kv", "list", "-o", "name").outLines()));
         assertThat(acknowledged).as("acknowledged and not there").isEmpty();
-        assertThat(kills).isGreaterThan(8);
+        assertThat(kills).isGreaterThan(5);
         shouldHaveLeftNoSecretBehind();
     }
 
     @Test
-    void shouldNeverOpenANodeThatHasTokensWithoutTls() throws Exception {
+    void shouldGiveTlsAndANewSecretToANodeWithTokensWithoutEverOpeningIt() throws Exception {
         program.succeed("playground", "start", "--nodes", "1");
         program.succeed("context", "use", "playground");
         String url = program.agents().get("node1");
         program.succeed("playground", "kill", "node1");
-        Files.writeString(
-                node("node1").resolve("config.yaml"),
-                "auth:\n  enabled: true\n  jwt_secret: " + "s".repeat(32) + "\n",
-                StandardOpenOption.APPEND);
+        Files.writeString(node("node1").resolve("config.yaml"), "auth: {enabled: true}\n", StandardOpenOption.APPEND);
+        Files.writeString(node("node1").resolve("raftkv.env"), SecretsFile.SECRET + "=\"" + "s".repeat(32) + "\"\r\n");
         program.succeed("node", "start", "node1");
         program.succeed("login", "--host", "node1");
         Path context = home.resolve("config/raftkvctl/config.yaml");
@@ -139,12 +139,22 @@ final class AccessCloseIT {
         assertThat(Http.send("GET", url + "/keys/a", null).status()).isEqualTo(401);
 
         program.succeed("access", "close", "--anyway", "--confirm", "playground");
-        assertThat(program.ctl("access", "rotate").err()).contains("has its secret from", "runbook show secret");
         String colleague = "--config=" + ofColleague;
         assertThat(program.ctl("kv", "put", "a", "1", colleague).err())
                 .contains("speaks only https", "raftkvctl login --host");
         program.succeed("login", "--host", "node1", colleague);
         program.succeed("kv", "put", "a", "1", colleague);
+
+        program.succeed(
+                "login", "--host", "node1"); // the colleague is the same user here, so the first token has ended
+        String old = signed("old");
+        assertThat(program.ctl("access", "rotate", "--confirm", "playground").code())
+                .isEqualTo(ExitCode.PARTIAL);
+        program.succeed("whoami", old);
+        program.succeed("access", "rotate", "--finish", "--confirm", "playground");
+        assertThat(program.ctl("whoami", old).code()).isEqualTo(ExitCode.ACCESS_DENIED);
+        assertThat(node("node1").resolve("raftkv.env")).content().matches(SecretsFile.SECRET + "=v1_\\w{64}\n");
+        shouldHaveLeftNoSecretBehind();
     }
 
     private void shouldWaitForTheClientsThatItNames() {
@@ -175,7 +185,7 @@ final class AccessCloseIT {
         program.succeed("whoami", fresh);
         assertThat(program.ctl("config", "diff").out())
                 .as("only the paths of a playground differ")
-                .contains("tls.certificate")
+                .contains("tls.ca")
                 .doesNotContain("auth.");
     }
 
@@ -197,8 +207,6 @@ final class AccessCloseIT {
     }
 
     private void shouldHaveLeftNoSecretBehind() throws IOException {
-        assertThat(SecretsFile.valueIn(Files.readString(node("node2").resolve("raftkv.env")), SecretsFile.SECRET))
-                .hasValueSatisfying(secret -> assertThat(secret).startsWith("v2_"));
         try (Stream<Path> files = Files.walk(home)) {
             for (Path file : files.filter(Files::isRegularFile)
                     .filter(path -> !path.toString()
