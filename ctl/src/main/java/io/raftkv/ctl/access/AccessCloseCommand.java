@@ -92,7 +92,9 @@ final class AccessCloseCommand extends CtlCommand {
         Report report = AccessCommand.report(invocation, cluster, stragglers);
         if (exposed) {
             report.line(
-                    "the token of the members has crossed the network unencrypted so far; once closed: raftkvctl access rotate");
+                    "the token of the members has crossed the network unencrypted; replace it",
+                    waits ? " after closing" : "",
+                    ": raftkvctl access rotate");
         }
         invocation.print(waits ? whatIsLeft(invocation, report, stragglers, wanted) : report);
         return waits ? ExitCode.PARTIAL : ExitCode.OK;

@@ -73,7 +73,10 @@ public final class Login {
         return store(token, false);
     }
 
-    /** The same with an administrator's token, which root on the host of that node vouches for. If that node has TLS, the context learns of it first. */
+    /**
+     * The same with an administrator's token, which root on the host of that node vouches for. If that node has TLS, the context
+     * learns of it first.
+     */
     public WhoAmI throughHostOf(String node) throws IOException {
         new ContextTls(invocation).follow(NodeArgument.entry(invocation.context(), node));
         return store(signedOnHost(node), true);

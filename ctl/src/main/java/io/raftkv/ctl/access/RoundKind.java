@@ -202,8 +202,12 @@ public final class RoundKind implements OperationKind {
         }
 
         @Override
-        public void act(ProgressListener listener) {
+        public void requireReady() {
             edit.requireValid(nodes);
+        }
+
+        @Override
+        public void act(ProgressListener listener) {
             passed = true;
         }
     }
