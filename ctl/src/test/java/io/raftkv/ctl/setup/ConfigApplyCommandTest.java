@@ -20,7 +20,7 @@ final class ConfigApplyCommandTest {
                         .run("config", "apply", "--set", key + "=true", "--yes");
 
                 assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
-                assertThat(run.err()).contains(key + " cannot be changed on one node after another", "all at the same");
+                assertThat(run.err()).contains(key + " cannot be changed by itself", "raftkvctl access close");
             }
         }
     }
