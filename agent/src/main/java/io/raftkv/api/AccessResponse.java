@@ -53,6 +53,8 @@ public record AccessResponse(
      *
      * @param port {@code http} or {@code raft}
      * @param sha256 of the certificate, in hexadecimal
+     * @param caFile {@code null} where the port trusts the CAs of the JVM
+     * @param trusted the SHA-256 of each CA that the port has read from that file
      * @param problem why what is in the files now is not in use; {@code null} if it is
      */
     public record CertificateInUse(
@@ -62,9 +64,12 @@ public record AccessResponse(
             String issuer,
             List<String> names,
             long notAfterMs,
+            String caFile,
+            List<String> trusted,
             String problem) {
         public CertificateInUse {
             names = List.copyOf(names);
+            trusted = trusted == null ? List.of() : List.copyOf(trusted);
         }
     }
 }

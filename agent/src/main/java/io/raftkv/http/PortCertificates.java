@@ -7,6 +7,7 @@ import io.raftkv.config.AgentConfig;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.metrics.MetricsCatalogue;
 import io.raftkv.pem.CertificateNames;
+import io.raftkv.pem.Credentials;
 import io.raftkv.pem.PemFiles;
 import io.raftkv.pem.PortFiles;
 import io.raftkv.pem.WatchedFiles;
@@ -104,19 +105,18 @@ public final class PortCertificates implements AutoCloseable {
     }
 
     private static CertificateInUse inUse(WatchedFiles port) {
-        return described(port.port(), port.files().certificate(), port.current().certificate(), port.problem());
-    }
-
-    private static CertificateInUse described(
-            String port, Path file, X509Certificate certificate, Optional<String> problem) {
+        Credentials current = port.current();
+        X509Certificate certificate = current.certificate();
         return new CertificateInUse(
-                port,
-                file.toString(),
+                port.port(),
+                port.files().certificate().toString(),
                 PemFiles.fingerprint(certificate),
                 CertificateNames.issuer(certificate),
                 names(certificate),
                 certificate.getNotAfter().getTime(),
-                problem.orElse(null));
+                port.files().ca().map(Path::toString).orElse(null),
+                current.authorities().stream().map(PemFiles::fingerprint).toList(),
+                port.problem().orElse(null));
     }
 
     private static List<String> names(X509Certificate certificate) {

@@ -1,7 +1,6 @@
 package io.raftkv.ctl.tls;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.client.AgentClient;
@@ -75,7 +74,7 @@ final class AuthorityPlanner {
         if (makes || signers.isEmpty() || !former.containsAll(signers)) {
             there.replaced(authority); // refuses what neither the old nor the new CA has signed
         }
-        Function<String, Optional<String>> settings = node.isUp() ? running(there) : written(there);
+        Function<String, Optional<String>> settings = node.isUp() ? running(there) : there.configuration()::value;
         Optional<String> own = Optional.of(there.nodeFile().path());
         Optional<String> ca = Optional.of(there.caFile().path());
         for (String section : List.of("tls.", "raft.tls.")) {
@@ -112,11 +111,6 @@ final class AuthorityPlanner {
             throw e;
         }
         return agent.config()::value;
-    }
-
-    private static Function<String, Optional<String>> written(TlsDirectory there) {
-        ConfigFile configuration = there.configuration();
-        return key -> TlsDirectory.value(configuration, key);
     }
 
     private static boolean isOn(Function<String, Optional<String>> settings, String key) {

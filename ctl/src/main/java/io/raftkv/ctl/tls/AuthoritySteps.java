@@ -19,7 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The steps of a change of the CA. Their proofs are the files, here and on the hosts. */
+/** The steps of a change of the CA. Their proofs are the files, here and on the hosts, and what the agents say of them. */
 final class AuthoritySteps {
     private static final UndoResult STILL_NEEDED = UndoResult.impossible("a node has a certificate of the new CA");
 
@@ -111,6 +111,7 @@ final class AuthoritySteps {
         }
     }
 
+    /** Done only when the agent has read the file: the next step, or a client, may show it the new CA at once. */
     private final class Trust implements Step {
         private final String id;
 
@@ -125,12 +126,19 @@ final class AuthoritySteps {
 
         @Override
         public boolean isProven() {
-            return on(id).trusts(authority().own().certificate());
+            TlsDirectory there = on(id);
+            X509Certificate next = authority().own().certificate();
+            return there.trusts(next) && !new Uptake(invocation, there).distrusts(next);
         }
 
         @Override
         public void act(ProgressListener listener) {
-            on(id).trust(List.of(authority().own().certificate()));
+            TlsDirectory there = on(id);
+            X509Certificate next = authority().own().certificate();
+            there.trust(List.of(next));
+            new Uptake(invocation, there).awaitTrust(next).ifPresent(obstacle -> {
+                throw new CtlException(ExitCode.FAILURE, obstacle);
+            });
         }
 
         @Override

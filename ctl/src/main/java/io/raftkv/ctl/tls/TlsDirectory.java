@@ -3,7 +3,6 @@ package io.raftkv.ctl.tls;
 import io.raftkv.api.ExitCode;
 import io.raftkv.check.ProblemWords;
 import io.raftkv.config.ConfigFile;
-import io.raftkv.config.EffectiveSettings.EffectiveSetting;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.Host;
@@ -70,14 +69,6 @@ final class TlsDirectory {
         return ConfigFile.read(file.path(), file.bytesIfAny().orElse(new byte[0]));
     }
 
-    static Optional<String> value(ConfigFile configuration, String key) {
-        return configuration.settings().stream()
-                .filter(setting -> setting.key().equals(key))
-                .findFirst()
-                .flatMap(EffectiveSetting::value)
-                .filter(value -> !value.isBlank());
-    }
-
     /** @return empty where there is no such file */
     List<X509Certificate> certificates(RemoteFile file) {
         Optional<byte[]> saved = file.bytesIfAny();
@@ -124,7 +115,7 @@ final class TlsDirectory {
     /** By which the node is known, and all that it had so far. */
     NodeNames names(ConfigFile configuration, Optional<X509Certificate> replaced) {
         NodeNames names = new NodeNames(node.id()).add(node);
-        ADDRESSES.forEach(key -> value(configuration, key).ifPresent(names::addHostOf));
+        ADDRESSES.forEach(key -> configuration.value(key).ifPresent(names::addHostOf));
         // A node that advertises no address goes by this name.
         names.add(host.require(HostCommand.of("uname", "-n")).text().strip());
         try {

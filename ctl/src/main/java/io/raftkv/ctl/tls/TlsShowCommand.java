@@ -91,7 +91,7 @@ final class TlsShowCommand extends CtlCommand {
         List<CertificateInUse> found = new ArrayList<>();
         for (String port : List.of("http", "raft")) {
             Optional<String> file =
-                    TlsDirectory.value(configuration, port.equals("http") ? "tls.certificate" : "raft.tls.certificate");
+                    configuration.value(port.equals("http") ? "tls.certificate" : "raft.tls.certificate");
             if (file.isPresent()) {
                 X509Certificate own = there.certificates(there.file(file.get())).stream()
                         .findFirst()
@@ -103,6 +103,8 @@ final class TlsShowCommand extends CtlCommand {
                         CertificateNames.issuer(own),
                         CertificateNames.of(own).names(),
                         TlsCommand.endMillis(own),
+                        null,
+                        List.of(),
                         null));
             }
         }

@@ -14,10 +14,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
- * Asks an agent whether it uses the certificate that was put on its host. A renewed file proves nothing: a process may go
- * on with the old one until that expires.
+ * Asks an agent whether it uses the certificate, or the CA, that was put on its host. A renewed file proves nothing: an
+ * agent reads it a second or two later, and may refuse it.
  */
 final class Uptake {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
@@ -27,12 +29,14 @@ final class Uptake {
     private final Duration patience;
     private final String id;
     private final String file;
+    private final String caFile;
 
     Uptake(Invocation invocation, TlsDirectory there) {
         this.agent = invocation.client().at(there.node().http()).withTimeout(ANSWER_MAX);
         this.patience = invocation.timeout();
         this.id = there.node().id();
         this.file = there.nodeFile().path();
+        this.caFile = there.caFile().path();
     }
 
     /** Whether the agent answers, and says that a port has its certificate from that file. */
@@ -48,22 +52,50 @@ final class Uptake {
     /** Whether the agent answers, and says that a port which reads the file still shows something else. */
     boolean usesAnotherThan(X509Certificate certificate) {
         String sha256 = PemFiles.fingerprint(certificate);
+        return ports().anyMatch(port -> port.file().equals(file) && !port.sha256().equals(sha256));
+    }
+
+    /** Whether the agent answers, and says that a port which reads {@code ca.pem} does not trust that CA yet. */
+    boolean distrusts(X509Certificate authority) {
+        return lackOfTrust(authority).isPresent();
+    }
+
+    /** @return why it goes on distrusting that CA; empty once it trusts it, and for an agent that is down */
+    Optional<String> awaitTrust(X509Certificate authority) {
+        return awaitEndOf(() -> lackOfTrust(authority));
+    }
+
+    private Optional<Obstacle> lackOfTrust(X509Certificate authority) {
+        String sha256 = PemFiles.fingerprint(authority);
+        List<CertificateInUse> behind = ports().filter(
+                        port -> caFile.equals(port.caFile()) && !port.trusted().contains(sha256))
+                .toList();
+        return behind.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Obstacle(id + " does not trust the new CA: " + reason(behind), false));
+    }
+
+    /** None of an agent that does not answer: it reads its files when it starts. */
+    private Stream<CertificateInUse> ports() {
         try {
-            return agent.access().certificates().stream()
-                    .anyMatch(port -> port.file().equals(file) && !port.sha256().equals(sha256));
+            return agent.access().certificates().stream();
         } catch (CtlException e) {
             if (e.exitCode() == ExitCode.ACCESS_DENIED) {
                 throw e;
             }
-            return false;
+            return Stream.empty();
         }
     }
 
     /** @return why it does not use it, or is not known to, with what helps; empty once it does */
     Optional<String> await(X509Certificate certificate) {
+        return awaitEndOf(() -> obstacle(PemFiles.fingerprint(certificate)));
+    }
+
+    private Optional<String> awaitEndOf(Supplier<Optional<Obstacle>> look) {
         Deadline end = Deadline.in(patience);
         while (true) {
-            Optional<Obstacle> obstacle = obstacle(PemFiles.fingerprint(certificate));
+            Optional<Obstacle> obstacle = look.get();
             if (obstacle.isEmpty() || obstacle.get().lasts() || end.isOver()) {
                 return obstacle.map(Obstacle::words);
             }
@@ -92,12 +124,15 @@ final class Uptake {
         if (ports.stream().allMatch(port -> port.sha256().equals(sha256))) {
             return Optional.empty();
         }
-        String reason = ports.stream()
+        return Optional.of(new Obstacle(id + " does not use its new certificate: " + reason(ports), false));
+    }
+
+    private static String reason(List<CertificateInUse> ports) {
+        return ports.stream()
                 .map(CertificateInUse::problem)
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse("it has not read the file yet. See: raftkvctl tls show");
-        return Optional.of(new Obstacle(id + " does not use its new certificate: " + reason, false));
     }
 
     /** Whether this is how versions 1.0 and 1.1 answer the question. */

@@ -181,6 +181,9 @@ final class CertificatesIT {
         assertThat(allServe(before, client)).isTrue();
 
         renewClient();
+        assertThat(allServe(before, client))
+                .as("a certificate of the new CA, as soon as the command has ended")
+                .isTrue();
         Process process = program.start("tls", "renew", "--new-ca", "--clients-ready", "--yes");
         String id = program.awaitOperation(process);
         assertThat(program.killAfterRecords(process, id, 7)).as(program.said()).isTrue();
