@@ -62,13 +62,7 @@ public record RollingChange(
      */
     public static RollingChange plan(Invocation invocation, ClusterStatus status, List<String> ids) {
         String context = invocation.context().name();
-        if (status.clusterId() == null || !status.hasLeader()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
-                    context + " has no leader: a restarted node would not be able to serve",
-                    "raftkvctl status; without a leader, use raftkvctl node stop and raftkvctl node start (runbook"
-                            + " page restart)");
-        }
+        requireLeader(context, status);
         Cluster cluster = invocation.cluster();
         ids.forEach(id -> cluster.node(id).service()); // all are in the inventory, before any is touched
         RestartGate.require(invocation, status, ids);
@@ -83,6 +77,24 @@ public record RollingChange(
             });
         }
         return new RollingChange(context, status.clusterId(), status.epoch(), outage, nodes);
+    }
+
+    private static void requireLeader(String context, ClusterStatus status) {
+        if (status.clusterId() != null && status.hasLeader()) {
+            return;
+        }
+        List<String> silent = status.nodes().stream()
+                .filter(node -> !node.isUp())
+                .map(node -> node.id() + ": " + String.join(", ", node.reasons()))
+                .toList();
+        throw new CtlException(
+                ExitCode.REFUSED,
+                silent.isEmpty()
+                        ? context + " has no leader: a restarted node would not be able to serve"
+                        : "no leader of " + context + " answers, and without one a restarted node would not be able"
+                                + " to serve. " + String.join("; ", silent),
+                "raftkvctl status; without a leader, use raftkvctl node stop and raftkvctl node start (runbook"
+                        + " page restart)");
     }
 
     /** @throws CtlException when one of them is no member, or keeps its boot id to itself */
@@ -115,6 +127,7 @@ public record RollingChange(
     /** Ids of the nodes that were asked for, or of all members: whoever else answers is named, and left alone. */
     public static List<String> chosen(Invocation invocation, ClusterStatus status, List<String> only) {
         only.forEach(status::require);
+        requireLeader(invocation.context().name(), status); // or nobody could say who is a member
         List<String> ids = new ArrayList<>();
         for (NodeStatus node : status.nodes()) {
             if (only.isEmpty() && node.suffrage() == null) {
