@@ -4,8 +4,8 @@ import io.raftkv.ctl.Completion.CompletionCommand;
 import io.raftkv.ctl.Completion.CompletionScript;
 import io.raftkv.ctl.access.AccessCommand;
 import io.raftkv.ctl.access.LoginCommand;
-import io.raftkv.ctl.access.RoundKind;
-import io.raftkv.ctl.access.SecretKind;
+import io.raftkv.ctl.access.SecretChange;
+import io.raftkv.ctl.access.StageChange;
 import io.raftkv.ctl.access.TokenCommand;
 import io.raftkv.ctl.access.WhoAmICommand;
 import io.raftkv.ctl.backup.BackupCommand;
@@ -138,8 +138,8 @@ final class CommandTree {
                     new UpgradeKind(invocation),
                     new AuthorityChange(invocation),
                     new ConfigApply(invocation),
-                    new RoundKind(invocation),
-                    new SecretKind(invocation)));
+                    new StageChange(invocation),
+                    new SecretChange(invocation)));
 
     private CommandTree() {}
 

@@ -61,11 +61,11 @@ final class AccessCloseCommand extends CtlCommand {
         boolean exposed = !plain
                 && cluster.protections().stream().anyMatch(node -> node.http() == Stage.OPEN)
                 && cluster.members().stream()
-                        .anyMatch(
-                                member -> member.config().value(SecretKind.KEY).isPresent());
+                        .anyMatch(member ->
+                                member.config().value(SecretChange.KEY).isPresent());
         List<Round> rounds = new ArrayList<>(Round.toClose(cluster.protections(), !plain));
         Outfit outfit = Outfit.of(invocation, cluster, !plain, Optional.ofNullable(peerName));
-        Rounds.requirePossible(invocation, cluster, rounds, outfit);
+        RestartPlan.requirePossible(invocation, cluster, rounds, outfit);
         boolean waits = !anyway
                 && !rounds.isEmpty()
                 && concernsClients(cluster)
@@ -74,7 +74,7 @@ final class AccessCloseCommand extends CtlCommand {
             rounds.remove(rounds.size() - 1);
         }
         if (!rounds.isEmpty()
-                && !Rounds.arePermitted(
+                && !RestartPlan.isPermitted(
                         invocation, change, cluster, plan(invocation, cluster, rounds, outfit, waits))) {
             return ExitCode.OK;
         }
@@ -82,7 +82,7 @@ final class AccessCloseCommand extends CtlCommand {
             cluster = follow(invocation, cluster, cluster.protections());
         }
         for (Round round : rounds) {
-            new RoundKind(invocation).carryOut(cluster, round, round.equals(rounds.get(0)) ? outfit : Outfit.NONE);
+            new StageChange(invocation).carryOut(cluster, round, round.equals(rounds.get(0)) ? outfit : Outfit.NONE);
             cluster = follow(
                     invocation,
                     cluster,
@@ -122,7 +122,7 @@ final class AccessCloseCommand extends CtlCommand {
     private Plan plan(Invocation invocation, ClusterAccess cluster, List<Round> rounds, Outfit outfit, boolean waits) {
         List<String> steps = new ArrayList<>(
                 outfit.steps(invocation).stream().map(Step::name).toList());
-        rounds.forEach(round -> steps.add(Rounds.step(cluster, round.words())));
+        rounds.forEach(round -> steps.add(RestartPlan.step(cluster, round.words())));
         String name = invocation.context().name();
         String needs = plain ? "a token" : "https, the CA and a token";
         List<String> consequences = new ArrayList<>();

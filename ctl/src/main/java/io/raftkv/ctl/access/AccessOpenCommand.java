@@ -36,15 +36,16 @@ final class AccessOpenCommand extends CtlCommand {
         List<Round> rounds = Round.toOpen(cluster.protections()).stream()
                 .filter(round -> !halfway || round.stage() == Stage.CHANGING)
                 .toList();
-        Rounds.requirePossible(invocation, cluster, rounds, Outfit.NONE);
-        if (!rounds.isEmpty() && !Rounds.arePermitted(invocation, change, cluster, plan(invocation, cluster, rounds))) {
+        RestartPlan.requirePossible(invocation, cluster, rounds, Outfit.NONE);
+        if (!rounds.isEmpty()
+                && !RestartPlan.isPermitted(invocation, change, cluster, plan(invocation, cluster, rounds))) {
             return ExitCode.OK;
         }
         for (Round round : rounds) {
             if (round.stage() == Stage.OPEN) {
                 new ContextTls(invocation).giveUp();
             }
-            new RoundKind(invocation).carryOut(ClusterAccess.toChange(invocation), round, Outfit.NONE);
+            new StageChange(invocation).carryOut(ClusterAccess.toChange(invocation), round, Outfit.NONE);
         }
         ClusterAccess after = ClusterAccess.look(invocation);
         Report report = AccessCommand.report(invocation, after, Stragglers.of(after));
@@ -64,7 +65,7 @@ final class AccessOpenCommand extends CtlCommand {
         return new Plan(
                 "Open " + invocation.context().name(),
                 rounds.stream()
-                        .map(round -> Rounds.step(cluster, round.words()))
+                        .map(round -> RestartPlan.step(cluster, round.words()))
                         .toList(),
                 consequences);
     }

@@ -5,7 +5,7 @@ import static io.raftkv.ctl.hosts.SecretsFile.SECRET;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.access.ClusterAccess.Member;
-import io.raftkv.ctl.access.SecretKind.Turn;
+import io.raftkv.ctl.access.SecretChange.Turn;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -47,7 +47,7 @@ final class AccessRotateCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) throws IOException {
         ClusterAccess cluster = ClusterAccess.toChange(invocation);
         cluster.members().forEach(member -> requireSecretInFile(invocation, member));
-        SecretKind kind = new SecretKind(invocation);
+        SecretChange kind = new SecretChange(invocation);
         List<String> files =
                 AtOnce.each(cluster.ids(), node -> kind.fileOf(node).text());
         int number = nextNumber(files);
@@ -55,7 +55,8 @@ final class AccessRotateCommand extends CtlCommand {
                 .filter(turn -> finish || turn != Turn.FORGET)
                 .filter(turn -> !files.stream().allMatch(text -> turn.isMadeIn(text, number)))
                 .toList();
-        if (!turns.isEmpty() && !Rounds.arePermitted(invocation, change, cluster, plan(invocation, cluster, turns))) {
+        if (!turns.isEmpty()
+                && !RestartPlan.isPermitted(invocation, change, cluster, plan(invocation, cluster, turns))) {
             return ExitCode.OK;
         }
         for (Turn turn : turns) {
@@ -81,12 +82,12 @@ final class AccessRotateCommand extends CtlCommand {
     }
 
     private static void requireSecretInFile(Invocation invocation, Member member) {
-        if (member.config().value(SecretKind.KEY).isEmpty()) {
+        if (member.config().value(SecretChange.KEY).isEmpty()) {
             throw new CtlException(
                     ExitCode.REFUSED, member.id() + " has no secret", "raftkvctl access close gives it one");
         }
-        String origin = member.setting(SecretKind.KEY).orElseThrow().origin();
-        SecretsFile file = new SecretKind(invocation).fileOf(member.id());
+        String origin = member.setting(SecretChange.KEY).orElseThrow().origin();
+        SecretsFile file = new SecretChange(invocation).fileOf(member.id());
         if (!origin.equals(SECRET) || file.value(SECRET).isEmpty()) {
             throw new CtlException(
                     ExitCode.REFUSED,
@@ -119,7 +120,7 @@ final class AccessRotateCommand extends CtlCommand {
         boolean ours = highest > 0
                 && withTwo.stream()
                         .allMatch(text -> Turn.USE.isMadeIn(text, highest)
-                                ? text.contains(SecretKind.SECOND_IS_OLD)
+                                ? text.contains(SecretChange.SECOND_IS_OLD)
                                 : Turn.ACCEPT.isMadeIn(text, highest));
         if (!ours) {
             throw new CtlException(
@@ -133,7 +134,9 @@ final class AccessRotateCommand extends CtlCommand {
     private Plan plan(Invocation invocation, ClusterAccess cluster, List<Turn> turns) {
         return new Plan(
                 "Change the secret of " + invocation.context().name(),
-                turns.stream().map(turn -> Rounds.step(cluster, turn.words())).toList(),
+                turns.stream()
+                        .map(turn -> RestartPlan.step(cluster, turn.words()))
+                        .toList(),
                 List.of(
                         finish
                                 ? "LOCKED OUT from then on: every client with a JWT of the old secret"

@@ -59,7 +59,7 @@ record Outfit(List<String> certified, List<String> moreNames, String peerName, L
     /** A secret that all nodes run with is kept, wherever they have it from. */
     private static boolean needSecret(ClusterAccess cluster) {
         List<Optional<String>> marks = cluster.members().stream()
-                .map(member -> member.config().value(SecretKind.KEY))
+                .map(member -> member.config().value(SecretChange.KEY))
                 .distinct()
                 .toList();
         return marks.contains(Optional.<String>empty()) || marks.size() > 1;

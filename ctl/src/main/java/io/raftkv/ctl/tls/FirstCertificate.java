@@ -45,8 +45,7 @@ public final class FirstCertificate {
                 Map.of("certificate", own, "key", own, "ca", ours.caFile().path());
         List<Boolean> named = Stream.of("tls.", "raft.tls.")
                 .flatMap(section -> files.keySet().stream()
-                        .flatMap(key ->
-                                TlsDirectory.value(configuration, section + key).map(files.get(key)::equals).stream()))
+                        .flatMap(key -> configuration.value(section + key).map(files.get(key)::equals).stream()))
                 .toList();
         return !named.isEmpty() && !named.contains(false);
     }

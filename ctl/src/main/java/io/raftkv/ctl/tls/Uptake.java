@@ -52,7 +52,8 @@ final class Uptake {
     /** Whether the agent answers, and says that a port which reads the file still shows something else. */
     boolean usesAnotherThan(X509Certificate certificate) {
         String sha256 = PemFiles.fingerprint(certificate);
-        return ports().anyMatch(port -> port.file().equals(file) && !port.sha256().equals(sha256));
+        return ports().anyMatch(
+                        port -> port.file().equals(file) && !port.sha256().equals(sha256));
     }
 
     /** Whether the agent answers, and says that a port which reads {@code ca.pem} does not trust that CA yet. */

@@ -3,7 +3,7 @@ package io.raftkv.ctl.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.ctl.access.SecretKind.Turn;
+import io.raftkv.ctl.access.SecretChange.Turn;
 import io.raftkv.ctl.hosts.SecretsFile;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +22,7 @@ final class SecretRotationTest {
         assertThat(AccessRotateCommand.nextNumber(List.of(file(BY_HAND, FIRST), file(BY_HAND, ""))))
                 .isEqualTo(1);
         assertThat(AccessRotateCommand.nextNumber(
-                        List.of(file(SECOND, ""), file(SECOND, FIRST) + SecretKind.SECOND_IS_OLD)))
+                        List.of(file(SECOND, ""), file(SECOND, FIRST) + SecretChange.SECOND_IS_OLD)))
                 .isEqualTo(2);
         assertThat(AccessRotateCommand.nextNumber(List.of(file(SECOND, ""), file(SECOND, ""))))
                 .isEqualTo(3);
@@ -31,7 +31,7 @@ final class SecretRotationTest {
     @Test
     void shouldNeverTakeTheNewSecretForTheOldOne() {
         assertThat(turnsLeft(file(FIRST, SECOND))).containsExactly(Turn.USE, Turn.FORGET);
-        assertThat(turnsLeft(file(SECOND, FIRST) + SecretKind.SECOND_IS_OLD)).containsExactly(Turn.FORGET);
+        assertThat(turnsLeft(file(SECOND, FIRST) + SecretChange.SECOND_IS_OLD)).containsExactly(Turn.FORGET);
     }
 
     @Test

@@ -30,13 +30,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** One {@link Round} of {@code access close} or {@code access open} as an operation: one node after another, while all serve. */
-public final class RoundKind implements OperationKind {
+public final class StageChange implements OperationKind {
     /** A node that the others do not understand is noticed at once, and there are up to three rounds. */
     static final Duration TRIAL = Duration.ofSeconds(3);
 
     private final Invocation invocation;
 
-    public RoundKind(Invocation invocation) {
+    public StageChange(Invocation invocation) {
         this.invocation = invocation;
     }
 

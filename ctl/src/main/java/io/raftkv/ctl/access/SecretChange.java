@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * One round of {@code access rotate} as an operation. The journal has only the number of the new secret: the file of the first
  * node holds it, and the others get it from there.
  */
-public final class SecretKind implements OperationKind {
+public final class SecretChange implements OperationKind {
     static final String KEY = "auth.jwt_secret";
     /** A second secret without a number could otherwise be a new one that somebody has put there by hand. */
     static final String SECOND_IS_OLD =
@@ -36,7 +36,7 @@ public final class SecretKind implements OperationKind {
 
     private final Invocation invocation;
 
-    public SecretKind(Invocation invocation) {
+    public SecretChange(Invocation invocation) {
         this.invocation = invocation;
     }
 
@@ -170,7 +170,7 @@ public final class SecretKind implements OperationKind {
 
         @Override
         public Duration trial() {
-            return RoundKind.TRIAL;
+            return StageChange.TRIAL;
         }
 
         @Override

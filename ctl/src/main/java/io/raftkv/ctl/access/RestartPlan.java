@@ -16,8 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** What the commands that restart all nodes several times have in common: they ask once, before the first round. */
-final class Rounds {
-    private Rounds() {}
+final class RestartPlan {
+    private RestartPlan() {}
 
     /** @throws io.raftkv.ctl.output.CtlException if a setting could not be changed in one of the rounds */
     static void requirePossible(Invocation invocation, ClusterAccess cluster, List<Round> rounds, Outfit outfit) {
@@ -44,11 +44,11 @@ final class Rounds {
     }
 
     /** @return false after a dry run */
-    static boolean arePermitted(Invocation invocation, ChangeOptions change, ClusterAccess cluster, Plan plan)
+    static boolean isPermitted(Invocation invocation, ChangeOptions change, ClusterAccess cluster, Plan plan)
             throws IOException {
         RollingChange rolling = RollingChange.plan(invocation, cluster.status(), cluster.ids());
         List<String> consequences = new ArrayList<>(plan.consequences());
-        consequences.addAll(rolling.consequences(RoundKind.TRIAL));
+        consequences.addAll(rolling.consequences(StageChange.TRIAL));
         if (!rolling.isPermitted(
                 new Confirmation(invocation, change), new Plan(plan.title(), plan.steps(), consequences))) {
             return false;
