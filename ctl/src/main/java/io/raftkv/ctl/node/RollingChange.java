@@ -9,6 +9,7 @@ import io.raftkv.ctl.cli.OperationKind.LeaseCover;
 import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.cluster.Cluster;
 import io.raftkv.ctl.cluster.ClusterStatus;
+import io.raftkv.ctl.cluster.ClusterStatus.Verdict;
 import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.journal.Step;
@@ -62,7 +63,9 @@ public record RollingChange(
      */
     public static RollingChange plan(Invocation invocation, ClusterStatus status, List<String> ids) {
         String context = invocation.context().name();
-        requireLeader(context, status);
+        if (status.clusterId() == null || !status.hasLeader()) {
+            throw withoutLeader(context, status);
+        }
         Cluster cluster = invocation.cluster();
         ids.forEach(id -> cluster.node(id).service()); // all are in the inventory, before any is touched
         RestartGate.require(invocation, status, ids);
@@ -79,15 +82,12 @@ public record RollingChange(
         return new RollingChange(context, status.clusterId(), status.epoch(), outage, nodes);
     }
 
-    private static void requireLeader(String context, ClusterStatus status) {
-        if (status.clusterId() != null && status.hasLeader()) {
-            return;
-        }
+    private static CtlException withoutLeader(String context, ClusterStatus status) {
         List<String> silent = status.nodes().stream()
                 .filter(node -> !node.isUp())
                 .map(node -> node.id() + ": " + String.join(", ", node.reasons()))
                 .toList();
-        throw new CtlException(
+        return new CtlException(
                 ExitCode.REFUSED,
                 silent.isEmpty()
                         ? context + " has no leader: a restarted node would not be able to serve"
@@ -127,7 +127,9 @@ public record RollingChange(
     /** Ids of the nodes that were asked for, or of all members: whoever else answers is named, and left alone. */
     public static List<String> chosen(Invocation invocation, ClusterStatus status, List<String> only) {
         only.forEach(status::require);
-        requireLeader(invocation.context().name(), status); // or nobody could say who is a member
+        if (status.verdict() == Verdict.UNREACHABLE) {
+            throw withoutLeader(invocation.context().name(), status);
+        }
         List<String> ids = new ArrayList<>();
         for (NodeStatus node : status.nodes()) {
             if (only.isEmpty() && node.suffrage() == null) {

@@ -10,6 +10,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class ConfigApplyCommandTest {
+    @Test
+    void shouldSayWhyNoNodeAnswers(@TempDir Path home) throws Exception {
+        String endpoints;
+        try (FakeCluster cluster = FakeCluster.of(1)) {
+            endpoints = cluster.endpoints();
+        }
+
+        CtlRun run = CtlRun.with(home).endpoints(endpoints).run("config", "apply", "--set", "log.level=warn", "--yes");
+
+        assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run.err()).contains("no leader of", "refused").doesNotContain("not a member");
+    }
+
     /** The first node would speak to nobody any more, and nobody to it. */
     @Test
     void shouldNotSwitchTlsOnOneNodeAfterAnother(@TempDir Path home) throws Exception {
