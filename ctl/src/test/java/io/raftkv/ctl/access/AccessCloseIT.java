@@ -37,7 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Real agents are closed and opened again, while clients write. raftkvctl is killed with -9 after records of its journals: a
- * sample of them on three nodes. Under torture it is each of them on five, which also get a new secret on the way.
+ * sample of them on three nodes. Under torture it is each of them on five, which also get a new secret, new certificates and
+ * a new CA on the way.
  */
 @ExtendWith(SilentPlaygroundAgents.class)
 final class AccessCloseIT {
@@ -106,6 +107,7 @@ final class AccessCloseIT {
                 shouldRefuseStrangers(plain);
                 for (int change = 0; change < Campaign.scaled(0, 1); change++) {
                     shouldChangeTheSecret();
+                    shouldChangeCertificatesAndAuthority(ca);
                 }
                 killedAndResumed(1, "access", "open", "--halfway");
             });
@@ -191,6 +193,17 @@ final class AccessCloseIT {
                 .as("only the paths of a playground differ")
                 .contains("tls.ca")
                 .doesNotContain("auth.");
+    }
+
+    /** The clients of the history checker keep the old CA. */
+    private void shouldChangeCertificatesAndAuthority(Path ca) throws Exception {
+        String before = Files.readString(ca);
+
+        program.succeed("tls", "renew");
+        killedAndResumed(1, "tls", "renew", "--new-ca");
+
+        assertThat(node("node1").resolve("tls/ca.pem")).hasSameTextualContentAs(ca);
+        assertThat(Files.readString(ca)).doesNotContain(before);
     }
 
     /** @return the option that gives a command a JWT of the secret in use */
