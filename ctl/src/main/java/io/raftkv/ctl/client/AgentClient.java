@@ -341,6 +341,11 @@ public final class AgentClient implements Closeable {
         return get(query.target(), KeysResponse.class);
     }
 
+    /** Of the first agent; this client's timeout is for the time until it begins. */
+    public WatchStream watch(WatchStream.Query query) {
+        return new WatchStream(requests.stream(HttpCall.get(query.target()), timeout, WatchStream.SILENCE_MAX));
+    }
+
     /** @param json a {@link BatchRequest}, already encoded: who bounds batches by their size has it anyway */
     public BatchResponse batch(byte[] json) {
         return post("/batch", json, BatchResponse.class);

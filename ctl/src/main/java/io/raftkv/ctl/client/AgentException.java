@@ -26,7 +26,7 @@ public final class AgentException extends CtlException {
     }
 
     /** Whether another endpoint, or this one a moment later, may accept what was refused. */
-    boolean isWorthRepeating() {
+    public boolean isWorthRepeating() {
         return errorCode.effect() == Effect.NONE
                 && switch (errorCode) {
                     case RATE_LIMITED, OVERLOADED, NOT_READY, DRAINING, SUPERSEDED, NO_LEADER, TIMEOUT -> true;

@@ -215,7 +215,7 @@ public final class Requests {
         }
         if (error.isPresent()) {
             return new AgentException(
-                    codeOf(error.get().code(), status), error.get().error());
+                    codeOf(error.get().code(), codeOf(status)), error.get().error());
         }
         Optional<HealthResponse> waiting = explanation(reply, HealthResponse.class)
                 .filter(told -> told.nodeId() != null && told.reasons() != null);
@@ -244,11 +244,11 @@ public final class Requests {
     }
 
     /** A later version may have codes that this one does not know. */
-    private static ErrorCode codeOf(String name, int status) {
+    static ErrorCode codeOf(String name, ErrorCode otherwise) {
         try {
             return ErrorCode.valueOf(name);
         } catch (IllegalArgumentException e) {
-            return codeOf(status);
+            return otherwise;
         }
     }
 

@@ -41,12 +41,13 @@ import picocli.CommandLine.Parameters;
 /** {@code raftkvctl kv}. */
 @Command(
         name = "kv",
-        description = "Read and write keys, for checks and migrations.",
+        description = "Read, write and watch keys.",
         subcommands = {
             KvGetCommand.class,
             KvPutCommand.class,
             KvDeleteCommand.class,
             KvListCommand.class,
+            KvWatchCommand.class,
             KvHistoryCommand.class,
             KvImportCommand.class,
             KvExportCommand.class

@@ -67,18 +67,22 @@ public final class Output {
         console.out().flush();
     }
 
-    /** Prints one of a stream of results, as {@code --watch} makes: JSON on one line each, YAML as documents. */
+    /** As {@link #printMore}, but on a terminal it takes the place of the last one, as {@code --watch} does. */
     public void printNext(Report report) {
+        boolean forPeople = format == OutputFormat.TABLE || format == OutputFormat.WIDE;
+        if (forPeople && console.outTerminal() && !console.screen().dumb()) {
+            console.out().print(CLEAR_SCREEN);
+        }
+        printMore(report);
+    }
+
+    /** Prints one of a stream of results: JSON on one line each, YAML as documents. */
+    public void printMore(Report report) {
         switch (format) {
             case JSON -> console.out().println(Documents.json(report.kind(), report.data(), true));
             case YAML -> console.out().print("---\n" + Documents.yaml(report.kind(), report.data()));
             case NAME -> printNames(report);
-            case TABLE, WIDE -> {
-                if (console.outTerminal() && !console.screen().dumb()) {
-                    console.out().print(CLEAR_SCREEN);
-                }
-                printLines(text(report));
-            }
+            case TABLE, WIDE -> printLines(text(report));
         }
         console.out().flush();
     }

@@ -1,0 +1,95 @@
+package io.raftkv.ctl.client;
+
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Json;
+import io.raftkv.api.WatchLine;
+import io.raftkv.api.WatchLine.Change;
+import io.raftkv.ctl.client.KeyQuery.KeyPath;
+import io.raftkv.ctl.client.SocketTransport.StreamedReply;
+import java.io.BufferedReader;
+import java.io.Closeable;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+
+/** {@code GET /watch} on one agent, from bookmark to bookmark. */
+public final class WatchStream implements Closeable {
+    /** An agent sends a bookmark every 15 seconds, and says within 11 more that it cannot. */
+    static final Duration SILENCE_MAX = Duration.ofSeconds(30);
+
+    private final StreamedReply reply;
+    private final BufferedReader lines;
+
+    WatchStream(StreamedReply reply) {
+        this.reply = reply;
+        this.lines = new BufferedReader(new InputStreamReader(reply.body(), StandardCharsets.UTF_8));
+    }
+
+    /**
+     * What to watch.
+     *
+     * @param after empty for the changes from now on
+     * @param initial whether the whole content comes first, unless the agent knows all changes after {@code after}
+     */
+    public record Query(String prefix, OptionalLong after, boolean initial, boolean values) {
+        public Query from(OptionalLong revision) {
+            return new Query(prefix, revision, initial, values);
+        }
+
+        String target() {
+            return "/watch?values=" + values
+                    + (prefix.isEmpty() ? "" : "&prefix=" + KeyPath.query(prefix))
+                    + (after.isEmpty() ? "" : "&after=" + after.getAsLong())
+                    + (initial ? "&initial=true" : "");
+        }
+    }
+
+    /**
+     * All that has happened between the last bookmark and this revision.
+     *
+     * @param reset whether the changes are the whole content instead
+     */
+    public record Bookmark(long revision, boolean reset, List<Change> changes) {
+        public Bookmark {
+            changes = List.copyOf(changes);
+        }
+    }
+
+    /**
+     * Waits for the next one. What has come of an incomplete one is dropped.
+     *
+     * @throws AgentException if the agent ends the stream
+     * @throws IOException if the connection is lost, or silent for too long
+     */
+    public Bookmark next() throws IOException {
+        List<Change> changes = new ArrayList<>();
+        boolean reset = false;
+        for (String text = lines.readLine(); text != null; text = lines.readLine()) {
+            WatchLine line = Json.mapper().readValue(text, WatchLine.class);
+            if (line.end() != null) {
+                throw new AgentException(Requests.codeOf(line.end(), ErrorCode.NOT_READY), line.error());
+            }
+            if (Boolean.TRUE.equals(line.reset())) {
+                reset = true;
+                changes.clear();
+            }
+            if (line.changes() != null) {
+                changes.addAll(line.changes());
+            }
+            if (line.revision() != null) {
+                return new Bookmark(line.revision(), reset, changes);
+            }
+        }
+        throw new EOFException("the connection was closed");
+    }
+
+    @Override
+    public void close() throws IOException {
+        reply.connection().close();
+    }
+}

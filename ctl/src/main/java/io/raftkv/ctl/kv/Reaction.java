@@ -1,0 +1,113 @@
+package io.raftkv.ctl.kv;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.check.Daemon;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.output.StopRequest.Interruption;
+import java.io.File;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+
+/** The command of {@code kv watch}: one run at a time, on a thread of its own, so that a slow one does not hold up the watch. */
+final class Reaction implements AutoCloseable {
+    static final String REVISION = "RAFTKVCTL_REVISION";
+
+    private final Invocation invocation;
+    private final List<String> program;
+    /** The latest revision that no run has begun with. */
+    private final BlockingQueue<Long> due = new LinkedBlockingQueue<>(1);
+
+    private final Interruption interruption = Interruption.run(this::stop);
+    private Thread thread;
+    private Process running;
+    private boolean stopped;
+
+    Reaction(Invocation invocation, List<String> program) {
+        this.invocation = invocation;
+        this.program = program;
+    }
+
+    /** @throws CtlException if there is no such program */
+    void begin(long revision) {
+        try {
+            start(revision);
+        } catch (IOException e) {
+            throw new CtlException(
+                    ExitCode.USAGE, cannotStart(e), "no shell is involved; for one, use: -- sh -c 'COMMAND'", e);
+        }
+        thread = Daemon.start("reaction", this::follow);
+    }
+
+    /** Only from the thread that has called {@link #begin}. */
+    void ask(long revision) {
+        due.clear();
+        due.add(revision);
+    }
+
+    private void follow() {
+        try {
+            awaitEnd();
+            while (true) {
+                try {
+                    start(due.take());
+                    awaitEnd();
+                } catch (IOException e) { // it may be in the middle of an update
+                    warn(cannotStart(e));
+                }
+            }
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized void start(long revision) throws IOException {
+        if (!stopped) {
+            ProcessBuilder builder =
+                    new ProcessBuilder(program).inheritIO().redirectInput(Redirect.from(new File("/dev/null")));
+            builder.environment().put(REVISION, Long.toString(revision));
+            running = builder.start();
+        }
+    }
+
+    private void awaitEnd() throws InterruptedException {
+        int code = running.waitFor();
+        if (code != 0) {
+            warn(program.get(0) + " ended with exit code " + code);
+        }
+    }
+
+    private synchronized void warn(String problem) {
+        if (!stopped) {
+            invocation.warn(problem + "; it runs again after the next change");
+        }
+    }
+
+    private String cannotStart(IOException problem) {
+        Throwable cause = problem.getCause() == null ? problem : problem.getCause();
+        return "cannot run " + program.get(0) + ": "
+                + String.valueOf(cause.getMessage()).replaceFirst("^error=\\d+, ", "");
+    }
+
+    /** A run does not outlive the watch. */
+    private synchronized void stop() {
+        stopped = true;
+        if (running != null) {
+            List<ProcessHandle> children = running.descendants().toList();
+            running.destroy();
+            children.forEach(ProcessHandle::destroy);
+        }
+    }
+
+    @Override
+    public void close() {
+        interruption.close();
+        stop();
+        if (thread != null) {
+            thread.interrupt();
+        }
+    }
+}
