@@ -20,7 +20,8 @@ public class ApiException extends RuntimeException {
      *
      * @param error for people: what, where, what would be right
      * @param code for programs, an {@link ErrorCode}
-     * @param revision the key's current revision, with {@code CONDITION_FAILED} only
+     * @param revision with {@code CONDITION_FAILED} the key's current one; with {@code COMPACTED} the oldest that a
+     *     watch can begin after
      */
     public record ApiError(String error, String code, String requestId, Long revision) {
         /** The answer of a port that wants TLS to a request without. */

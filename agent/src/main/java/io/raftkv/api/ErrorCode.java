@@ -22,6 +22,8 @@ public enum ErrorCode {
     LEASE_LOST(409, Effect.NONE),
     /** The log of this node does not continue the named backup. Make a full backup instead. */
     NO_CONTINUATION(409, Effect.NONE),
+    /** The changes after the revision that a watch names are not known here. Read the keys again. */
+    COMPACTED(410, Effect.NONE),
     /** A condition (If-Match, If-None-Match, a batch condition) was not met. */
     CONDITION_FAILED(412, Effect.NONE),
     TOO_LARGE(413, Effect.NONE),

@@ -24,6 +24,7 @@ final class ExitCodeTest {
             Map.entry(ErrorCode.NO_CONTINUATION, 6),
             Map.entry(ErrorCode.LEASE_HELD, 9),
             Map.entry(ErrorCode.LEASE_LOST, 9),
+            Map.entry(ErrorCode.COMPACTED, 6),
             Map.entry(ErrorCode.CONDITION_FAILED, 6),
             Map.entry(ErrorCode.TOO_LARGE, 2),
             Map.entry(ErrorCode.UNSUPPORTED_BODY, 2),
