@@ -64,6 +64,11 @@ limits:
   rate_limit: 0                # requests per second for each client address; 0: no limit
   memory: auto                 # heap, block cache, memtables and cache together; auto: half of the available memory, at most 2 GiB
 
+# Version 1.1 does not start with these keys.
+# watch:
+#   max_streams: 10000         # watches and waiting requests; default: fewer with little memory or few open files
+#   history: 16MiB             # memory for the latest changes; 0: no watches and no waiting
+
 log:
   level: info
   format: text                 # or json

@@ -117,6 +117,11 @@ public final class Authenticator {
         return stored.changes();
     }
 
+    /** Whether the time is over for which this caller was authenticated. */
+    public boolean hasExpired(Caller caller) {
+        return caller.expiresMillis() != null && clock.millis() >= caller.expiresMillis();
+    }
+
     /** Whether checking this would take twenty times as long as usual: only a JWT that was never seen does. */
     public boolean isCostly(String authorization) {
         return jwts.isPresent()

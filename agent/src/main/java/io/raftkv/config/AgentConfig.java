@@ -19,6 +19,7 @@ public record AgentConfig(
         Auth auth,
         Tls tls,
         Limits limits,
+        Watch watch,
         Log log,
         Audit audit) {
 
@@ -165,6 +166,16 @@ public record AgentConfig(
             Duration requestTimeout,
             int rateLimitPerSecond,
             long memoryBytes) {}
+
+    /**
+     * @param maxStreams empty for as many as the machine bears
+     * @param historyBytes 0 switches watches off
+     */
+    public record Watch(Optional<Integer> maxStreams, long historyBytes) {
+        static Watch of(Settings settings) {
+            return new Watch(settings.optional(WATCH_MAX_STREAMS), settings.value(WATCH_HISTORY));
+        }
+    }
 
     /** @param access whether to write one line per request */
     public record Log(String level, String format, Duration slowThreshold, boolean access) {

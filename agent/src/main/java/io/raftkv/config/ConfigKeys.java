@@ -245,6 +245,18 @@ final class ConfigKeys {
             text -> text,
             "memory for heap, block cache, memtables and read cache together; auto: half of the available memory, at most 2GiB");
 
+    static final ConfigKey<Integer> WATCH_MAX_STREAMS = derived(
+            "watch.max_streams",
+            "10000; fewer with little memory or few open files",
+            number(1, 1_000_000),
+            "maximum number of watches and waiting requests; they do not count towards `limits.max_connections`");
+    static final ConfigKey<Long> WATCH_HISTORY = key(
+            "watch.history",
+            "16MiB",
+            size(0, 1024 * MIB),
+            "memory for the latest changes, from which a watch continues; at least 256KiB and at most a thirty-second of the"
+                    + " heap are used; 0: no watches and no waiting");
+
     static final ConfigKey<String> LOG_LEVEL = key(
             "log.level",
             "info",
@@ -280,6 +292,7 @@ final class ConfigKeys {
             SNAPSHOT_BANDWIDTH,
             MAX_REQUEST_SIZE,
             MAX_KEY_SIZE,
+            WATCH_HISTORY,
             AUDIT_MAX_SIZE);
 
     /** Files and directories of the machine. */

@@ -169,6 +169,7 @@ public final class ConfigLoader {
                 new AuthSettings(settings, warnings).read(),
                 tls,
                 limits(),
+                AgentConfig.Watch.of(settings),
                 Log.of(settings),
                 Audit.of(settings, storage.dataDir()));
     }

@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
+import java.util.function.BooleanSupplier;
 import org.eclipse.jetty.http.HttpHeader;
 
 /** Who sends a request, and whether its route is for them. Which keys are theirs is for {@link KvAccess} to say. */
@@ -48,7 +49,7 @@ final class AccessControl {
         }
         exchange.caller(caller);
         if (authenticator.enabled() && !anonymousAdmin && route.effect() == Route.Effect.READS) {
-            exchange.showsOnlyIf(() -> authenticator.changes() == changes || isStill(caller, authorization));
+            exchange.showsOnlyIf(new Standing(authorization, caller, changes));
         }
         boolean allowed = switch (route.audience()) {
             case ROLE -> caller.has(route.role());
@@ -64,12 +65,38 @@ final class AccessControl {
         }
     }
 
-    /** A node that is behind catches up before it answers a read, and may learn on the way that the token was revoked. */
-    private boolean isStill(Caller caller, String authorization) {
-        try {
-            return authenticator.authenticate(authorization).grants().equals(caller.grants());
-        } catch (AuthException | ApiException revoked) {
-            return false;
+    /**
+     * Whether credentials still give what they gave. A node that is behind catches up before it answers a read, and may
+     * learn on the way that the token was revoked; a watch outlasts many such changes.
+     */
+    private final class Standing implements BooleanSupplier {
+        private final String authorization;
+        private Caller caller;
+        private long changes;
+
+        Standing(String authorization, Caller caller, long changes) {
+            this.authorization = authorization;
+            this.caller = caller;
+            this.changes = changes;
+        }
+
+        @Override
+        public synchronized boolean getAsBoolean() {
+            long changesNow = authenticator.changes();
+            if (changesNow == changes && !authenticator.hasExpired(caller)) {
+                return true;
+            }
+            try {
+                Caller now = authenticator.authenticate(authorization);
+                if (!now.grants().equals(caller.grants())) {
+                    return false;
+                }
+                caller = now;
+                changes = changesNow;
+                return true;
+            } catch (AuthException | ApiException revoked) {
+                return false;
+            }
         }
     }
 

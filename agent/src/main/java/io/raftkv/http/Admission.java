@@ -32,11 +32,14 @@ final class Admission {
     }
 
     /** @throws ApiException OVERLOADED or RATE_LIMITED */
-    void check(Request request) {
-        if (inFlight.isOverloaded()) {
+    void check(Exchange exchange) {
+        Request request = exchange.request();
+        if (exchange.route().waits(exchange.target().query())) {
+            inFlight.park(exchange);
+            connections.setAside(exchange.connection());
+        } else if (inFlight.isOverloaded()) {
             throw new ApiException(ErrorCode.OVERLOADED, "too many requests at once");
-        }
-        if (connections.isExcess(request.getConnectionMetaData().getConnection())) {
+        } else if (!connections.admit(exchange.connection())) {
             throw new ApiException(
                     ErrorCode.OVERLOADED, "more than limits.max_connections = " + connections.max() + " connections");
         }
@@ -55,6 +58,8 @@ final class Admission {
     /**
      * Counts connections and marks those above the limit. They are accepted, so that a client hears why it is refused
      * and an operator's health check gets through; a hard limit somewhat above ends accepting altogether.
+     *
+     * <p>A connection does not count while its last request is one that waits, so neither between two long polls.
      */
     static final class ConnectionCount implements Connection.Listener {
         /** Above {@code limits.max_connections}: for refusals and probes. */
@@ -64,6 +69,7 @@ final class Admission {
         private final Set<RawTargetConnection> open = ConcurrentHashMap.newKeySet();
         private final AtomicInteger count = new AtomicInteger();
         private final Set<Connection> excess = ConcurrentHashMap.newKeySet();
+        private final Set<Connection> aside = ConcurrentHashMap.newKeySet();
 
         ConnectionCount(int max) {
             this.max = max;
@@ -73,8 +79,39 @@ final class Admission {
             return max;
         }
 
-        boolean isExcess(Connection connection) {
-            return !excess.isEmpty() && excess.contains(connection);
+        /** Whether an ordinary request on this connection is served. */
+        boolean admit(Connection connection) {
+            if (!aside.isEmpty() && aside.contains(connection)) {
+                countAgain(connection);
+            }
+            if (excess.isEmpty() || !excess.contains(connection)) {
+                return true;
+            }
+            // It may have come amid a crowd of watchers, which counted until they said what they want.
+            return count.get() <= max && excess.remove(connection);
+        }
+
+        synchronized void setAside(Connection connection) {
+            if (open.contains(connection) && aside.add(connection)) {
+                uncount(connection);
+            }
+        }
+
+        private synchronized void countAgain(Connection connection) {
+            if (aside.remove(connection)) {
+                count(connection);
+            }
+        }
+
+        private void count(Connection connection) {
+            if (count.incrementAndGet() > max) {
+                excess.add(connection);
+            }
+        }
+
+        private void uncount(Connection connection) {
+            count.decrementAndGet();
+            excess.remove(connection);
         }
 
         /**
@@ -94,24 +131,21 @@ final class Admission {
         public void onOpened(Connection connection) {
             if (connection instanceof RawTargetConnection counted) {
                 open.add(counted);
-                if (count.incrementAndGet() > max) {
-                    excess.add(connection);
-                }
+                count(connection);
             }
         }
 
         @Override
-        public void onClosed(Connection connection) {
-            if (connection instanceof RawTargetConnection counted && open.remove(counted)) {
-                count.decrementAndGet();
-                excess.remove(connection);
+        public synchronized void onClosed(Connection connection) {
+            if (connection instanceof RawTargetConnection counted && open.remove(counted) && !aside.remove(counted)) {
+                uncount(connection);
             }
         }
     }
 
     /**
      * The exchanges in progress. Limits their number, and ends those whose time is over. One pass over all of them is
-     * cheaper than one timer for each.
+     * cheaper than one timer for each. Those that wait for a change are parked: they have a limit of their own.
      */
     static final class InFlight {
         /** Above this number, requests are refused as overload, whatever {@code limits.max_connections} allows. */
@@ -119,10 +153,30 @@ final class Admission {
 
         private final Set<Exchange> exchanges = ConcurrentHashMap.newKeySet();
         private final AtomicInteger count = new AtomicInteger();
+        private final Set<Exchange> parked = ConcurrentHashMap.newKeySet();
         private final Duration timeout;
+        private final int parkedMax;
 
-        InFlight(Duration timeout) {
+        /** @param parkedMax {@code watch.max_streams} */
+        InFlight(Duration timeout, int parkedMax) {
             this.timeout = timeout;
+            this.parkedMax = parkedMax;
+        }
+
+        /** @throws ApiException OVERLOADED */
+        synchronized void park(Exchange exchange) {
+            if (parked.size() >= parkedMax) {
+                throw new ApiException(
+                        ErrorCode.OVERLOADED,
+                        "more than watch.max_streams = " + parkedMax + " watches and waiting requests");
+            }
+            remove(exchange);
+            parked.add(exchange);
+            exchange.park();
+        }
+
+        int parked() {
+            return parked.size();
         }
 
         void add(Exchange exchange) {
@@ -133,6 +187,8 @@ final class Admission {
         void remove(Exchange exchange) {
             if (exchanges.remove(exchange)) {
                 count.decrementAndGet();
+            } else {
+                parked.remove(exchange);
             }
         }
 
@@ -159,10 +215,20 @@ final class Admission {
         void sweep() {
             long now = System.nanoTime();
             for (Exchange exchange : exchanges) {
-                Duration limit = limit(exchange.route());
-                if (now - exchange.startNanos() > limit.toNanos()) {
-                    exchange.expire(limit.toMillis() + " ms");
+                expireIfOver(exchange, now);
+            }
+            for (Exchange exchange : parked) {
+                // Waiting has no limit here, but taking the answer has.
+                if (exchange.isAnswered()) {
+                    expireIfOver(exchange, now);
                 }
+            }
+        }
+
+        private void expireIfOver(Exchange exchange, long now) {
+            Duration limit = limit(exchange.route());
+            if (now - exchange.startNanos() > limit.toNanos()) {
+                exchange.expire(limit);
             }
         }
 

@@ -42,9 +42,10 @@ final class ClientSocket extends SocketChannelEndPoint {
     private volatile SelectionKey key;
     private volatile boolean drained;
 
-    // Both under the lock of this object.
+    // All three under the lock of this object.
     private boolean watched;
     private boolean awaited;
+    private Runnable onInput;
 
     /** The thread that runs a task of this socket. Needs no lock: no other thread can find itself here. */
     private Thread working;
@@ -87,8 +88,25 @@ final class ClientSocket extends SocketChannelEndPoint {
         }
     }
 
-    /** If a task fails, the next ones still run. */
-    private void run(Runnable task) {
+    ManagedSelector selector() {
+        return selector;
+    }
+
+    /**
+     * Tells once that the client has sent more or has closed its end, while nobody reads. Jetty would notice that a client
+     * has left only when a write to it fails. Nothing is read for this.
+     *
+     * @param listener must not wait; {@code null} for nobody
+     */
+    synchronized void onInput(Runnable listener) {
+        onInput = listener;
+        if (listener != null) {
+            watch();
+        }
+    }
+
+    /** On the selector's thread. If a task fails, the next ones still run. */
+    void run(Runnable task) {
         working = Thread.currentThread();
         try {
             task.run();
@@ -117,6 +135,10 @@ final class ClientSocket extends SocketChannelEndPoint {
     @Override
     protected synchronized void needsFillInterest() {
         awaited = true;
+        watch();
+    }
+
+    private void watch() {
         if (!watched) {
             watched = true;
             super.needsFillInterest();
@@ -131,6 +153,10 @@ final class ClientSocket extends SocketChannelEndPoint {
             return super.onSelected();
         }
         drained = false;
+        if (onInput != null) {
+            execute(onInput);
+            onInput = null;
+        }
         boolean wanted = awaited;
         awaited = false;
         if (ready == SelectionKey.OP_READ && wanted) {

@@ -72,7 +72,7 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
         }
         exchange.route(route);
         if (route.work() != Route.Work.PROBE) {
-            admission.check(exchange.request());
+            admission.check(exchange);
         }
         access.check(exchange, route);
         unprotected.admitted(exchange);

@@ -14,6 +14,7 @@ import io.raftkv.node.member.Leadership.NotLeaderException;
 import io.raftkv.node.write.RequestTrace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -67,7 +68,8 @@ final class Exchange implements Callback {
     private BodyReader bodyReader;
     private volatile boolean bodyComplete;
     private volatile Drain drain;
-    /** What the connection had before a large answer; 0 if nothing was changed. */
+    private volatile boolean parked;
+    /** What the connection had before a wait or a large answer; 0 if nothing was changed. */
     private long idleMillisBefore;
 
     Exchange(ServerContext context, Request request, Response response, Callback callback, String requestId) {
@@ -146,8 +148,31 @@ final class Exchange implements Callback {
         stillAllowed = allowed;
     }
 
+    /** Whether the credentials still hold with which the request came. */
+    boolean isStillAllowed() {
+        return stillAllowed == null || stillAllowed.getAsBoolean();
+    }
+
+    /** The request may last as long as its client wants: no time limit holds, and its duration is not measured. */
+    void park() {
+        parked = true;
+        limitIdlenessToTheEnd(0);
+    }
+
+    boolean isParked() {
+        return parked;
+    }
+
+    /** Tells once that the client of a parked request has left, or has something else to say. */
+    void onImpatience(Runnable listener) {
+        // The rest of a body that nobody reads would look the same.
+        if (!Drain.isNeeded(request, bodyComplete)) {
+            connection().socket().onInput(listener);
+        }
+    }
+
     private boolean refuseIfRevoked() {
-        boolean revoked = stillAllowed != null && !stillAllowed.getAsBoolean();
+        boolean revoked = !isStillAllowed();
         if (revoked) {
             error(ErrorCode.UNAUTHENTICATED, AuthException.NOT_VALID, null);
         }
@@ -315,6 +340,13 @@ final class Exchange implements Callback {
         return before;
     }
 
+    private void limitIdlenessToTheEnd(long millis) {
+        long before = limitIdleness(millis);
+        if (idleMillisBefore == 0) {
+            idleMillisBefore = before;
+        }
+    }
+
     /** Closes the connection, because its client does not read. */
     void disconnect() {
         request.getConnectionMetaData().getConnection().getEndPoint().close();
@@ -329,7 +361,7 @@ final class Exchange implements Callback {
             head(status, contentType, content, more);
             if (Answer.weight(content) > 0) {
                 // Clients may rest between requests for longer than they may leave an answer in our memory.
-                idleMillisBefore = limitIdleness(Answer.TAKING_TIME.toMillis());
+                limitIdlenessToTheEnd(Answer.TAKING_TIME.toMillis());
             }
             answer.send(status, content, counted, this);
         };
@@ -380,14 +412,14 @@ final class Exchange implements Callback {
         }
     }
 
-    /** @param revision of the key, with CONDITION_FAILED only */
+    /** @param revision see {@link ApiError} */
     void error(ErrorCode code, String message, Long revision) {
         byte[] content = ErrorBody.of(new ApiError(message, code.name(), requestId, revision));
         answer(code.httpStatus(), JSON, content, ErrorBody.hint(code, revision));
     }
 
     /** The time limit has passed. */
-    void expire(String limit) {
+    void expire(Duration limit) {
         Drain draining = drain;
         if (draining != null) {
             draining.giveUp();
@@ -403,10 +435,10 @@ final class Exchange implements Callback {
             return;
         }
         ErrorCode code = ErrorCode.TIMEOUT;
-        String message = "no result within " + limit;
+        String message = "no result within " + limit.toMillis() + " ms";
         if (bodyReader != null && !bodyComplete) {
             code = ErrorCode.BAD_REQUEST;
-            message = "the body was not complete within " + limit;
+            message = "the body was not complete within " + limit.toMillis() + " ms";
         } else if (now == Handover.Stage.HANDED_OVER && route.effect() == Route.Effect.WRITES) {
             code = ErrorCode.OUTCOME_UNKNOWN;
             message += "; the request may still take effect";
@@ -436,6 +468,9 @@ final class Exchange implements Callback {
             context.bodyBudget().giveBack(bodyReader.takenBytes());
         }
         answer.giveBack();
+        if (parked) {
+            connection().socket().onInput(null);
+        }
         if (idleMillisBefore > 0) {
             limitIdleness(idleMillisBefore);
         }

@@ -8,8 +8,10 @@ import io.raftkv.node.NodeService;
 import io.raftkv.node.member.ClusterService;
 import io.raftkv.node.member.LeaseService;
 import io.raftkv.node.member.TokenService;
+import io.raftkv.node.watch.Watches;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
@@ -24,9 +26,18 @@ public final class HttpServer implements AutoCloseable {
     private final ServerConnector connector;
     private final List<AutoCloseable> parts;
 
-    /** What the node does for requests. */
+    /**
+     * What the node does for requests.
+     *
+     * @param watches empty if they are switched off
+     */
     public record Services(
-            KvService kv, ClusterService cluster, LeaseService leases, TokenService tokens, NodeService node) {}
+            KvService kv,
+            ClusterService cluster,
+            LeaseService leases,
+            TokenService tokens,
+            NodeService node,
+            Optional<Watches> watches) {}
 
     private HttpServer(Server server, ServerConnector connector, List<AutoCloseable> parts) {
         this.server = server;

@@ -1,7 +1,9 @@
 package io.raftkv.http;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.http.BodyReader.BodyBudget;
+import java.lang.management.ManagementFactory;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
@@ -26,6 +28,9 @@ final class JettySetup {
     private static final int FORWARDING_HEADER_BYTES = 1024;
     private static final int PERCENT_ENCODED_BYTES_MAX = 3;
     private static final long BODY_BYTES_MIN = 64L << 20;
+    private static final int STREAMS_DEFAULT = 10_000;
+    /** Four times what a watcher with TLS takes. */
+    private static final long HEAP_BYTES_PER_STREAM = 48 << 10;
 
     private JettySetup() {}
 
@@ -54,6 +59,18 @@ final class JettySetup {
     static BodyBudget answerBudget(long requestBytesMax) {
         long share = Runtime.getRuntime().maxMemory() / 8;
         return new BodyBudget(Math.max(share, 4 * Math.max(requestBytesMax, ListEndpoint.PAGE_BYTES_MAX)));
+    }
+
+    /**
+     * How many watches and waiting requests this node takes. Unless that is set, they leave most of the heap and half of the
+     * open files to the others: a node that cannot open a file of its data has to stop.
+     */
+    static int streamsMax(AgentConfig.Watch watch, long heapBytes) {
+        long files = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                ? unix.getMaxFileDescriptorCount()
+                : Long.MAX_VALUE;
+        return watch.maxStreams()
+                .orElse((int) Math.min(STREAMS_DEFAULT, Math.min(heapBytes / HEAP_BYTES_PER_STREAM, files / 2)));
     }
 
     static ServerConnector connector(Server server, AgentConfig config, Optional<TlsSetup> tls) {

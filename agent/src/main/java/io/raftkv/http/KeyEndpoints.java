@@ -9,6 +9,7 @@ import io.raftkv.command.CommandResult;
 import io.raftkv.http.Route.RouteTable;
 import io.raftkv.node.KvService.Consistency;
 import io.raftkv.store.StoredValue;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -24,10 +25,12 @@ final class KeyEndpoints {
     private static final int ATTEMPTS_MAX = 8;
 
     private final KvAccess kv;
+    private final SelectorTurns turns;
     private final int keySizeBytesMax;
 
-    KeyEndpoints(KvAccess kv, int keySizeBytesMax) {
+    KeyEndpoints(KvAccess kv, SelectorTurns turns, int keySizeBytesMax) {
         this.kv = kv;
+        this.turns = turns;
         this.keySizeBytesMax = keySizeBytesMax;
     }
 
@@ -39,18 +42,41 @@ final class KeyEndpoints {
         Bytes key = key(exchange);
         Consistency consistency = consistency(exchange);
         Preconditions preconditions = Preconditions.of(exchange.request().getHeaders());
-        exchange.answerWhen(kv.as(exchange.caller()).get(key, consistency, exchange.trace()), found -> {
-            long revision = found.map(StoredValue::revision).orElse(0L);
-            if (!preconditions.ifMatchHolds(revision)) {
-                conditionFailed(exchange, revision);
-            } else if (found.isEmpty()) {
-                exchange.error(ErrorCode.KEY_NOT_FOUND, "no such key", null);
-            } else if (!preconditions.ifNoneMatchHolds(revision)) {
-                exchange.answer(304, null, Exchange.EMPTY, etag(revision));
-            } else {
-                exchange.answer(200, Exchange.BINARY, found.get().value().unsafeArray(), etag(revision));
-            }
-        });
+        HttpField type = contentType(exchange);
+        Optional<Duration> patience = exchange.parameters().patience();
+        Consumer<Optional<StoredValue>> answer = found -> answer(exchange, preconditions, type, found);
+        if (patience.isEmpty()) {
+            exchange.answerWhen(kv.as(exchange.caller()).get(key, consistency, exchange.trace()), answer);
+        } else if (consistency == Consistency.STALE) {
+            throw QueryParameters.bad(
+                    "query parameter 'wait' does not go with consistency=stale: a node that is cut off"
+                            + " would say that nothing has changed");
+        } else {
+            new KeyWait(exchange, kv, turns, key, preconditions::isNothingNew, answer).begin(patience.get());
+        }
+    }
+
+    private static void answer(
+            Exchange exchange, Preconditions preconditions, HttpField type, Optional<StoredValue> found) {
+        long revision = found.map(StoredValue::revision).orElse(0L);
+        if (!preconditions.ifMatchHolds(revision)) {
+            conditionFailed(exchange, revision);
+        } else if (found.isEmpty()) {
+            exchange.error(ErrorCode.KEY_NOT_FOUND, "no such key", null);
+        } else if (!preconditions.ifNoneMatchHolds(revision)) {
+            exchange.answer(304, null, Exchange.EMPTY, etag(revision));
+        } else {
+            exchange.answer(200, type, found.get().value().unsafeArray(), etag(revision));
+        }
+    }
+
+    /** No type that a browser would run or show as a page can be asked for. */
+    private static HttpField contentType(Exchange exchange) {
+        Optional<String> type = exchange.parameters().text("type");
+        if (type.isPresent() && !type.get().equals("json")) {
+            throw QueryParameters.bad("query parameter 'type' must be json");
+        }
+        return type.isPresent() ? Exchange.JSON : Exchange.BINARY;
     }
 
     void put(Exchange exchange) {
@@ -231,6 +257,11 @@ final class KeyEndpoints {
         /** @param revision the key's, 0 when it is absent */
         boolean hold(long revision) {
             return ifMatchHolds(revision) && ifNoneMatchHolds(revision);
+        }
+
+        /** Whether a read would say what its client knows: 304, or 404 to one that names no revision. */
+        boolean isNothingNew(long revision) {
+            return ifMatchHolds(revision) && (revision == 0 ? ifNoneMatch.isEmpty() : !ifNoneMatchHolds(revision));
         }
 
         boolean ifMatchHolds(long revision) {

@@ -9,6 +9,10 @@ import io.raftkv.command.Command.Condition;
 import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandResult;
 import io.raftkv.node.KvService;
+import io.raftkv.node.watch.Receiver;
+import io.raftkv.node.watch.Receiver.Subscription;
+import io.raftkv.node.watch.WatchRequest;
+import io.raftkv.node.watch.Watches;
 import io.raftkv.node.write.RequestTrace;
 import io.raftkv.store.KeyRange;
 import io.raftkv.store.StoredValue;
@@ -21,10 +25,27 @@ import java.util.concurrent.CompletableFuture;
  * looked up, so a refusal says nothing about it.
  */
 final class KvAccess {
-    private final KvService kv;
+    static final String WATCHES_OFF = "watches and waiting are switched off on this node: watch.history is 0";
 
-    KvAccess(KvService kv) {
+    private final KvService kv;
+    private final Optional<Watches> watches;
+
+    /** @param watches empty if they are switched off */
+    KvAccess(KvService kv, Optional<Watches> watches) {
         this.kv = kv;
+        this.watches = watches;
+    }
+
+    /** See {@link Watches#revision}; empty if watches are switched off. */
+    Optional<Long> watchedRevision() {
+        return watches.map(Watches::revision);
+    }
+
+    /** @throws ApiException FORBIDDEN unless the caller may read the whole range; UNKNOWN_PATH if watches are off */
+    Subscription watch(Caller caller, WatchRequest request, Receiver receiver) {
+        new Restricted(kv, caller).requireReadable(request.subject().range(), "watch");
+        return watches.orElseThrow(() -> new ApiException(ErrorCode.UNKNOWN_PATH, WATCHES_OFF))
+                .open(request, receiver);
     }
 
     /** The keys as this caller may use them. Its calls throw {@link ApiException} FORBIDDEN for all others. */
@@ -58,16 +79,19 @@ final class KvAccess {
             return kv.write(conditions, mutations, trace);
         }
 
-        /** Never filtered: a list that silently lacks keys would be taken for whole. */
         @Override
         public CompletableFuture<Page> list(ListQuery query, Consistency consistency) {
+            requireReadable(query.range(), "list");
+            return kv.list(query, consistency);
+        }
+
+        /** A range is never filtered: one that silently lacks keys would be taken for whole. */
+        void requireReadable(KeyRange asked, String verb) {
             List<String> prefixes = caller.prefixesOf(Role.READ);
-            KeyRange asked = query.range();
             if (prefixes.stream()
                     .noneMatch(prefix -> asked.equals(asked.intersect(KeyRange.prefix(Bytes.utf8(prefix)))))) {
-                throw refusal("", Role.READ, "list", prefixes.isEmpty() ? "" : ": add prefix=" + prefixes.get(0));
+                throw refusal("", Role.READ, verb, prefixes.isEmpty() ? "" : ": add prefix=" + prefixes.get(0));
             }
-            return kv.list(query, consistency);
         }
 
         private boolean may(Role role, Bytes key) {

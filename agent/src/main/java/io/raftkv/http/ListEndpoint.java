@@ -37,7 +37,7 @@ final class ListEndpoint {
         KeyRange range = range(parameters, reverse);
         Consistency consistency = KeyEndpoints.consistency(exchange);
         if (range.end() != null && range.start().compareTo(range.end()) >= 0) {
-            exchange.answer(200, Exchange.JSON, page(new KvService.Page(List.of(), false), reverse, values));
+            exchange.answer(200, Exchange.JSON, page(new KvService.Page(List.of(), false, 0), reverse, values));
             return;
         }
         exchange.answerWhen(
@@ -46,11 +46,16 @@ final class ListEndpoint {
                 page -> exchange.answer(200, Exchange.JSON, page(page, reverse, values)));
     }
 
-    private static KeyRange range(QueryParameters parameters, boolean reverse) {
-        KeyRange range = KeyRange.prefix(parameters.bytes("prefix").orElse(Bytes.EMPTY))
+    /** What {@code prefix}, {@code start} and {@code end} select together. */
+    static KeyRange range(QueryParameters parameters) {
+        return KeyRange.prefix(parameters.bytes("prefix").orElse(Bytes.EMPTY))
                 .intersect(new KeyRange(
                         parameters.bytes("start").orElse(Bytes.EMPTY),
                         parameters.bytes("end").filter(end -> !end.isEmpty()).orElse(null)));
+    }
+
+    private static KeyRange range(QueryParameters parameters, boolean reverse) {
+        KeyRange range = range(parameters);
         Optional<String> cursor = parameters.text("cursor").filter(text -> !text.isEmpty());
         if (cursor.isEmpty()) {
             return range;
@@ -99,6 +104,9 @@ final class ListEndpoint {
                 json.writeStringField(
                         "next_cursor",
                         new Cursor(reverse, items.get(written - 1).key()).encode());
+            }
+            if (page.revision() > 0) { // no state was read for a range that cannot hold a key
+                json.writeNumberField("revision", page.revision());
             }
             if (!percentEncoded.isEmpty()) {
                 json.writeArrayFieldStart("percent_encoded");

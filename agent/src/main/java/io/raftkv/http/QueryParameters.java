@@ -4,6 +4,8 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.command.Bytes;
 import io.raftkv.config.NearestName;
+import io.raftkv.config.Values;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -12,6 +14,12 @@ import java.util.Optional;
 
 /** The query string, read strictly. Unknown, repeated or malformed parameters are named in a 400. */
 final class QueryParameters {
+    static final String WAIT = "wait";
+
+    private static final Duration WAIT_MAX = Duration.ofMinutes(10);
+    private static final String NO_PATIENCE =
+            "query parameter 'wait' must be a time of at most 10m, such as 500ms or 30s";
+
     private final Map<String, Bytes> values = new HashMap<>();
 
     /** @param known every parameter that the route takes */
@@ -89,6 +97,37 @@ final class QueryParameters {
             throw bad("query parameter " + quoted(name) + " must be a number of at most 18 digits");
         }
         return text.map(Long::parseLong);
+    }
+
+    /** Whether a query that was not read yet names {@code wait}, however it is spelt. */
+    static boolean hasWait(String query) {
+        for (String parameter : query.split("&", -1)) {
+            int equals = parameter.indexOf('=');
+            try {
+                if (equals > 0
+                        && PercentEncoding.decode(parameter, 0, equals, true)
+                                .toUtf8()
+                                .equals(WAIT)) {
+                    return true;
+                }
+            } catch (IllegalArgumentException refusedLater) {
+                return false;
+            }
+        }
+        return false;
+    }
+
+    /** For how long the client wants to wait for a change. */
+    Optional<Duration> patience() {
+        try {
+            Optional<Duration> patience = text(WAIT).map(Values::duration);
+            if (patience.isPresent() && patience.get().compareTo(WAIT_MAX) > 0) {
+                throw bad(NO_PATIENCE);
+            }
+            return patience;
+        } catch (IllegalArgumentException | ArithmeticException e) {
+            throw bad(NO_PATIENCE);
+        }
     }
 
     static ApiException bad(String message) {

@@ -47,6 +47,10 @@ final class RawTargetConnection extends HttpConnection {
         socket.execute(task);
     }
 
+    ClientSocket socket() {
+        return socket;
+    }
+
     boolean isEncrypted() {
         return getEndPoint() instanceof SslConnection.SslEndPoint;
     }

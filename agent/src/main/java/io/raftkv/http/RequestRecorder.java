@@ -67,8 +67,12 @@ final class RequestRecorder {
         inFlight.remove(exchange);
         long nanos = System.nanoTime() - exchange.startNanos();
         RouteMeter meter = exchange.route() == null ? metrics.unmatched() : meters.get(exchange.route());
-        meter.finished(exchange.status(), nanos, exchange.requestBytes(), exchange.responseBytes());
-        if (slow.isSlow(nanos)) {
+        if (exchange.isParked()) {
+            meter.finished(exchange.status());
+        } else {
+            meter.finished(exchange.status(), nanos, exchange.requestBytes(), exchange.responseBytes());
+        }
+        if (isSlow(exchange, nanos)) {
             slow.log(exchange, nanos);
         }
         if (accessLog) {
@@ -105,7 +109,11 @@ final class RequestRecorder {
             audit.answered(exchange, status, content);
         }
         long nanos = System.nanoTime() - exchange.startNanos();
-        return slow.isSlow(nanos) ? slow.timing(exchange.trace(), nanos) : null;
+        return isSlow(exchange, nanos) ? slow.timing(exchange.trace(), nanos) : null;
+    }
+
+    private boolean isSlow(Exchange exchange, long nanos) {
+        return slow.isSlow(nanos) && !exchange.isParked();
     }
 
     /** {@code log.access}: one JSON object per request, without keys, values or secrets. */

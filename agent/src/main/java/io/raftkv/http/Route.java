@@ -109,6 +109,12 @@ record Route(
         return template.startsWith("/keys") || template.equals("/batch");
     }
 
+    /** Whether a request with this query may wait for a change, for as long as its client wants. */
+    boolean waits(String query) {
+        return template.equals(Routes.WATCH)
+                || (query != null && parameters.contains(QueryParameters.WAIT) && QueryParameters.hasWait(query));
+    }
+
     /** Whether the path after the fixed part is a key. */
     boolean takesKey() {
         return template.endsWith("/{key}");

@@ -19,6 +19,8 @@ final class Routes {
     /** Only agents ask this. */
     static final String HELLO = "/cluster/hello";
 
+    static final String WATCH = "/watch";
+
     /** Membership changes catch a node up or wait for one to go; a client waits with them. */
     private static final Duration MEMBERSHIP_CHANGE = Duration.ofSeconds(60);
 
@@ -30,10 +32,10 @@ final class Routes {
 
     private Routes() {}
 
-    static List<Route> data(KeyEndpoints keys, ListEndpoint list, BatchEndpoint batch) {
+    static List<Route> data(KeyEndpoints keys, ListEndpoint list, BatchEndpoint batch, WatchEndpoint watch) {
         return Stream.of(
-                        Route.of("GET", "/keys/{key}", Role.READ, keys::get).taking("consistency"),
-                        Route.of("HEAD", "/keys/{key}", Role.READ, keys::get).taking("consistency"),
+                        Route.of("GET", "/keys/{key}", Role.READ, keys::get).taking("consistency", "wait", "type"),
+                        Route.of("HEAD", "/keys/{key}", Role.READ, keys::get).taking("consistency", "wait", "type"),
                         Route.of("PUT", "/keys/{key}", Role.WRITE, keys::put)
                                 .readingBody()
                                 .writing(),
@@ -53,6 +55,8 @@ final class Routes {
                                         "reverse",
                                         "values",
                                         "consistency"),
+                        Route.of("GET", WATCH, Role.READ, watch::watch)
+                                .taking("key", "prefix", "start", "end", "after", "initial", "values", "wait"),
                         Route.of("POST", "/batch", Role.WRITE, batch::batch)
                                 .readingBody()
                                 .writing())

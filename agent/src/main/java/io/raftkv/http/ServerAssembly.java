@@ -24,15 +24,18 @@ import io.raftkv.metrics.HttpMetrics;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.metrics.MetricsCatalogue;
 import io.raftkv.metrics.StorageMetrics;
+import io.raftkv.metrics.WatchMetrics;
 import io.raftkv.node.KvService;
 import io.raftkv.node.NodeService;
 import io.raftkv.node.member.ClusterService;
 import io.raftkv.node.member.LeaseService;
 import io.raftkv.node.member.MemberCalls;
+import io.raftkv.node.watch.Watches;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -56,6 +59,8 @@ final class ServerAssembly {
     private final AgentConfig config;
     private final ConfigEndpoint configuration;
     private final KvService kv;
+    private final Optional<Watches> watches;
+    private final int streamsMax;
     private final ClusterService cluster;
     private final LeaseService leases;
     private final TokenEndpoints tokens;
@@ -75,13 +80,16 @@ final class ServerAssembly {
         this.config = loaded.config();
         this.configuration = new ConfigEndpoint(loaded);
         this.kv = services.kv();
+        this.watches = services.watches();
+        this.streamsMax =
+                JettySetup.streamsMax(config.watch(), Runtime.getRuntime().maxMemory());
         this.cluster = services.cluster();
         this.leases = services.leases();
         this.tokens = new TokenEndpoints(services.tokens());
         this.node = services.node();
         this.certificates = certificates;
         this.metrics = metrics;
-        this.inFlight = new InFlight(config.limits().requestTimeout());
+        this.inFlight = new InFlight(config.limits().requestTimeout(), streamsMax);
         this.drain = new DrainEndpoints(node, cluster, inFlight, timer);
         this.slow = new SlowOperations(config.log().slowThreshold());
         this.mark = ForwardingMark.of(config.auth().clusterTokens());
@@ -129,7 +137,8 @@ final class ServerAssembly {
         connector.addBean(connections);
         connector.addBean(unprotected);
         server.addConnector(connector);
-        server.addBean(new NetworkConnectionLimit(limits.maxConnections() + ConnectionCount.RESERVE, connector));
+        int acceptedMax = limits.maxConnections() + ConnectionCount.RESERVE + (watches.isPresent() ? streamsMax : 0);
+        server.addBean(new NetworkConnectionLimit(acceptedMax, connector));
         Admission admission = new Admission(
                 inFlight, connections, new RateLimiter(limits.rateLimitPerSecond(), System::nanoTime), mark);
         AccessControl access = new AccessControl(
@@ -154,7 +163,13 @@ final class ServerAssembly {
     private List<Route> routes() {
         int keySizeBytesMax = config.limits().maxKeySizeBytes();
         KvAccess measured = new KvAccess(
-                new MeasuredKv(kv, new StorageMetrics(metrics, config.cache().enabled()), metrics.raft(), slow));
+                new MeasuredKv(kv, new StorageMetrics(metrics, config.cache().enabled()), metrics.raft(), slow),
+                watches);
+        SelectorTurns turns = new SelectorTurns();
+        WatchMetrics watchMetrics = new WatchMetrics(
+                metrics,
+                inFlight::parked,
+                () -> watches.map(Watches::historyRevisions).orElse(0L));
         HealthProbe health = new HealthProbe("health", this::health, "degraded");
         parts.add(health);
         HealthProbe readiness = new HealthProbe("ready", node::ready, "not ready");
@@ -162,9 +177,10 @@ final class ServerAssembly {
 
         List<Route> routes = new ArrayList<>();
         routes.addAll(Routes.data(
-                new KeyEndpoints(measured, keySizeBytesMax),
+                new KeyEndpoints(measured, turns, keySizeBytesMax),
                 new ListEndpoint(measured),
-                new BatchEndpoint(measured, keySizeBytesMax)));
+                new BatchEndpoint(measured, keySizeBytesMax),
+                new WatchEndpoint(measured, turns, watchMetrics, keySizeBytesMax)));
         routes.addAll(Routes.cluster(new ClusterEndpoints(cluster)));
         routes.addAll(Routes.lease(new LeaseEndpoints(leases)));
         routes.addAll(Routes.tokens(tokens));

@@ -136,7 +136,8 @@ final class Agent {
         caughtUp.set(node.access()::isCurrent);
         HttpServer http = HttpServer.start(
                 loaded,
-                new Services(node.keyValues(), node.cluster(), node.leases(), node.tokens(), node.status()),
+                new Services(
+                        node.keyValues(), node.cluster(), node.leases(), node.tokens(), node.status(), node.watches()),
                 authenticator(config, node.access()),
                 certificates,
                 metrics);
@@ -158,7 +159,7 @@ final class Agent {
     }
 
     /**
-     * Transfers leadership, refuses new requests, finishes those in progress, makes a snapshot if it is worth it, and
+     * Transfers leadership, refuses new requests, ends watches, finishes those in progress, makes a snapshot if it is worth it, and
      * closes the log last.
      */
     void stop(Duration limit) {

@@ -87,10 +87,15 @@ public final class HttpMetrics {
             this.sizes = sizes;
         }
 
-        public void finished(int status, long nanos, long requestBytes, long responseBytes) {
+        /** A request that took as long as its client wanted: its time and size say nothing about the node. */
+        public void finished(int status) {
             // Not an answer at all, such as a connection lost before one: the server did not deliver.
             int statusClass = status >= 200 && status < 600 ? status / 100 - 2 : CLASSES.length - 1;
             byClass[statusClass].increment();
+        }
+
+        public void finished(int status, long nanos, long requestBytes, long responseBytes) {
+            finished(status);
             duration.observe(nanos);
             sizes.request.observe(requestBytes);
             sizes.response.observe(responseBytes);

@@ -39,6 +39,23 @@ public enum MetricsCatalogue {
             "Requests rejected because of their credentials: missing, bad_token, expired, forbidden.",
             "reason"),
 
+    WATCH_STREAMS("raftkv_watch_streams", GAUGE, "Open streams of GET /watch."),
+    WAITING_REQUESTS("raftkv_waiting_requests", GAUGE, "Requests with wait that are not answered yet."),
+    WATCH_CHANGES_SENT(
+            "raftkv_watch_changes_sent_total",
+            COUNTER,
+            "Changes sent to streams and long polls, once for each of them."),
+    WATCH_ENDED(
+            "raftkv_watch_ended_total",
+            COUNTER,
+            "Streams that ended: client, slow, compacted, no_leader, unauthenticated, draining, other.",
+            "reason"),
+    WATCH_DELAY(
+            "raftkv_watch_delay_seconds",
+            HISTOGRAM,
+            "Time from applying a change on this node until it is written to a watcher's socket."),
+    WATCH_HISTORY_REVISIONS("raftkv_watch_history_revisions", GAUGE, "How many revisions a watch can reach back."),
+
     AUDIT_ENTRIES("raftkv_audit_entries_total", COUNTER, "Lines written to the audit trail."),
     AUDIT_ERRORS(
             "raftkv_audit_errors_total",

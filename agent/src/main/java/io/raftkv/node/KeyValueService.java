@@ -122,8 +122,8 @@ final class KeyValueService implements KvService {
                 bytes[0] += key.length() + (query.values() ? value.value().length() : 0);
                 return true;
             });
+            return new Page(items, hasMore[0], view.header().revision());
         }
-        return new Page(items, hasMore[0]);
     }
 
     private CompletableFuture<?> recentEnough(Consistency consistency, RequestTrace trace) {

@@ -33,8 +33,12 @@ public interface KvService {
      */
     record ListQuery(KeyRange range, boolean reverse, int limit, boolean values, long bytesMax) {}
 
-    /** One consistent page, in the order asked for. */
-    record Page(List<Item> items, boolean hasMore) {}
+    /**
+     * One consistent page, in the order asked for.
+     *
+     * @param revision of the state that it shows
+     */
+    record Page(List<Item> items, boolean hasMore, long revision) {}
 
     /** @param value {@code null} when values were not asked for */
     record Item(Bytes key, long revision, Bytes value) {}

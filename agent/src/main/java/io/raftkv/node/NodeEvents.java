@@ -2,16 +2,17 @@ package io.raftkv.node;
 
 import io.raftkv.command.Space;
 import io.raftkv.node.member.SystemRecords;
+import io.raftkv.node.watch.Watches;
 import io.raftkv.raft.EngineOptions.EngineListener;
 import io.raftkv.raft.Proposer.ProposerListener;
 import io.raftkv.raft.RaftEngine;
 import io.raftkv.raft.RaftEngine.EngineRole;
 import io.raftkv.raft.RaftEngine.EngineStatus;
 import io.raftkv.snapshot.SnapshotManifest;
-import io.raftkv.store.Changes;
 import io.raftkv.store.KeySpaceReader;
-import io.raftkv.store.StateHeader;
+import io.raftkv.store.KvStateMachine.AppliedRun;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -24,6 +25,7 @@ public final class NodeEvents implements EngineListener {
     private final KeySpaceReader state;
     private final ReadCache cache;
     private final List<SystemRecords> records;
+    private final Optional<Watches> watches;
     private final NodeListener listener;
     private final Consumer<Throwable> fatal;
     private final CopyOnWriteArrayList<Consumer<Boolean>> leadershipListeners = new CopyOnWriteArrayList<>();
@@ -36,11 +38,13 @@ public final class NodeEvents implements EngineListener {
             KeySpaceReader state,
             ReadCache cache,
             List<SystemRecords> records,
+            Optional<Watches> watches,
             NodeListener listener,
             Consumer<Throwable> fatal) {
         this.state = state;
         this.cache = cache;
         this.records = List.copyOf(records);
+        this.watches = watches;
         this.listener = listener;
         this.fatal = fatal;
         this.revision = state.header().revision();
@@ -68,15 +72,22 @@ public final class NodeEvents implements EngineListener {
     }
 
     @Override
-    public void applied(Changes changes, StateHeader header) {
-        changes.forEach((key, value) -> {
+    public void applied(AppliedRun run) {
+        run.changes().forEach((key, value) -> {
             if (key.space() == Space.DATA) {
                 cache.applied(key.key(), value);
             } else {
                 records.forEach(followed -> followed.applied(key.key(), value));
             }
         });
-        revision = header.revision();
+        revision = run.header().revision();
+        // Last: who is woken reads the new value, and a token that these entries revoked sees nothing of them.
+        watches.ifPresent(present -> present.applied(run.trail(), run.header()));
+    }
+
+    @Override
+    public void appended(long lastIndex) {
+        watches.ifPresent(present -> present.appended(lastIndex));
     }
 
     @Override
@@ -84,6 +95,7 @@ public final class NodeEvents implements EngineListener {
         cache.replaceAll();
         records.forEach(followed -> followed.load(state));
         revision = state.header().revision();
+        watches.ifPresent(present -> present.replaced(state.header()));
         listener.snapshotInstalled();
     }
 

@@ -6,6 +6,7 @@ import io.raftkv.node.NodeFigures.WalFigures;
 import io.raftkv.node.member.NodeIdentity;
 import io.raftkv.node.start.Identity;
 import io.raftkv.node.start.IdentityFile;
+import io.raftkv.node.watch.Watches;
 import io.raftkv.raft.EngineOptions;
 import io.raftkv.raft.EngineOptions.BindAddress;
 import io.raftkv.raft.EngineOptions.EngineListener;
@@ -64,6 +65,13 @@ public record NodeOptions(AgentConfig config) {
                 wal.batchBytes(),
                 wal.batchWaitTime(),
                 ProposerOptions.DEFAULT_QUEUE_CAPACITY);
+    }
+
+    /** Empty if they are switched off. */
+    Optional<Watches.Limits> watches() {
+        return Optional.of(config.watch().historyBytes())
+                .filter(bytes -> bytes > 0)
+                .map(bytes -> Watches.Limits.of(bytes, Runtime.getRuntime().maxMemory()));
     }
 
     /** Different on each node and stable for each: replicas must not flush for their snapshots together. */

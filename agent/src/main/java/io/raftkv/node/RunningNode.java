@@ -53,6 +53,7 @@ import io.raftkv.node.member.TokenService;
 import io.raftkv.node.member.VoterStorage;
 import io.raftkv.node.start.ClusterContacts;
 import io.raftkv.node.start.StartRefusedException;
+import io.raftkv.node.watch.Watches;
 import io.raftkv.node.write.CommandWriter;
 import io.raftkv.raft.EngineOptions;
 import io.raftkv.raft.Proposer;
@@ -100,6 +101,7 @@ public final class RunningNode implements AutoCloseable {
     private final DeletedFiles deletedFiles;
     private final VoterStorage voterStorage;
     private final ReplicatedState state;
+    private final Optional<Watches> watches;
     private final NodeEvents events;
     private final ReaderPool readers = new ReaderPool();
     private final Fence fence;
@@ -188,8 +190,11 @@ public final class RunningNode implements AutoCloseable {
                         config.storage().snapshotsKeep()),
                 hashes,
                 Long.getLong(STATE_HASH_INTERVAL, StateHashHistory.INTERVAL_ENTRIES));
+        WatchedKeys watched = new WatchedKeys(gate);
+        watches = options.watches()
+                .map(limits -> new Watches(watched, parts.state().header().revision(), limits));
         events = new NodeEvents(
-                parts.state(), cache, List.of(directory, access, leaseRecord, reachRecord), listener, fatal);
+                parts.state(), cache, List.of(directory, access, leaseRecord, reachRecord), watches, listener, fatal);
 
         long lastIndexAtStart = parts.wal().wal().lastIndex();
         engine = mayTakePart(client) ? starter.start(options.engine(parts, state, reachRecord::of, events)) : stopped();
@@ -283,6 +288,7 @@ public final class RunningNode implements AutoCloseable {
 
         keyValues = new KeyValueService(
                 engine, writer, parts.state(), cache, gate, this::shortage, leadership, readers, timeout);
+        watched.started(engine, leadership, keyValues, timeout);
         membership = new MembershipService(
                 view,
                 gate,
@@ -333,6 +339,11 @@ public final class RunningNode implements AutoCloseable {
         return keyValues;
     }
 
+    /** Empty if they are switched off. */
+    public Optional<Watches> watches() {
+        return watches;
+    }
+
     public ClusterService cluster() {
         return membership;
     }
@@ -362,9 +373,10 @@ public final class RunningNode implements AutoCloseable {
         }
     }
 
-    /** Refuses new requests from now on; requests in progress continue. */
+    /** Refuses new requests from now on; requests in progress continue. Returns when the watches have ended. */
     public void drain() {
         draining.forStop();
+        watches.ifPresent(Watches::awaitEnded);
     }
 
     /** Makes a last snapshot if the next start would have much to replay and there is enough time {@code left}. */
@@ -401,6 +413,7 @@ public final class RunningNode implements AutoCloseable {
     /** Stops everything, the log last but one and the key space last. */
     @Override
     public void close() {
+        watches.ifPresent(Watches::close);
         upkeep.close();
         exchange.close();
         duties.close();

@@ -7,6 +7,7 @@ import io.raftkv.raft.Membership;
 import io.raftkv.raft.ReplicatedState;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.store.ChangeTrail;
 import io.raftkv.store.Changes;
 import io.raftkv.store.KvStateMachine.AppliedRun;
 import io.raftkv.store.KvStateMachine.Entry;
@@ -97,6 +98,8 @@ final class SampledState implements ReplicatedState {
         }
         List<List<CommandResult>> results = new ArrayList<>(first.results());
         results.addAll(second.results());
-        return new AppliedRun(results, changes, second.header());
+        ChangeTrail trail =
+                first.trail().followedBy(second.trail(), first.header().revision());
+        return new AppliedRun(results, changes, trail, second.header());
     }
 }

@@ -5,8 +5,7 @@ import io.raftkv.disk.Disk;
 import io.raftkv.raft.EngineOptions.BindAddress;
 import io.raftkv.raft.EngineOptions.EngineListener;
 import io.raftkv.snapshot.SnapshotManifest;
-import io.raftkv.store.Changes;
-import io.raftkv.store.StateHeader;
+import io.raftkv.store.KvStateMachine.AppliedRun;
 import io.raftkv.wal.WalRecovery.RecoveredWal;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -81,8 +80,8 @@ public record EngineOptions(
      * quick.
      */
     public interface EngineListener {
-        /** Entries were committed to the key space; {@code changes} is their net effect. */
-        default void applied(Changes changes, StateHeader header) {}
+        /** Entries were committed to the key space. */
+        default void applied(AppliedRun run) {}
 
         /** The whole state was replaced by a snapshot from the leader. */
         default void stateReplaced(SnapshotManifest snapshot) {}
@@ -91,6 +90,9 @@ public record EngineOptions(
         default void leadershipGained(long term) {}
 
         default void leadershipLost(long term) {}
+
+        /** The log now ends at this index, and is forced. Whether these entries are committed is not known yet. */
+        default void appended(long lastIndex) {}
 
         /** Log, state machine or disk has failed. The process must end at once, without answering anybody. */
         void fatal(Throwable cause);

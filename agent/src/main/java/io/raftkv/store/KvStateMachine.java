@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 
 /** Applies committed entries to a key space, in order, on one thread. */
 public final class KvStateMachine {
-    /** An agent that serves has no use for the single changes, so none are described to it. */
+    /** An agent that serves has no use for the values that were replaced, so none are read for it. */
     static final Consumer<KeyChange> UNHEARD = change -> {};
 
     private final KeySpace keySpace;
@@ -62,7 +62,8 @@ public final class KvStateMachine {
      * @param results per entry its results, one per command; empty for an entry that was skipped
      * @param changes the net effect of all of them
      */
-    public record AppliedRun(List<List<CommandResult>> results, Changes changes, StateHeader header) {}
+    public record AppliedRun(
+            List<List<CommandResult>> results, Changes changes, ChangeTrail trail, StateHeader header) {}
 
     /** Applies one entry and commits its effect. An entry at or below the applied index is skipped, without results. */
     public Applied apply(LogPosition position, CommandGroup group) {
@@ -90,7 +91,7 @@ public final class KvStateMachine {
             keySpace.commit(transition.changes(), after);
         }
         known = after.hash();
-        return new AppliedRun(results, transition.changes(), after);
+        return new AppliedRun(results, transition.changes(), transition.trail(), after);
     }
 
     /** Moves the applied position over an entry that carries no command. */

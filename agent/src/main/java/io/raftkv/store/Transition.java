@@ -26,6 +26,7 @@ final class Transition implements Command.Cases<CommandResult> {
     private final Consumer<KeyChange> listener;
     private final Changes changes = new Changes();
 
+    private ChangeTrail trail;
     private LogPosition position;
     private long revision;
     private long stampMillis;
@@ -45,6 +46,7 @@ final class Transition implements Command.Cases<CommandResult> {
         this.recent = recent;
         this.hasher = hasher;
         this.listener = listener;
+        this.trail = new ChangeTrail(header.revision(), new ArrayList<>());
         this.position = header.applied();
         this.revision = header.revision();
         this.stampMillis = header.stampMillis();
@@ -73,6 +75,10 @@ final class Transition implements Command.Cases<CommandResult> {
         return changes;
     }
 
+    ChangeTrail trail() {
+        return trail;
+    }
+
     StateHeader header() {
         return new StateHeader(position, revision, stampMillis, epoch, keyCount, dataBytes, hash);
     }
@@ -88,8 +94,9 @@ final class Transition implements Command.Cases<CommandResult> {
             }
         }
         List<MutationResult> results = new ArrayList<>(write.mutations().size());
+        long begun = revision;
         for (Mutation mutation : write.mutations()) {
-            results.add(mutate(write.space(), mutation));
+            results.add(mutate(write.space(), mutation, revision == begun));
         }
         return new CommandResult.Written(revision, results);
     }
@@ -99,6 +106,7 @@ final class Transition implements Command.Cases<CommandResult> {
         if (openEpoch.epoch() > epoch) {
             epoch = openEpoch.epoch();
             revision = openEpoch.revisionAfter(raised(REVISIONS_LEFT_MIN) - REVISIONS_LEFT_MIN);
+            trail = new ChangeTrail(revision, new ArrayList<>());
         }
         return new CommandResult.EpochOpened(epoch, revision);
     }
@@ -110,7 +118,8 @@ final class Transition implements Command.Cases<CommandResult> {
         return present != null;
     }
 
-    private MutationResult mutate(Space space, Mutation mutation) {
+    /** @param first whether its command has changed nothing so far */
+    private MutationResult mutate(Space space, Mutation mutation, boolean first) {
         Bytes key = mutation.key();
         Figures present = figures(space, key);
         if (present == null && !(mutation instanceof Mutation.Put)) {
@@ -120,6 +129,10 @@ final class Transition implements Command.Cases<CommandResult> {
         StoredValue next = mutation instanceof Mutation.Put put ? new StoredValue(revision, put.value()) : null;
         if (listener != KvStateMachine.UNHEARD) {
             listener.accept(new KeyChange(position, stampMillis, revision, space, key, get(space, key), next));
+        }
+        if (space == Space.DATA) {
+            long previous = present == null ? 0 : present.revision();
+            trail.steps().add(new ChangeTrail.Step(revision, previous, first, key, next == null ? null : next.value()));
         }
         if (present != null) {
             hash = hash.minus(present.hash());

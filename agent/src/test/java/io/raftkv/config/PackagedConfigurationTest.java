@@ -20,13 +20,15 @@ class PackagedConfigurationTest {
     /** They cannot be set while their section is off, so the file names them in comments. */
     private static final Set<ConfigKey<?>> ONLY_WHEN_ON =
             Set.of(ConfigKeys.TLS_PLAIN, ConfigKeys.RAFT_TLS_PLAIN, ConfigKeys.AUTH_ANONYMOUS);
+    /** Version 1.1 would refuse to start with a file that sets it, and the way back to that version is open. */
+    private static final Set<ConfigKey<?>> UNKNOWN_BEFORE = Set.of(ConfigKeys.WATCH_HISTORY);
 
     @Test
     void shouldShowEveryDefaultAsTheCodeHasIt() throws Exception {
         Map<String, String> expected = new TreeMap<>();
         ConfigKeys.all().stream()
                 .filter(key -> !key.defaultText().isEmpty())
-                .filter(key -> !ONLY_WHEN_ON.contains(key))
+                .filter(key -> !ONLY_WHEN_ON.contains(key) && !UNKNOWN_BEFORE.contains(key))
                 .forEach(key -> expected.put(key.name(), key.defaultText()));
 
         Map<String, String> shown = new TreeMap<>();

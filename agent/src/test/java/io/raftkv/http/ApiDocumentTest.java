@@ -83,7 +83,11 @@ final class ApiDocumentTest {
 
     private static List<Route> routes() {
         List<Route> routes = new ArrayList<>();
-        routes.addAll(Routes.data(new KeyEndpoints(null, 0), new ListEndpoint(null), new BatchEndpoint(null, 0)));
+        routes.addAll(Routes.data(
+                new KeyEndpoints(null, null, 0),
+                new ListEndpoint(null),
+                new BatchEndpoint(null, 0),
+                new WatchEndpoint(null, null, null, 0)));
         routes.addAll(Routes.cluster(new ClusterEndpoints(null)));
         routes.addAll(Routes.lease(new LeaseEndpoints(null)));
         routes.addAll(Routes.tokens(new TokenEndpoints(null)));

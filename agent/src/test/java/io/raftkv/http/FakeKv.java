@@ -1,12 +1,22 @@
 package io.raftkv.http;
 
+import io.raftkv.api.ApiException;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Command.Condition;
 import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandResult;
+import io.raftkv.command.LogPosition;
 import io.raftkv.node.KvService;
 import io.raftkv.node.KvService.Consistency;
+import io.raftkv.node.watch.Change;
+import io.raftkv.node.watch.WatchedNode;
+import io.raftkv.node.watch.Watches;
 import io.raftkv.node.write.RequestTrace;
+import io.raftkv.store.ChangeTrail;
+import io.raftkv.store.ChangeTrail.Step;
+import io.raftkv.store.KeyRange;
+import io.raftkv.store.StateHash;
+import io.raftkv.store.StateHeader;
 import io.raftkv.store.StoredValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,13 +28,39 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /** A key space in memory with the rules of the real one; {@link #before} lets a test get in the way. */
-final class FakeKv implements KvService {
+final class FakeKv implements KvService, WatchedNode {
     final NavigableMap<Bytes, StoredValue> values = new TreeMap<>();
     long revision = 0;
     volatile Supplier<CompletableFuture<?>> before = () -> CompletableFuture.completedFuture(null);
     volatile Consistency lastConsistency;
     volatile int writes;
     final AtomicInteger asked = new AtomicInteger();
+    volatile Optional<ApiException> refusal = Optional.empty();
+    volatile Optional<Watches> watches = Optional.empty();
+
+    @Override
+    public Optional<ApiException> refusal() {
+        return refusal;
+    }
+
+    @Override
+    public boolean leads() {
+        return true;
+    }
+
+    @Override
+    public CompletableFuture<Long> confirm() {
+        return before.get().thenApply(ignored -> 0L);
+    }
+
+    @Override
+    public CompletableFuture<Content> content(KeyRange range, boolean withValues, int keysMax, long bytesMax) {
+        Page page = page(new ListQuery(range, false, keysMax, withValues, bytesMax));
+        List<Change> keys = page.items().stream()
+                .map(item -> Change.present(item.key(), item.revision(), item.value()))
+                .toList();
+        return CompletableFuture.completedFuture(new Content(page.revision(), keys, !page.hasMore()));
+    }
 
     @Override
     public CompletableFuture<Optional<StoredValue>> get(Bytes key, Consistency consistency, RequestTrace trace) {
@@ -56,7 +92,17 @@ final class FakeKv implements KvService {
     }
 
     synchronized void set(String key, String value) {
+        mutate(List.of(new Mutation.Put(Bytes.utf8(key), Bytes.utf8(value))));
+    }
+
+    /** As a snapshot from the leader does it: nobody hears how the key got this value. */
+    synchronized void install(String key, String value) {
         values.put(Bytes.utf8(key), new StoredValue(++revision, Bytes.utf8(value)));
+        watches.ifPresent(present -> present.replaced(header()));
+    }
+
+    private StateHeader header() {
+        return new StateHeader(LogPosition.START, revision, 0, 1, 0, 0, StateHash.EMPTY);
     }
 
     private synchronized CommandResult apply(List<Condition> conditions, List<Mutation> mutations) {
@@ -70,9 +116,19 @@ final class FakeKv implements KvService {
             }
         }
         writes++;
+        return mutate(mutations);
+    }
+
+    private CommandResult mutate(List<Mutation> mutations) {
+        ChangeTrail trail = new ChangeTrail(revision, new ArrayList<>());
         List<CommandResult.MutationResult> results = new ArrayList<>();
         for (Mutation mutation : mutations) {
-            boolean existed = values.containsKey(mutation.key());
+            long previous = find(mutation.key()).map(StoredValue::revision).orElse(0L);
+            boolean existed = previous != 0;
+            Bytes value = mutation instanceof Mutation.Put put ? put.value() : null;
+            if (existed || value != null) {
+                trail.steps().add(new Step(revision + 1, previous, trail.steps().isEmpty(), mutation.key(), value));
+            }
             if (mutation instanceof Mutation.Put put) {
                 values.put(put.key(), new StoredValue(++revision, put.value()));
                 results.add(new CommandResult.MutationResult(revision, existed));
@@ -82,6 +138,7 @@ final class FakeKv implements KvService {
                 results.add(new CommandResult.MutationResult(0, existed));
             }
         }
+        watches.ifPresent(present -> present.applied(trail, header()));
         return new CommandResult.Written(revision, results);
     }
 
@@ -93,7 +150,7 @@ final class FakeKv implements KvService {
         long bytes = 0;
         for (var entry : (query.reverse() ? range.descendingMap() : range).entrySet()) {
             if (items.size() == query.limit() || bytes > query.bytesMax()) {
-                return new Page(items, true);
+                return new Page(items, true, revision);
             }
             items.add(new Item(
                     entry.getKey(),
@@ -101,6 +158,6 @@ final class FakeKv implements KvService {
                     query.values() ? entry.getValue().value() : null));
             bytes += query.values() ? entry.getValue().value().length() : 0;
         }
-        return new Page(items, false);
+        return new Page(items, false, revision);
     }
 }

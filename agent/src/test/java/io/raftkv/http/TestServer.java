@@ -5,6 +5,7 @@ import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ConfigLoader.LoadedConfig;
 import io.raftkv.config.EffectiveSettings.EffectiveSetting;
 import io.raftkv.metrics.Metrics;
+import io.raftkv.node.watch.Watches;
 import io.raftkv.pem.PlainConnections;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,14 +37,19 @@ final class TestServer implements AutoCloseable {
     boolean publicStats = true;
 
     Duration idleTimeout = Duration.ofSeconds(20);
+    int streamsMax = 100;
+    /** Empty for no watches. */
+    Optional<Watches.Limits> watchLimits = Optional.of(Watches.Limits.of(1 << 20, 256 << 20));
+
     private PortCertificates certificates;
     private HttpServer server;
 
     TestServer start() throws IOException {
         certificates = PortCertificates.watch(config());
+        kv.watches = watchLimits.map(chosen -> new Watches(kv, kv.revision, chosen));
         server = HttpServer.start(
                 loaded(),
-                new HttpServer.Services(kv, cluster, leases, tokens, node),
+                new HttpServer.Services(kv, cluster, leases, tokens, node, kv.watches),
                 authenticator,
                 certificates,
                 metrics);
@@ -88,6 +94,7 @@ final class TestServer implements AutoCloseable {
                         publicStats),
                 tls,
                 limits,
+                new AgentConfig.Watch(Optional.of(streamsMax), 1 << 20),
                 log,
                 audit);
     }
@@ -123,6 +130,7 @@ final class TestServer implements AutoCloseable {
     public void close() {
         if (server != null) {
             server.close();
+            kv.watches.ifPresent(Watches::close);
             certificates.close();
         }
     }

@@ -139,7 +139,8 @@ public final class SteppedNode {
                 hashes,
                 HASH_INTERVAL_ENTRIES);
         ReadCache cache = new ReadCache(false, 0, 0, NO_TIME);
-        NodeEvents events = new NodeEvents(keySpace, cache, List.of(directory, reachRecord), NodeListener.NONE, fatal);
+        NodeEvents events = new NodeEvents(
+                keySpace, cache, List.of(directory, reachRecord), Optional.empty(), NodeListener.NONE, fatal);
         PeerUrls urls = new PeerUrls(self, directory, reachRecord, config.raft().joinAddr());
         StartInquiry inquiry = new StartInquiry(self, keySpace.header(), contacts);
         engine = inquiry.mayTakePart(

@@ -233,7 +233,7 @@ final class IdealEngine extends RaftEngineStub {
 
     private void applyRun(List<KvStateMachine.Entry> run) {
         KvStateMachine.AppliedRun applied = state.apply(run);
-        listener.applied(applied.changes(), applied.header());
+        listener.applied(applied);
         group.truth().checkState(machine.id(), applied.header());
         for (int i = 0; i < run.size(); i++) {
             long index = run.get(i).position().index();

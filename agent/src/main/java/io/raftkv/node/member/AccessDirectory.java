@@ -43,7 +43,8 @@ public final class AccessDirectory implements SystemRecords, StoredAccess {
         private final Map<String, Token> byHash = new ConcurrentHashMap<>();
         private final Map<String, Denial> denials = new ConcurrentHashMap<>();
 
-        void follow(Bytes key, StoredValue value) {
+        /** @return whether it is a record of these */
+        boolean follow(Bytes key, StoredValue value) {
             String text = key.toUtf8();
             if (text.startsWith(TOKEN_PREFIX)) {
                 token(text.substring(TOKEN_PREFIX.length()), value);
@@ -53,7 +54,10 @@ public final class AccessDirectory implements SystemRecords, StoredAccess {
                         (name, before) -> value == null
                                 ? null
                                 : SystemRecords.decode(value, Denial.class).value());
+            } else {
+                return false;
             }
+            return true;
         }
 
         /** The new one first: a secret that both have is never missing. */
@@ -93,8 +97,10 @@ public final class AccessDirectory implements SystemRecords, StoredAccess {
 
     @Override
     public void applied(Bytes key, StoredValue value) {
-        records.follow(key, value);
-        changes.incrementAndGet();
+        // Each change makes every watcher show its credentials again, and other records change every second.
+        if (records.follow(key, value)) {
+            changes.incrementAndGet();
+        }
     }
 
     @Override

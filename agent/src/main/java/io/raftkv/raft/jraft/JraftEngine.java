@@ -122,6 +122,7 @@ public final class JraftEngine implements RaftEngine {
                 () -> newestSnapshot().map(SnapshotManifest::index).orElse(0L),
                 history,
                 forceTimes,
+                options.listener()::appended,
                 fatal);
         saver = new SnapshotSaver(options.disk(), options.state(), threads.snapshots(), fatal);
         stateMachine = new JraftStateMachine(

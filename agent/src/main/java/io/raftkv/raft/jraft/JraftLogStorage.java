@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -35,9 +36,13 @@ final class JraftLogStorage implements LogStorage {
     private final LongSupplier newestSnapshotIndex;
     private final ConfigurationHistory history;
     private final ForceTimes forceTimes;
+    private final LongConsumer appended;
     private final Consumer<Throwable> fatal;
 
-    /** @param foundingIndex configurations up to here are read as {@code self} alone */
+    /**
+     * @param foundingIndex configurations up to here are read as {@code self} alone
+     * @param appended hears the last index after each force
+     */
     JraftLogStorage(
             RecoveredWal recovered,
             long foundingIndex,
@@ -46,6 +51,7 @@ final class JraftLogStorage implements LogStorage {
             LongSupplier newestSnapshotIndex,
             ConfigurationHistory history,
             ForceTimes forceTimes,
+            LongConsumer appended,
             Consumer<Throwable> fatal) {
         this.recovered = recovered;
         this.wal = recovered.wal();
@@ -55,6 +61,7 @@ final class JraftLogStorage implements LogStorage {
         this.newestSnapshotIndex = newestSnapshotIndex;
         this.history = history;
         this.forceTimes = forceTimes;
+        this.appended = appended;
         this.fatal = fatal;
     }
 
@@ -127,6 +134,7 @@ final class JraftLogStorage implements LogStorage {
             long begun = System.nanoTime();
             wal.append(records);
             forceTimes.forced(records.get(0).index(), records.size(), System.nanoTime() - begun);
+            appended.accept(records.get(records.size() - 1).index());
             return entries.size();
         } catch (Throwable e) {
             fatal.accept(e);

@@ -101,7 +101,7 @@ final class JraftStateMachine extends StateMachineAdapter {
             entries.next();
         }
         KvStateMachine.AppliedRun applied = state.apply(run);
-        listener.applied(applied.changes(), applied.header());
+        listener.applied(applied);
         long waiting = proposals.stream()
                 .filter(Objects::nonNull)
                 .mapToLong(proposal -> proposal.group().commands().size())

@@ -337,7 +337,7 @@ final class CredentialKindsIT {
     private List<Object> standing() {
         List<Object> standing = new ArrayList<>();
         for (TestNode node : cluster.nodes()) {
-            standing.add(asAdministrator(node, "/keys?values=true").json());
+            standing.add(asAdministrator(node, "/keys?values=true").json().required("keys"));
             JsonNode tokens = asAdministrator(node, "/admin/tokens?hashes=true").json();
             standing.add(List.of(tokens.findValues("secrets"), tokens.findValues("grants"), tokens.path("denied")));
             standing.add(asAdministrator(node, "/cluster/nodes").json().findValues("suffrage"));

@@ -68,6 +68,7 @@ public final class SteppedStart {
                     loaded.auth(),
                     loaded.tls(),
                     loaded.limits(),
+                    loaded.watch(),
                     loaded.log(),
                     loaded.audit());
         } catch (InvalidConfigException e) {

@@ -26,6 +26,7 @@ public final class SteppedLog {
                 newestSnapshotIndex,
                 new ConfigurationHistory(prepared.initialMembership()),
                 new ForceTimes(),
+                appended -> {},
                 fatal);
     }
 

@@ -1,0 +1,127 @@
+package io.raftkv.http;
+
+import io.raftkv.api.ErrorCode;
+import io.raftkv.command.Bytes;
+import io.raftkv.node.KvService.Consistency;
+import io.raftkv.node.watch.Receiver;
+import io.raftkv.node.watch.WatchRequest;
+import io.raftkv.node.watch.WatchRequest.Format;
+import io.raftkv.node.watch.WatchRequest.News;
+import io.raftkv.node.watch.WatchRequest.Subject;
+import io.raftkv.store.KeyRange;
+import io.raftkv.store.StoredValue;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+
+/** {@code GET /keys/{key}?wait=}: reads the key, and while that tells nothing new, watches it and reads again. */
+final class KeyWait implements Receiver {
+    /** That something happened is all that is needed. */
+    private static final Format WORDLESS = new Format() {
+        @Override
+        public byte[] encode(News news, boolean values) {
+            return Exchange.EMPTY;
+        }
+
+        @Override
+        public boolean isDivisible() {
+            return true;
+        }
+    };
+
+    private final Exchange exchange;
+    private final KvAccess kv;
+    private final SelectorTurns turns;
+    private final Bytes key;
+    private final LongPredicate isNothingNew;
+    private final Consumer<Optional<StoredValue>> answer;
+
+    // Both under the lock of this object.
+    private long untilNanos;
+    private Subscription watching;
+
+    /** @param isNothingNew of the key's revision, which is 0 while it is absent */
+    KeyWait(
+            Exchange exchange,
+            KvAccess kv,
+            SelectorTurns turns,
+            Bytes key,
+            LongPredicate isNothingNew,
+            Consumer<Optional<StoredValue>> answer) {
+        this.exchange = exchange;
+        this.kv = kv;
+        this.turns = turns;
+        this.key = key;
+        this.isNothingNew = isNothingNew;
+        this.answer = answer;
+    }
+
+    void begin(Duration patience) {
+        synchronized (this) {
+            untilNanos = exchange.startNanos() + patience.toNanos();
+        }
+        exchange.onImpatience(this::hurry);
+        read(Consistency.LINEARIZABLE);
+    }
+
+    private synchronized void hurry() {
+        untilNanos = System.nanoTime();
+        if (watching != null) {
+            watching.hurry();
+        }
+    }
+
+    private void read(Consistency consistency) {
+        // Taken before the read: a change in between then costs one more read, but is not missed.
+        long seen = kv.watchedRevision().orElseThrow(() -> QueryParameters.bad(KvAccess.WATCHES_OFF));
+        exchange.answerWhen(kv.as(exchange.caller()).get(key, consistency, exchange.trace()), found -> {
+            if (!isNothingNew.test(found.map(StoredValue::revision).orElse(0L)) || !watchAfter(seen)) {
+                answer.accept(found);
+            }
+        });
+    }
+
+    /** @return false if the time is over */
+    private synchronized boolean watchAfter(long revision) {
+        long leftNanos = untilNanos - System.nanoTime();
+        if (leftNanos > 0) {
+            Subject subject = new Subject(KeyRange.only(key), false, WORDLESS);
+            watching = kv.watch(
+                    exchange.caller(),
+                    new WatchRequest(subject, Optional.of(revision), false, Optional.of(Duration.ofNanos(leftNanos))),
+                    this);
+        }
+        return leftNanos > 0;
+    }
+
+    @Override
+    public boolean isAllowed() {
+        return exchange.isStillAllowed();
+    }
+
+    /** What this node has is recent enough: it has just applied the change, or a round has proven the silence. */
+    @Override
+    public void send(Delivery delivery, Subscription subscription) {
+        subscription.close();
+        turns.execute(exchange, () -> read(Consistency.STALE));
+    }
+
+    @Override
+    public void end(Ending ending, Subscription subscription) {
+        subscription.close();
+        turns.execute(exchange, () -> {
+            if (ending.code() == ErrorCode.COMPACTED) {
+                read(Consistency.STALE);
+            } else {
+                exchange.error(ending.code(), ending.message(), null);
+            }
+        });
+    }
+
+    /** It never has a write under way, so the node is stopping. */
+    @Override
+    public void disconnect() {
+        exchange.error(ErrorCode.DRAINING, WatchEndpoint.STOPPING, null);
+    }
+}

@@ -1,0 +1,151 @@
+package io.raftkv.http;
+
+import io.raftkv.api.ErrorCode;
+import io.raftkv.metrics.WatchMetrics;
+import io.raftkv.metrics.WatchMetrics.End;
+import io.raftkv.node.watch.Receiver;
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.eclipse.jetty.http.HttpField;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpVersion;
+import org.eclipse.jetty.http.PreEncodedHttpField;
+import org.eclipse.jetty.io.EofException;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.thread.Invocable.InvocationType;
+
+/**
+ * One answer of {@code GET /watch} that stays open. It begins with the first delivery, so whatever ends the watch before
+ * that is an ordinary error with its status. Writes begin on the thread of the socket.
+ */
+final class WatchStream implements Receiver {
+    private static final HttpField LINES = new PreEncodedHttpField(HttpHeader.CONTENT_TYPE, "application/x-ndjson");
+    /** Or nginx would collect the lines until its buffer is full. */
+    private static final HttpField NOT_BUFFERED = new PreEncodedHttpField("X-Accel-Buffering", "no");
+    /** When a stream ends, its client is to go elsewhere, and must not keep this node from stopping. */
+    private static final HttpField LAST_ANSWER = new PreEncodedHttpField(HttpHeader.CONNECTION, "close");
+    /** Jetty would leave the chunks out of a last answer, and one that is cut would look whole. */
+    private static final HttpField CHUNKED = new PreEncodedHttpField(HttpHeader.TRANSFER_ENCODING, "chunked");
+
+    private final Exchange exchange;
+    private final SelectorTurns turns;
+    private final WatchMetrics metrics;
+    private final AtomicBoolean over = new AtomicBoolean();
+    /** {@code null} until the stream has begun. */
+    private volatile Response response;
+
+    private final AtomicLong sentBytes = new AtomicLong();
+
+    WatchStream(Exchange exchange, SelectorTurns turns, WatchMetrics metrics) {
+        this.exchange = exchange;
+        this.turns = turns;
+        this.metrics = metrics;
+    }
+
+    @Override
+    public boolean isAllowed() {
+        return exchange.isStillAllowed();
+    }
+
+    @Override
+    public void send(Delivery delivery, Subscription subscription) {
+        turns.execute(exchange, () -> {
+            if (over.get() || (response == null && !begin())) {
+                subscription.close();
+                return;
+            }
+            write(false, delivery.bytes(), subscription, () -> {
+                metrics.sent(delivery.changes(), delivery.dueNanos());
+                subscription.sent();
+            });
+        });
+    }
+
+    /** @return false if the request is answered otherwise */
+    private boolean begin() {
+        exchange.responseHeader(NOT_BUFFERED);
+        if (exchange.method().equals("HEAD")) {
+            exchange.answer(200, LINES, Exchange.EMPTY);
+            return false;
+        }
+        Response begun = exchange.stream(LINES);
+        if (begun == null) {
+            return false;
+        }
+        begun.getHeaders().put(LAST_ANSWER);
+        if (exchange.request().getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_1_1) {
+            begun.getHeaders().put(CHUNKED);
+        }
+        metrics.streamBegan();
+        response = begun;
+        return true;
+    }
+
+    @Override
+    public void end(Ending ending, Subscription subscription) {
+        turns.execute(exchange, () -> {
+            if (response == null || over.get()) {
+                exchange.error(ending.code(), ending.message(), ending.oldest());
+                subscription.close();
+                return;
+            }
+            write(true, WatchJson.lastLine(ending), subscription, () -> {
+                if (finish(reason(ending.code()))) {
+                    exchange.succeeded();
+                }
+                subscription.close();
+            });
+        });
+    }
+
+    @Override
+    public void disconnect() {
+        turns.execute(exchange, () -> drop(End.SLOW));
+    }
+
+    /** A client has nothing to say during a stream, so whatever comes from it means that it has left. */
+    void clientLeft(Subscription subscription) {
+        // An answer other than the stream leaves the connection to the next request.
+        if (response != null || !exchange.isAnswered()) {
+            subscription.close();
+            drop(End.CLIENT);
+        }
+    }
+
+    private void write(boolean last, byte[] bytes, Subscription subscription, Runnable then) {
+        sentBytes.addAndGet(bytes.length);
+        response.write(last, ByteBuffer.wrap(bytes), Callback.from(InvocationType.NON_BLOCKING, then, failure -> {
+            subscription.close();
+            drop(End.CLIENT);
+        }));
+    }
+
+    private void drop(End why) {
+        if ((response != null || begin()) && finish(why)) {
+            exchange.disconnect();
+            exchange.failed(new EofException("the stream was dropped"));
+        }
+    }
+
+    /** @return whether the caller is the one to end the exchange */
+    private boolean finish(End why) {
+        boolean first = over.compareAndSet(false, true);
+        if (first) {
+            metrics.streamEnded(why);
+            exchange.streamed(sentBytes.get());
+        }
+        return first;
+    }
+
+    private static End reason(ErrorCode code) {
+        return switch (code) {
+            case COMPACTED -> End.COMPACTED;
+            case NO_LEADER -> End.NO_LEADER;
+            case UNAUTHENTICATED -> End.UNAUTHENTICATED;
+            case DRAINING -> End.DRAINING;
+            default -> End.OTHER;
+        };
+    }
+}

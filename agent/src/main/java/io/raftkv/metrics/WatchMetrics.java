@@ -1,0 +1,61 @@
+package io.raftkv.metrics;
+
+import io.raftkv.metrics.HistogramFamily.AdderHistogram;
+import io.raftkv.metrics.HistogramFamily.Buckets;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+
+/** Streams of changes, and requests that wait for one. */
+public final class WatchMetrics {
+    private final AtomicInteger streams = new AtomicInteger();
+    private final LongAdder changes;
+    private final AdderHistogram delay;
+    private final Map<End, LongAdder> ended = new EnumMap<>(End.class);
+
+    /** Why a stream ended. */
+    public enum End {
+        CLIENT,
+        SLOW,
+        COMPACTED,
+        NO_LEADER,
+        UNAUTHENTICATED,
+        DRAINING,
+        OTHER
+    }
+
+    /** @param parked streams and waiting requests together */
+    public WatchMetrics(Metrics metrics, IntSupplier parked, Supplier<Number> historyRevisions) {
+        metrics.gauge(MetricsCatalogue.WATCH_STREAMS, streams::get);
+        metrics.gauge(MetricsCatalogue.WAITING_REQUESTS, () -> Math.max(0, parked.getAsInt() - streams.get()));
+        metrics.gauge(MetricsCatalogue.WATCH_HISTORY_REVISIONS, historyRevisions);
+        changes = metrics.counter(MetricsCatalogue.WATCH_CHANGES_SENT);
+        delay = metrics.histogram(MetricsCatalogue.WATCH_DELAY, Buckets.LATENCY);
+        for (End end : End.values()) {
+            ended.put(
+                    end,
+                    metrics.counter(MetricsCatalogue.WATCH_ENDED, end.name().toLowerCase(Locale.ROOT)));
+        }
+    }
+
+    public void streamBegan() {
+        streams.incrementAndGet();
+    }
+
+    public void streamEnded(End why) {
+        streams.decrementAndGet();
+        ended.get(why).increment();
+    }
+
+    /** @param dueNanos {@link System#nanoTime} since which the first of these changes could have been sent */
+    public void sent(int count, long dueNanos) {
+        if (count > 0) {
+            changes.add(count);
+            delay.observe(System.nanoTime() - dueNanos);
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.raftkv.node;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.node.KvService.Consistency;
+import io.raftkv.node.KvService.ListQuery;
+import io.raftkv.node.member.Leadership;
+import io.raftkv.node.member.ServingGate;
+import io.raftkv.node.watch.Change;
+import io.raftkv.node.watch.WatchedNode;
+import io.raftkv.raft.RaftEngine;
+import io.raftkv.store.KeyRange;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** This node as its watches see it. They exist before the engine, which applies entries while it starts. */
+final class WatchedKeys implements WatchedNode {
+    private final ServingGate gate;
+    private volatile Running running;
+
+    private record Running(RaftEngine engine, ReadBarrier barrier, Leadership leadership, KvService keys) {}
+
+    WatchedKeys(ServingGate gate) {
+        this.gate = gate;
+    }
+
+    /** Before the first client comes. */
+    void started(RaftEngine engine, Leadership leadership, KvService keys, Duration requestTimeout) {
+        running = new Running(engine, new ReadBarrier(engine, requestTimeout), leadership, keys);
+    }
+
+    @Override
+    public Optional<ApiException> refusal() {
+        return gate.refusal();
+    }
+
+    @Override
+    public boolean leads() {
+        return running.engine().leads();
+    }
+
+    @Override
+    public CompletableFuture<Long> confirm() {
+        return running.barrier().pass().exceptionally(failure -> {
+            throw new ApiException(
+                    running.leadership().readFailure(failure).code(),
+                    "this node cannot confirm that it has every acknowledged write: try again, or use another node");
+        });
+    }
+
+    @Override
+    public CompletableFuture<Content> content(KeyRange range, boolean values, int keysMax, long bytesMax) {
+        return running.keys()
+                .list(new ListQuery(range, false, keysMax, values, bytesMax), Consistency.STALE)
+                .thenApply(page -> new Content(
+                        page.revision(),
+                        page.items().stream()
+                                .map(item -> Change.present(item.key(), item.revision(), item.value()))
+                                .toList(),
+                        !page.hasMore()));
+    }
+}

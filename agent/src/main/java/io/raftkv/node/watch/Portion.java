@@ -1,0 +1,59 @@
+package io.raftkv.node.watch;
+
+import io.raftkv.node.watch.WatchRequest.News;
+import io.raftkv.node.watch.WatchRequest.Subject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Collects the changes for one write to a watcher. */
+final class Portion {
+    /** It takes changes until it has about so many bytes. */
+    static final int BYTES = 64 << 10;
+
+    private final Subject subject;
+    private final List<Change> changes = new ArrayList<>();
+    private long bytes;
+    /** The first that it did not take. */
+    private Change refused;
+
+    Portion(Subject subject) {
+        this.subject = subject;
+    }
+
+    /** @return false if it is full, and did not take the change */
+    boolean add(Change change) {
+        if (bytes >= BYTES && (subject.format().isDivisible() || !continues(change))) {
+            refused = change;
+            return false;
+        }
+        changes.add(change);
+        bytes += change.weight(subject.values());
+        return true;
+    }
+
+    List<Change> changes() {
+        return changes;
+    }
+
+    /** @param offered the revision up to which it was offered all changes */
+    long reaches(long offered) {
+        if (refused == null) {
+            return offered;
+        }
+        return continues(refused) ? last().revision() : last().bookmark();
+    }
+
+    News news(long offered) {
+        boolean torn = refused != null && continues(refused);
+        return new News(false, changes, torn ? Optional.empty() : Optional.of(reaches(offered)));
+    }
+
+    private boolean continues(Change next) {
+        return next.bookmark() == last().bookmark();
+    }
+
+    private Change last() {
+        return changes.get(changes.size() - 1);
+    }
+}

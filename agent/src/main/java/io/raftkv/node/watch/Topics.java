@@ -1,0 +1,117 @@
+package io.raftkv.node.watch;
+
+import io.raftkv.command.Bytes;
+import io.raftkv.store.KeyRange;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The ranges that are watched, and which of them hold a key. A single key is found by its hash. Every other range is
+ * filed under a prefix that all its keys have, so a change costs one look for each length of prefix in use.
+ */
+final class Topics {
+    private final Map<KeyRange, Topic> all = new HashMap<>();
+    private final Map<Bytes, Topic> byKey = new HashMap<>();
+    private final Map<Bytes, List<Topic>> byPrefix = new HashMap<>();
+    /** How many topics have a prefix of each length. */
+    private final SortedMap<Integer, Integer> lengths = new TreeMap<>();
+
+    /** One range and its watchers. */
+    static final class Topic {
+        final KeyRange range;
+        final Set<Watcher> watchers = new LinkedHashSet<>();
+        /** No key of the range has changed after this revision, as far as changes were handed out. */
+        long lastChange;
+
+        private Topic(KeyRange range, long lastChange) {
+            this.range = range;
+            this.lastChange = lastChange;
+        }
+    }
+
+    /** @param revision up to which changes were handed out */
+    Topic join(KeyRange range, Watcher watcher, long revision) {
+        Topic topic = all.get(range);
+        if (topic == null) {
+            topic = new Topic(range, revision);
+            all.put(range, topic);
+            if (isOneKey(range)) {
+                byKey.put(range.start(), topic);
+            } else {
+                Bytes prefix = prefixOf(range);
+                byPrefix.computeIfAbsent(prefix, unseen -> new ArrayList<>(1)).add(topic);
+                lengths.merge(prefix.length(), 1, Integer::sum);
+            }
+        }
+        topic.watchers.add(watcher);
+        return topic;
+    }
+
+    void leave(Topic topic, Watcher watcher) {
+        topic.watchers.remove(watcher);
+        if (!topic.watchers.isEmpty()) {
+            return;
+        }
+        all.remove(topic.range);
+        if (isOneKey(topic.range)) {
+            byKey.remove(topic.range.start());
+            return;
+        }
+        Bytes prefix = prefixOf(topic.range);
+        byPrefix.get(prefix).remove(topic);
+        byPrefix.remove(prefix, List.of());
+        lengths.compute(prefix.length(), (length, count) -> count == 1 ? null : count - 1);
+    }
+
+    Collection<Topic> all() {
+        return all.values();
+    }
+
+    /** Adds those that hold this key. */
+    void find(Bytes key, List<Topic> found) {
+        Topic exact = byKey.get(key);
+        if (exact != null) {
+            found.add(exact);
+        }
+        for (int length : lengths.keySet()) {
+            if (length > key.length()) {
+                break;
+            }
+            for (Topic topic : byPrefix.getOrDefault(first(key, length), List.of())) {
+                if (topic.range.contains(key)) {
+                    found.add(topic);
+                }
+            }
+        }
+    }
+
+    private static boolean isOneKey(KeyRange range) {
+        return range.equals(KeyRange.only(range.start()));
+    }
+
+    private static Bytes prefixOf(KeyRange range) {
+        Bytes start = range.start();
+        if (range.equals(KeyRange.prefix(start))) {
+            return start;
+        }
+        return range.end() == null
+                ? Bytes.EMPTY
+                : first(
+                        start,
+                        Math.max(
+                                0,
+                                Arrays.mismatch(start.unsafeArray(), range.end().unsafeArray())));
+    }
+
+    private static Bytes first(Bytes key, int length) {
+        return Bytes.wrap(Arrays.copyOf(key.unsafeArray(), length));
+    }
+}

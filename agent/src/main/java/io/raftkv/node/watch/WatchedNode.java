@@ -1,0 +1,31 @@
+package io.raftkv.node.watch;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.store.KeyRange;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** What watches need of their node. Nothing here waits; futures fail with {@link ApiException}. */
+public interface WatchedNode {
+    /** Why the node does not serve; empty while it does. */
+    Optional<ApiException> refusal();
+
+    boolean leads();
+
+    /**
+     * A ReadIndex round: completes when this node has applied all that was acknowledged before the call.
+     *
+     * @return the index up to which that is
+     */
+    CompletableFuture<Long> confirm();
+
+    /** The keys of a range as this node has them now; it stops after so many keys or bytes. */
+    CompletableFuture<Content> content(KeyRange range, boolean values, int keysMax, long bytesMax);
+
+    /**
+     * @param revision of the state that was read
+     * @param whole false if a limit was reached
+     */
+    record Content(long revision, List<Change> keys, boolean whole) {}
+}

@@ -1,0 +1,31 @@
+package io.raftkv.store;
+
+import io.raftkv.command.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The single changes that some entries made to the data space, in order, also those that a later one undid. Nothing was
+ * read for them that applying did not need anyway.
+ *
+ * @param after the revision since which these are all changes: that of the state before, or that with which one of the
+ *     entries opened an epoch
+ */
+public record ChangeTrail(long after, List<Step> steps) {
+    /**
+     * @param previous the revision that the key had; 0 if it was absent
+     * @param first whether its command changed nothing before it
+     * @param value {@code null} if the key was deleted
+     */
+    public record Step(long revision, long previous, boolean first, Bytes key, Bytes value) {}
+
+    /** @param revision of the state between the two */
+    public ChangeTrail followedBy(ChangeTrail next, long revision) {
+        if (next.after != revision) {
+            return next;
+        }
+        List<Step> both = new ArrayList<>(steps);
+        both.addAll(next.steps);
+        return new ChangeTrail(after, both);
+    }
+}

@@ -1,0 +1,401 @@
+package io.raftkv.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Role;
+import io.raftkv.api.TokenApi.Grant;
+import io.raftkv.api.WatchLine;
+import io.raftkv.auth.Tokens;
+import io.raftkv.it.cluster.WatchClient;
+import io.raftkv.node.watch.Watches;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code GET /watch} and {@code GET /keys/{key}?wait=} on the wire. */
+final class WatchRouteTest {
+    private static final Duration LONG = Duration.ofSeconds(20);
+
+    private final TestServer server = new TestServer();
+    private final List<AutoCloseable> opened = new ArrayList<>();
+    private RawClient client;
+
+    private void start() throws IOException {
+        server.start();
+        client = client();
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        for (AutoCloseable each : opened) {
+            each.close();
+        }
+        server.close();
+    }
+
+    private RawClient client() throws IOException {
+        RawClient another = server.client();
+        opened.add(another);
+        return another;
+    }
+
+    private WatchClient watch(String query, String... headers) throws IOException {
+        WatchClient watch = WatchClient.open(server.url() + "/watch?" + query, headers);
+        opened.add(watch);
+        return watch;
+    }
+
+    /** Returns when the request is the only one that waits, and has asked the node. */
+    private RawClient waiting(String target, String... headers) throws IOException {
+        awaitMetric("raftkv_waiting_requests 0.0");
+        AtomicInteger asked = new AtomicInteger();
+        server.kv.before = () -> CompletableFuture.completedFuture(asked.incrementAndGet());
+        RawClient waiter = client();
+        waiter.send("GET " + target + " HTTP/1.1\r\nHost: localhost\r\n"
+                + Stream.of(headers).map(header -> header + "\r\n").collect(Collectors.joining()) + "\r\n");
+        // A key is read first, and then watched.
+        Await.that(() -> asked.get() >= (target.startsWith("/keys") ? 2 : 1));
+        awaitMetric("raftkv_waiting_requests 1.0");
+        return waiter;
+    }
+
+    private String metrics() {
+        try {
+            return client.get("/metrics").text();
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private void awaitMetric(String line) {
+        Await.that(() -> metrics().contains("\n" + line + "\n"));
+    }
+
+    private static String json(String withSingleQuotes) {
+        return withSingleQuotes.replace('\'', '"');
+    }
+
+    @Test
+    void shouldSendTheContentAndThenALineForEachCommand() throws IOException {
+        start();
+        client.put("/keys/config/b", "x");
+        client.put("/keys/config/a", "1");
+        client.put("/keys/other", "1");
+
+        WatchClient watch = watch("prefix=config/&initial=true");
+        assertThat(watch.header("content-type")).isEqualTo("application/x-ndjson");
+        assertThat(watch.header("cache-control")).contains("no-store");
+        assertThat(watch.header("x-accel-buffering")).isEqualTo("no");
+        assertThat(watch.text()).isEqualTo(json("{'reset':true}"));
+        assertThat(watch.text())
+                .isEqualTo(json("{'changes':[{'op':'put','key':'config/a','value':'1','revision':2},"
+                        + "{'op':'put','key':'config/b','value':'x','revision':1}]}"));
+        assertThat(watch.text()).isEqualTo(json("{'revision':3}"));
+
+        client.put("/keys/other", "2");
+        client.post(
+                "/batch",
+                json("{'operations':[{'op':'put','key':'config/a','value':'2'},"
+                        + "{'op':'delete','key':'config/b'},{'op':'delete','key':'other'}]}"));
+        assertThat(watch.text())
+                .isEqualTo(json(
+                        "{'revision':7,'changes':[{'op':'put','key':'config/a','value':'2','revision':5,'previous':2},"
+                                + "{'op':'delete','key':'config/b','revision':6,'previous':1}]}"));
+        awaitMetric("raftkv_watch_changes_sent_total 2.0");
+        assertThat(metrics()).contains("raftkv_watch_delay_seconds_count 1\n", "raftkv_watch_history_revisions 7.0");
+    }
+
+    @Test
+    void shouldContinueAfterTheRevisionOfAListing() throws IOException {
+        start();
+        client.put("/keys/a", "listed");
+        long listed = client.get("/keys").json().path("revision").asLong();
+        client.put("/keys/b", "missed");
+        client.put("/keys/c", "beyond the end");
+
+        WatchClient watch = watch("start=a&end=c&values=false&initial=true&after=" + listed);
+
+        assertThat(watch.text()).isEqualTo(json("{'revision':2,'changes':[{'op':'put','key':'b','revision':2}]}"));
+        assertThat(watch.text()).isEqualTo(json("{'revision':3}"));
+    }
+
+    @Test
+    void shouldCarryAnyKeyAndValueAndLeaveOutLargeOnes() throws IOException {
+        start();
+        WatchClient all = watch("");
+        WatchClient one = watch("key=%FF%00");
+        client.request("PUT", "/keys/%FF%00%00", new byte[0]);
+        client.request("PUT", "/keys/%FF%00", new byte[] {(byte) 0xff, 0});
+        client.put("/keys/a%0A%22%C3%A4", "line\nfeed");
+        client.put("/keys/large", "x".repeat((64 << 10) + 1));
+
+        WatchLine.Change binary = new WatchLine.Change("put", "/wA=", "base64", "/wA=", "base64", null, 2, null);
+        assertThat(one.news().changes()).containsExactly(binary);
+        assertThat(all.news().changes().get(0).value()).isEmpty();
+        assertThat(all.news().changes()).containsExactly(binary);
+        assertThat(all.news().changes())
+                .containsExactly(new WatchLine.Change("put", "a\n\"\u00e4", null, "line\nfeed", null, null, 3, null));
+        assertThat(all.news().changes())
+                .containsExactly(new WatchLine.Change("put", "large", null, null, null, true, 4, null));
+    }
+
+    @Test
+    void shouldPutTheBookmarkOfALargeBatchOnItsLastLine() throws IOException {
+        start();
+        WatchClient watch = watch("");
+        String operations = IntStream.range(0, 5)
+                .mapToObj(i -> json("{'op':'put','key':'k" + i + "','value':'" + "v".repeat(40_000) + "'}"))
+                .collect(Collectors.joining(","));
+        client.post("/batch", "{\"operations\":[" + operations + "]}");
+
+        List<WatchLine> lines = List.of(watch.news(), watch.news(), watch.news());
+
+        assertThat(lines).extracting(WatchLine::revision).containsExactly(null, null, 5L);
+        assertThat(lines).flatExtracting(WatchLine::changes).hasSize(5);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "/watch?prefx=a | did you mean 'prefix'?",
+                "/watch?key=a&prefix=a | 'key' does not go with",
+                "/watch?start=b&end=a | no key to watch",
+                "/watch?wait=30 | such as 500ms or 30s",
+                "/keys/a?wait=1s&consistency=stale | does not go with consistency=stale",
+                "/keys/a?type=html | must be json"
+            })
+    void shouldSayWhatIsWrongWithAQuery(String target, String words) throws IOException {
+        start();
+        RawClient.Answer answer = client.get(target);
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(answer.text()).contains(words);
+        awaitMetric("raftkv_waiting_requests 0.0");
+    }
+
+    @Test
+    void shouldRefuseARevisionOutOfReachOrBeginAnew() throws IOException {
+        start();
+        server.kv.set("a", "1");
+        server.kv.install("a", "2");
+        for (String query : List.of("after=1", "after=3", "after=1&wait=1s")) {
+            RawClient.Answer answer = client.get("/watch?" + query);
+            assertThat(answer.status() + " " + answer.code()).as(query).isEqualTo("410 COMPACTED");
+            assertThat(answer.json().path("revision").asLong()).isEqualTo(2);
+        }
+        assertThat(watch("after=2").text()).isEqualTo(json("{'revision':2}"));
+        assertThat(watch("after=3&initial=true").next().reset()).isTrue();
+        assertThat(client.get("/watch?after=1&initial=true&wait=1s").text())
+                .isEqualTo(json(
+                        "{'revision':2,'reset':true,'changes':[{'op':'put','key':'a','value':'2','revision':2}]}\n"));
+    }
+
+    @Test
+    void shouldSendOnePageOfContentAtMost() throws IOException {
+        start();
+        IntStream.range(0, 10_000).forEach(i -> server.kv.set("k" + i, "v"));
+        assertThat(client.get("/watch?initial=true&wait=1s").json().path("changes"))
+                .hasSize(10_000);
+        server.kv.set("one more", "v");
+
+        RawClient.Answer answer = client.get("/watch?initial=true");
+
+        assertThat(answer.status()).isEqualTo(413);
+        assertThat(answer.text()).contains("GET /keys");
+    }
+
+    @Test
+    void shouldAnswerALongPollWithTheFirstChangeOrABookmarkWhenItsTimeIsOver() throws IOException {
+        server.limits(1 << 20, 64, Duration.ofMillis(100), 0);
+        server.idleTimeout = Duration.ofSeconds(1);
+        start();
+        RawClient waiter = waiting("/watch?key=a&after=0&wait=10m");
+        client.put("/keys/b", "x");
+        client.put("/keys/a", "1");
+        assertThat(waiter.answer(false).text())
+                .isEqualTo(json("{'revision':2,'changes':[{'op':'put','key':'a','value':'1','revision':2}]}\n"));
+
+        long begun = System.nanoTime();
+        RawClient.Answer silent = waiter.get("/watch?key=a&after=2&wait=1200ms");
+
+        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThan(Duration.ofMillis(1200));
+        assertThat(silent.text()).isEqualTo(json("{'revision':2,'changes':[]}\n"));
+        assertThat(silent.header("Server-Timing")).isNull();
+        assertThat(waiter.get("/metrics").text())
+                .contains("kvstore_http_requests_total{method=\"GET\",route=\"/watch\",status=\"2xx\"} 2.0")
+                .contains("kvstore_http_request_duration_seconds_count{method=\"GET\",route=\"/watch\"} 0");
+        assertThat(waiter.isClosedByServer()).as("when it is idle again").isTrue();
+    }
+
+    @Test
+    void shouldHoldBackWhatTheReaderOfAKeyKnowsAlready() throws IOException {
+        start();
+        RawClient forKey = waiting("/keys/a?wait=10m&type=json");
+        client.put("/keys/a", "{}");
+        RawClient.Answer appeared = forKey.answer(false);
+        assertThat(appeared.text() + appeared.header("ETag")).isEqualTo("{}\"1\"");
+        assertThat(appeared.header("Content-Type")).isEqualTo("application/json");
+
+        RawClient forChange = waiting("/keys/a?w%61it=10m", "If-None-Match: \"1\"");
+        server.kv.install("a", "2");
+        assertThat(forChange.answer(false).text()).isEqualTo("2");
+
+        RawClient forEnd = waiting("/keys/a?wait=10m", "If-None-Match: *");
+        client.put("/keys/a", "3");
+        client.request("DELETE", "/keys/a", null);
+        assertThat(forEnd.answer(false).status()).isEqualTo(404);
+
+        assertThat(client.get("/keys/a?wait=10m", "If-None-Match: \"3\"").status())
+                .isEqualTo(404);
+        assertThat(client.get("/keys/a?wait=50ms").status()).isEqualTo(404);
+        client.put("/keys/a", "5");
+        assertThat(client.get("/keys/a?wait=10m").text()).isEqualTo("5");
+        assertThat(client.get("/keys/a?wait=50ms", "If-None-Match: \"5\"").status())
+                .isEqualTo(304);
+    }
+
+    @Test
+    void shouldFreeThePlaceOfAClientThatGoesAwayWithoutWritingToIt() throws IOException {
+        server.watchLimits = Optional.of(new Watches.Limits(0, 1 << 20, Duration.ofHours(1), LONG, LONG));
+        start();
+        WatchClient watch = watch("");
+        watch.next();
+        awaitMetric("raftkv_watch_streams 1.0");
+        watch.close();
+        awaitMetric("raftkv_watch_ended_total{reason=\"client\"} 1.0");
+        awaitMetric("raftkv_watch_streams 0.0");
+
+        waiting("/watch?wait=10m").close();
+        waiting("/keys/a?wait=10m").close();
+        awaitMetric("raftkv_waiting_requests 0.0");
+    }
+
+    @Test
+    void shouldAnswerHeadWithoutAStream() throws IOException {
+        start();
+        RawClient.Answer head = client.request("HEAD", "/watch", null);
+        assertThat(head.status() + " " + head.header("Content-Type")).isEqualTo("200 application/x-ndjson");
+        assertThat(client.get("/health").status()).isEqualTo(200);
+    }
+
+    @Test
+    void shouldCountWatchersAgainstTheirOwnLimitOnly() throws IOException {
+        server.limits(1 << 20, 2, LONG, 0);
+        server.streamsMax = 80;
+        start();
+        assertThat(client.get("/keys").status()).isEqualTo(200);
+        for (int i = 0; i < 80; i++) {
+            assertThat(watch("").status()).isEqualTo(200);
+        }
+
+        RawClient second = client();
+        assertThat(second.put("/keys/a", "x").status()).isEqualTo(201);
+        for (String target : List.of("/watch", "/watch?wait=1s", "/keys/a?wait=1s")) {
+            RawClient.Answer refused = second.get(target);
+            assertThat(refused.status()).isEqualTo(503);
+            assertThat(refused.text()).contains("watch.max_streams = 80");
+        }
+        assertThat(client().get("/keys/a").text()).contains("limits.max_connections");
+        awaitMetric("kvstore_http_requests_in_flight 1.0");
+    }
+
+    @Test
+    void shouldServeOthersBesideAClientThatDoesNotReadAndTellItWhatItMissed() throws IOException {
+        start();
+        WatchClient slow = watch("");
+        WatchClient renewed = watch("initial=true");
+        assertThat(renewed.next().reset()).isTrue();
+
+        flood(watch(""));
+
+        assertThat(slow.end()).isEqualTo("COMPACTED");
+        while (renewed.next().reset() == null) {
+            continue;
+        }
+        assertThat(renewed.next().changes()).extracting(WatchLine.Change::key).containsExactly("a");
+    }
+
+    @Test
+    void shouldDisconnectAClientThatDoesNotRead() throws IOException {
+        server.watchLimits = Optional.of(new Watches.Limits(0, 1 << 20, LONG, LONG, Duration.ofSeconds(1)));
+        start();
+        WatchClient slow = watch("");
+
+        flood(watch(""));
+
+        awaitMetric("raftkv_watch_ended_total{reason=\"slow\"} 1.0");
+        assertThatThrownBy(slow::end).isInstanceOf(IOException.class);
+    }
+
+    /** More than the buffers of a socket and the history hold together. */
+    private void flood(WatchClient quick) throws IOException {
+        for (int i = 0; i < 150; i++) {
+            server.kv.set("a", "v".repeat(60_000));
+            assertThat(quick.news().revision()).isEqualTo(i + 1);
+        }
+    }
+
+    @Test
+    void shouldLetATokenWatchItsPrefixOnlyAndOnlyWhileItIsValid() throws IOException {
+        server.authenticator = Tokens.authenticator(server.tokens);
+        start();
+        String token = server.tokens.issue(new Grant(Role.READ, "app/"));
+        for (String query :
+                List.of("", "prefix=app", "key=app", "start=app/", "start=app/&end=b", "prefix=b&wait=1s")) {
+            assertThat(client.get("/watch?" + query, token).text())
+                    .as(query)
+                    .contains("FORBIDDEN", "may watch only below app/");
+        }
+        assertThat(client.get("/keys/b?wait=1s", token).status()).isEqualTo(403);
+        assertThat(client.get("/watch?prefix=app/").status()).isEqualTo(401);
+        assertThat(watch("key=app/a", token).status()).isEqualTo(200);
+        assertThat(watch("start=app/a&end=app/b", token).status()).isEqualTo(200);
+        WatchClient watch = watch("prefix=app/", token);
+        RawClient waiter = waiting("/keys/app/a?wait=10m", token);
+
+        server.tokens.revokeAll();
+        server.kv.set("app/b", "secret");
+
+        assertThat(watch.news().end()).isEqualTo("UNAUTHENTICATED");
+        assertThat(waiter.answer(false).status()).isEqualTo(401);
+    }
+
+    @Test
+    void shouldEndStreamsAndWaitsWhenTheNodeIsDrained() throws IOException {
+        start();
+        WatchClient watch = watch("");
+        watch.next();
+        RawClient waiter = waiting("/watch?wait=10m");
+
+        server.kv.refusal = Optional.of(new ApiException(ErrorCode.DRAINING, "drained"));
+
+        assertThat(watch.text()).isEqualTo(json("{'end':'DRAINING','error':'drained'}"));
+        assertThat(watch.text()).isNull();
+        assertThat(waiter.answer(false).code()).isEqualTo("DRAINING");
+        assertThat(client.get("/watch").status()).isEqualTo(503);
+        awaitMetric("raftkv_watch_ended_total{reason=\"draining\"} 1.0");
+    }
+
+    @Test
+    void shouldAnswerAsAnOlderAgentWhenWatchesAreOff() throws IOException {
+        server.watchLimits = Optional.empty();
+        start();
+        assertThat(client.get("/watch").text()).contains("UNKNOWN_PATH", "watch.history is 0");
+        assertThat(client.get("/keys/a?wait=1s").text()).contains("BAD_REQUEST", "watch.history is 0");
+    }
+}

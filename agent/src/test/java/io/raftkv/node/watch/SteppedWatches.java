@@ -1,0 +1,223 @@
+package io.raftkv.node.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.command.Bytes;
+import io.raftkv.command.Command;
+import io.raftkv.command.Command.Mutation;
+import io.raftkv.command.CommandGroup;
+import io.raftkv.command.LogPosition;
+import io.raftkv.command.Space;
+import io.raftkv.node.watch.WatchRequest.Format;
+import io.raftkv.node.watch.WatchRequest.News;
+import io.raftkv.node.watch.WatchRequest.Subject;
+import io.raftkv.store.KeyRange;
+import io.raftkv.store.KvStateMachine;
+import io.raftkv.store.MemoryKeySpace;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Watches on a real state machine, without their thread: the test moves the clock, and answers for engine and clients. */
+final class SteppedWatches implements WatchedNode {
+    static final long HELD_BYTES = 1 << 20;
+
+    /** Every change of the data space, as the state machine's own listener tells it. */
+    final List<KvStateMachine.KeyChange> log = new ArrayList<>();
+
+    final MemoryKeySpace state = new MemoryKeySpace();
+    final List<CompletableFuture<Long>> rounds = new ArrayList<>();
+    final Watches watches;
+    Optional<ApiException> refusal = Optional.empty();
+    /** Whether rounds are confirmed at once; else they wait in {@link #rounds}. */
+    boolean confirming = true;
+
+    boolean leads = true;
+    int roundsAsked;
+    int readings;
+    long nanos;
+
+    private final KvStateMachine machine = new KvStateMachine(state, change -> {
+        if (change.space() == Space.DATA) {
+            log.add(change);
+        }
+    });
+    private final List<News> encoded = new ArrayList<>();
+    private final Format lines = new Numbering(true);
+    private final Format object = new Numbering(false);
+
+    SteppedWatches() {
+        watches = new Watches(this, 0, Watches.Limits.of(ChangeHistory.BYTES_MIN, 32 * HELD_BYTES), () -> nanos);
+    }
+
+    /** Encodes news as their number, with the size that they would have. */
+    private final class Numbering implements Format {
+        private final boolean divisible;
+
+        Numbering(boolean divisible) {
+            this.divisible = divisible;
+        }
+
+        @Override
+        public byte[] encode(News news, boolean values) {
+            encoded.add(news);
+            int bytes = news.changes().stream()
+                    .mapToInt(change -> change.weight(values))
+                    .sum();
+            return ByteBuffer.allocate(Integer.BYTES + bytes)
+                    .putInt(encoded.size() - 1)
+                    .array();
+        }
+
+        @Override
+        public boolean isDivisible() {
+            return divisible;
+        }
+    }
+
+    /** A client that takes each write at once, unless it is {@link #stalled}. */
+    final class Client implements Receiver {
+        final List<News> got = new ArrayList<>();
+        Subscription subscription;
+        Ending ending;
+        boolean allowed = true;
+        boolean stalled;
+        boolean disconnected;
+        private boolean writing;
+
+        @Override
+        public boolean isAllowed() {
+            return allowed;
+        }
+
+        @Override
+        public void send(Delivery delivery, Subscription own) {
+            assertThat(writing).as("a second write under way").isFalse();
+            assertThat(ending).as("a write after the end").isNull();
+            got.add(encoded.get(ByteBuffer.wrap(delivery.bytes()).getInt()));
+            writing = true;
+            if (!stalled) {
+                resume();
+            }
+        }
+
+        void resume() {
+            stalled = false;
+            if (writing) {
+                writing = false;
+                subscription.sent();
+            }
+        }
+
+        @Override
+        public void end(Ending why, Subscription own) {
+            assertThat(writing).as("an end while a write is under way").isFalse();
+            ending = why;
+            own.close();
+        }
+
+        @Override
+        public void disconnect() {
+            disconnected = true;
+        }
+
+        List<String> keys() {
+            return got.stream()
+                    .flatMap(news -> news.changes().stream())
+                    .map(change -> change.key().toUtf8())
+                    .toList();
+        }
+    }
+
+    Client stream(String prefix) {
+        Client client = open(KeyRange.prefix(Bytes.utf8(prefix)), Optional.empty(), false, Optional.empty());
+        settle();
+        return client;
+    }
+
+    Client open(KeyRange range, Optional<Long> after, boolean initial, Optional<Duration> patience) {
+        Client client = new Client();
+        Subject subject = new Subject(range, true, patience.isPresent() ? object : lines);
+        client.subscription = watches.enter(new WatchRequest(subject, after, initial, patience), client);
+        return client;
+    }
+
+    int encodings() {
+        return encoded.size();
+    }
+
+    long revision() {
+        return state.header().revision();
+    }
+
+    void put(String key, int valueBytes) {
+        apply(new Command.Write(
+                Space.DATA, List.of(), List.of(new Mutation.Put(Bytes.utf8(key), Bytes.wrap(new byte[valueBytes])))));
+        settle();
+    }
+
+    void apply(Command... commands) {
+        KvStateMachine.AppliedRun run = run(commands);
+        watches.applied(run.trail(), run.header());
+    }
+
+    /** As if the state after these commands had come in a snapshot. */
+    void install(Command... commands) {
+        watches.replaced(run(commands).header());
+    }
+
+    private KvStateMachine.AppliedRun run(Command... commands) {
+        LogPosition next = new LogPosition(1, state.header().applied().index() + 1);
+        return machine.apply(List.of(new KvStateMachine.Entry(next, new CommandGroup(0, List.of(commands)))));
+    }
+
+    /** Enough turns for all that can be done without time passing, such as a content in many parts. */
+    void settle() {
+        for (int i = 0; i < 50; i++) {
+            watches.turn();
+        }
+    }
+
+    void pass(Duration time) {
+        for (long until = nanos + time.toNanos(); nanos < until; ) {
+            nanos = Math.min(until, nanos + Watchers.LOOK_NANOS);
+            settle();
+        }
+    }
+
+    @Override
+    public Optional<ApiException> refusal() {
+        return refusal;
+    }
+
+    @Override
+    public boolean leads() {
+        return leads;
+    }
+
+    @Override
+    public CompletableFuture<Long> confirm() {
+        roundsAsked++;
+        if (confirming) {
+            return CompletableFuture.completedFuture(state.header().applied().index());
+        }
+        rounds.add(new CompletableFuture<>());
+        return rounds.get(rounds.size() - 1);
+    }
+
+    @Override
+    public CompletableFuture<Content> content(KeyRange range, boolean values, int keysMax, long bytesMax) {
+        readings++;
+        List<Change> keys = new ArrayList<>();
+        state.scan(
+                Space.DATA,
+                range,
+                false,
+                (key, value) -> keys.add(Change.present(key, value.revision(), value.value())));
+        return CompletableFuture.completedFuture(new Content(revision(), keys, keys.size() <= keysMax));
+    }
+}
