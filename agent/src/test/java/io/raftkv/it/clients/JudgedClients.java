@@ -7,6 +7,7 @@ import io.raftkv.history.History;
 import io.raftkv.history.HistoryChecker;
 import io.raftkv.history.Operation;
 import io.raftkv.history.Verdict;
+import io.raftkv.history.WatchChecker;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.Server;
 import java.io.IOException;
@@ -14,6 +15,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Clients at every node of a cluster, and at last the judgement on what they were told. */
 public final class JudgedClients implements AutoCloseable {
@@ -26,6 +29,7 @@ public final class JudgedClients implements AutoCloseable {
     private final History history = new History();
     private final KvClient client = new KvClient(history, false);
     private final Workload workload;
+    private Optional<Followers> followers = Optional.empty();
 
     private JudgedClients(List<? extends Server> servers, int pauseMillisMax, long seed) {
         workload = Workload.start(servers, client, pauseMillisMax, seed);
@@ -34,6 +38,11 @@ public final class JudgedClients implements AutoCloseable {
     /** @param pauseMillisMax how long a client may wait between two requests: {@link #BUSY}, {@link #QUIET} */
     public static JudgedClients start(List<? extends Server> servers, int pauseMillisMax, long seed) {
         return new JudgedClients(servers, pauseMillisMax, seed);
+    }
+
+    /** Adds clients that watch the keys, and are judged too. @param servers the members at the time of asking */
+    public void watch(Supplier<List<? extends Server>> servers, long seed) {
+        followers = Optional.of(new Followers(servers, seed));
     }
 
     /** Waits until that many operations are recorded. */
@@ -61,6 +70,8 @@ public final class JudgedClients implements AutoCloseable {
             System.out.println("by " + evidence + ": " + verdict);
             assertThat(verdict).as("history in %s", file).isInstanceOf(Verdict.Linearizable.class);
         }
+        followers.ifPresent(
+                watching -> System.out.println("watchers: " + WatchChecker.check(operations, watching.finish())));
         return operations.size() + " operations ("
                 + operations.stream().filter(Operation::isUnknown).count() + " unknown), without effect "
                 + client.withoutEffect();
@@ -69,6 +80,7 @@ public final class JudgedClients implements AutoCloseable {
     /** Ends the clients' work. */
     @Override
     public void close() {
+        followers.ifPresent(Followers::close);
         workload.close();
     }
 }
