@@ -80,7 +80,7 @@ final class Admission {
         }
 
         /** Whether an ordinary request on this connection is served. */
-        boolean admit(Connection connection) {
+        boolean admit(RawTargetConnection connection) {
             if (!aside.isEmpty() && aside.contains(connection)) {
                 countAgain(connection);
             }
@@ -91,21 +91,23 @@ final class Admission {
             return count.get() <= max && excess.remove(connection);
         }
 
-        synchronized void setAside(Connection connection) {
+        synchronized void setAside(RawTargetConnection connection) {
             if (open.contains(connection) && aside.add(connection)) {
                 uncount(connection);
+                connection.rememberNoHeaders();
             }
         }
 
-        private synchronized void countAgain(Connection connection) {
+        private synchronized void countAgain(RawTargetConnection connection) {
             if (aside.remove(connection)) {
                 count(connection);
             }
         }
 
-        private void count(Connection connection) {
+        private void count(RawTargetConnection connection) {
             if (count.incrementAndGet() > max) {
                 excess.add(connection);
+                connection.rememberNoHeaders();
             }
         }
 
@@ -131,7 +133,7 @@ final class Admission {
         public void onOpened(Connection connection) {
             if (connection instanceof RawTargetConnection counted) {
                 open.add(counted);
-                count(connection);
+                count(counted);
             }
         }
 

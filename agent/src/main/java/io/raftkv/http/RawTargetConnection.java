@@ -51,6 +51,14 @@ final class RawTargetConnection extends HttpConnection {
         return socket;
     }
 
+    /**
+     * From its second request on, Jetty keeps 100 KiB for a connection to recognise its headers. Only as many connections
+     * as {@code limits.max_connections} allows can have that. Not to be called while a request is being parsed.
+     */
+    void rememberNoHeaders() {
+        getParser().setHeaderCacheSize(0);
+    }
+
     boolean isEncrypted() {
         return getEndPoint() instanceof SslConnection.SslEndPoint;
     }

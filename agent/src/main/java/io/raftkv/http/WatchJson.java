@@ -53,9 +53,12 @@ enum WatchJson implements Format {
 
     abstract void write(Output out, News news) throws IOException;
 
-    static byte[] lastLine(Ending ending) {
+    static byte[] lastLines(Ending ending) {
+        String bookmark = ending.bookmark() == null
+                ? ""
+                : Json.text(new WatchLine(ending.bookmark(), null, null, null, null)) + "\n";
         WatchLine line = new WatchLine(null, null, null, ending.code().name(), ending.message());
-        return (Json.text(line) + "\n").getBytes(StandardCharsets.UTF_8);
+        return (bookmark + Json.text(line) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     @Override

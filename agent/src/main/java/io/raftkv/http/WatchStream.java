@@ -91,7 +91,7 @@ final class WatchStream implements Receiver {
                 subscription.close();
                 return;
             }
-            write(true, WatchJson.lastLine(ending), subscription, () -> {
+            write(true, WatchJson.lastLines(ending), subscription, () -> {
                 if (finish(reason(ending.code()))) {
                     exchange.succeeded();
                 }

@@ -12,6 +12,8 @@ import io.raftkv.auth.Tokens;
 import io.raftkv.it.cluster.WatchClient;
 import io.raftkv.node.watch.Watches;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryMXBean;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -314,6 +316,35 @@ final class WatchRouteTest {
         awaitMetric("kvstore_http_requests_in_flight 1.0");
     }
 
+    /** There may be ten times as many of these as of ordinary connections. */
+    @Test
+    void shouldSpendLittleMemoryOnConnectionsThatPollOrAreRefused() throws IOException {
+        server.limits(1 << 20, 1, LONG, 0);
+        server.streamsMax = 400;
+        start();
+        server.kv.set("a", "1");
+        assertThat(client.get("/keys/a?wait=1s").status()).isEqualTo(200);
+        assertThat(client.get("/keys/a").status()).isEqualTo(200);
+        long before = heapInUse();
+
+        for (int i = 0; i < 300; i++) {
+            RawClient another = client();
+            for (int request = 0; request < 3; request++) {
+                assertThat(another.get(i % 2 == 0 ? "/keys/a?wait=1s" : "/keys/a")
+                                .status())
+                        .isEqualTo(i % 2 == 0 ? 200 : 503);
+            }
+        }
+
+        assertThat((heapInUse() - before) / 300).isLessThan(25_000);
+    }
+
+    private static long heapInUse() {
+        MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
+        memory.gc();
+        return memory.getHeapMemoryUsage().getUsed();
+    }
+
     @Test
     void shouldServeOthersBesideAClientThatDoesNotReadAndTellItWhatItMissed() throws IOException {
         start();
@@ -378,12 +409,14 @@ final class WatchRouteTest {
     @Test
     void shouldEndStreamsAndWaitsWhenTheNodeIsDrained() throws IOException {
         start();
-        WatchClient watch = watch("");
+        WatchClient watch = watch("key=quiet");
         watch.next();
+        server.kv.set("other", "1");
         RawClient waiter = waiting("/watch?wait=10m");
 
         server.kv.refusal = Optional.of(new ApiException(ErrorCode.DRAINING, "drained"));
 
+        assertThat(watch.text()).isEqualTo(json("{'revision':1}"));
         assertThat(watch.text()).isEqualTo(json("{'end':'DRAINING','error':'drained'}"));
         assertThat(watch.text()).isNull();
         assertThat(waiter.answer(false).code()).isEqualTo("DRAINING");

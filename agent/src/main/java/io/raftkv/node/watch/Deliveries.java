@@ -153,6 +153,19 @@ final class Deliveries {
         }
     }
 
+    /**
+     * Ends a watch that is to go on elsewhere. The last bookmark of a quiet one is up to 15 seconds old, which a busy
+     * node's history does not reach, so it gets a new one.
+     */
+    void sendAway(Watcher watcher, Ending why) {
+        Long bookmark = null;
+        if (watcher.stage == Stage.FOLLOWING && watcher.content == null && !watcher.isBehind()) {
+            watcher.passQuietly(handedOut);
+            bookmark = watcher.position;
+        }
+        end(watcher, new Ending(why.code(), why.message(), null, bookmark));
+    }
+
     void close(Watcher watcher) {
         leave(watcher);
         contents.release(watcher);
@@ -327,7 +340,8 @@ final class Deliveries {
                         ErrorCode.COMPACTED,
                         "this node cannot tell what changed after revision " + watcher.position
                                 + ": read the keys again, or watch with initial=true",
-                        history.oldest()));
+                        history.oldest(),
+                        null));
     }
 
     private void loaded(Watcher watcher, Throwable failure) {

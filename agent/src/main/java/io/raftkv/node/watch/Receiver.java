@@ -23,10 +23,13 @@ public interface Receiver {
      */
     record Delivery(byte[] bytes, int changes, long dueNanos) {}
 
-    /** @param oldest with {@code COMPACTED} the lowest revision that a watch can begin after, else {@code null} */
-    record Ending(ErrorCode code, String message, Long oldest) {
+    /**
+     * @param oldest with {@code COMPACTED} the lowest revision that a watch can begin after, else {@code null}
+     * @param bookmark to tell first, or {@code null}
+     */
+    record Ending(ErrorCode code, String message, Long oldest, Long bookmark) {
         Ending(ErrorCode code, String message) {
-            this(code, message, null);
+            this(code, message, null, null);
         }
     }
 

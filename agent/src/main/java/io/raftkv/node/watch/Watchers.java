@@ -167,7 +167,11 @@ final class Watchers {
             return;
         }
         drainedPerLook = Math.max(drainedPerLook, (all.size() + DRAIN_LOOKS - 1) / DRAIN_LOOKS);
-        all.stream().filter(Watcher::isLive).limit(drainedPerLook).toList().forEach(one -> deliveries.end(one, why));
+        all.stream()
+                .filter(Watcher::isLive)
+                .limit(drainedPerLook)
+                .toList()
+                .forEach(one -> deliveries.sendAway(one, why));
     }
 
     private void askRound(Watcher watcher) {
