@@ -40,12 +40,17 @@ final class WatchedKeys implements WatchedNode {
     }
 
     @Override
-    public CompletableFuture<Long> confirm() {
+    public CompletableFuture<?> confirm() {
         return running.barrier().pass().exceptionally(failure -> {
             throw new ApiException(
                     running.leadership().readFailure(failure).code(),
                     "this node cannot confirm that it has every acknowledged write: try again, or use another node");
         });
+    }
+
+    @Override
+    public CompletableFuture<Long> promptLeader() {
+        return running.engine().readIndexAlone();
     }
 
     @Override

@@ -31,6 +31,14 @@ public interface RaftEngine extends AutoCloseable {
      */
     CompletableFuture<Long> readIndex();
 
+    /**
+     * As {@link #readIndex}, but in a round of its own that begins now, also while others are under way. A round makes the
+     * leader tell the voters what is committed. The caller bounds how many it has.
+     */
+    default CompletableFuture<Long> readIndexAlone() {
+        return readIndex();
+    }
+
     EngineStatus status();
 
     /** The same as by its status, for every write to ask. */

@@ -54,6 +54,11 @@ final class FakeKv implements KvService, WatchedNode {
     }
 
     @Override
+    public CompletableFuture<Long> promptLeader() {
+        return confirm();
+    }
+
+    @Override
     public CompletableFuture<Content> content(KeyRange range, boolean withValues, int keysMax, long bytesMax) {
         Page page = page(new ListQuery(range, false, keysMax, withValues, bytesMax));
         List<Change> keys = page.items().stream()

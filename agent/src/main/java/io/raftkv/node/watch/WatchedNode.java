@@ -13,12 +13,15 @@ public interface WatchedNode {
 
     boolean leads();
 
+    /** A ReadIndex round: completes when this node has applied all that was acknowledged before the call. */
+    CompletableFuture<?> confirm();
+
     /**
-     * A ReadIndex round: completes when this node has applied all that was acknowledged before the call.
+     * Makes the leader send a heartbeat now. May fail with anything.
      *
-     * @return the index up to which that is
+     * @return its commit index, when this node has applied that
      */
-    CompletableFuture<Long> confirm();
+    CompletableFuture<Long> promptLeader();
 
     /** The keys of a range as this node has them now; it stops after so many keys or bytes. */
     CompletableFuture<Content> content(KeyRange range, boolean values, int keysMax, long bytesMax);

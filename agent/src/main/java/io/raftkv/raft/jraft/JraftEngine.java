@@ -237,6 +237,11 @@ public final class JraftEngine implements RaftEngine {
         return readRounds.join();
     }
 
+    @Override
+    public CompletableFuture<Long> readIndexAlone() {
+        return readRound();
+    }
+
     private CompletableFuture<Long> readRound() {
         CompletableFuture<Long> result = new CompletableFuture<>();
         if (stopping.get()) {

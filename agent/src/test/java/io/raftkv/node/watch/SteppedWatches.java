@@ -210,6 +210,11 @@ final class SteppedWatches implements WatchedNode {
     }
 
     @Override
+    public CompletableFuture<Long> promptLeader() {
+        return confirm();
+    }
+
+    @Override
     public CompletableFuture<Content> content(KeyRange range, boolean values, int keysMax, long bytesMax) {
         readings++;
         List<Change> keys = new ArrayList<>();

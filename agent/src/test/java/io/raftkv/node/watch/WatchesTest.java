@@ -393,6 +393,20 @@ final class WatchesTest {
     }
 
     @Test
+    void shouldAskAgainBesideARoundThatHangsButNotWithoutEnd() {
+        node.leads = false;
+        node.stream("");
+        node.confirming = false;
+        node.watches.appended(1);
+        node.settle();
+        node.pass(ofMillis(1));
+        assertThat(node.rounds).hasSize(2);
+
+        node.pass(ofMillis(900));
+        assertThat(node.rounds).hasSize(8);
+    }
+
+    @Test
     void shouldAskAtOnceForALoneEntryAndAfterASilenceWhereEntriesFollowEachOther() {
         node.leads = false;
         node.stream("");
