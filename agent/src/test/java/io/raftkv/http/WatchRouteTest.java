@@ -330,7 +330,7 @@ final class WatchRouteTest {
         for (int i = 0; i < 300; i++) {
             RawClient another = client();
             for (int request = 0; request < 3; request++) {
-                assertThat(another.get(i % 2 == 0 ? "/keys/a?wait=1s" : "/keys/a")
+                assertThat(another.get(i % 2 == 0 ? "/keys/a?wait=1s" : "/keys/a", "User-Agent: a/1", "Accept: a/b")
                                 .status())
                         .isEqualTo(i % 2 == 0 ? 200 : 503);
             }

@@ -159,7 +159,9 @@ final class Deliveries {
      */
     void sendAway(Watcher watcher, Ending why) {
         Long bookmark = null;
-        if (watcher.stage == Stage.FOLLOWING && watcher.content == null && !watcher.isBehind()) {
+        boolean upToDate = watcher.stage == Stage.FOLLOWING && watcher.content == null && !watcher.isBehind();
+        // One that is owed has to cover its round, which what was handed out may not do yet.
+        if (upToDate && !watcher.owedBookmark) {
             watcher.passQuietly(handedOut);
             bookmark = watcher.position;
         }

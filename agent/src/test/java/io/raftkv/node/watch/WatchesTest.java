@@ -200,12 +200,12 @@ final class WatchesTest {
 
     @Test
     void shouldMissNothingOfABatchThatManyRangesShare() {
-        List<Client> clients = IntStream.range(0, 60)
+        List<Client> clients = IntStream.range(0, 200)
                 .mapToObj(i -> new KeyRange(Bytes.utf8("a" + i), null))
                 .map(range -> node.open(range, Optional.empty(), false, Optional.empty()))
                 .toList();
         node.settle();
-        List<String> keys = IntStream.range(0, 2000).mapToObj(i -> "k" + i).toList();
+        List<String> keys = IntStream.range(0, 600).mapToObj(i -> "k" + i).toList();
 
         node.apply(new Command.Write(
                 Space.DATA,
@@ -246,8 +246,8 @@ final class WatchesTest {
     void shouldSendABookmarkEveryFifteenSecondsButOnlyAfterARoundThatBeganThen() {
         Client client = node.stream("a");
         node.pass(ofSeconds(14));
-        node.confirming = false;
-        node.pass(ofSeconds(3));
+        failRoundsFor(ofSeconds(2));
+        node.pass(ofSeconds(1));
         node.put("b", 1);
         assertThat(client.got).hasSize(1);
 
