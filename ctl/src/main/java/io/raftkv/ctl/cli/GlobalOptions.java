@@ -1,5 +1,6 @@
 package io.raftkv.ctl.cli;
 
+import java.util.HashMap;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.context.Context.TlsFiles;
@@ -195,6 +196,25 @@ public final class GlobalOptions {
     public TlsFiles givenTls() {
         return new TlsFiles(
                 Optional.ofNullable(caFile), Optional.ofNullable(certificateFile), Optional.ofNullable(keyFile));
+    }
+
+    /** The variables with which a raftkvctl that this one starts asks the same cluster, whichever is the current one by then. */
+    public Map<String, String> variablesForChildren(Context chosen, Map<String, String> environment) {
+        Map<String, String> variables = new HashMap<>();
+        if (contextStore(environment).contexts().stream()
+                .anyMatch(stored -> stored.name().equals(chosen.name()))) {
+            variables.put("RAFTKVCTL_CONTEXT", chosen.name());
+        }
+        if (endpoints != null || contextName != null) {
+            variables.put("RAFTKVCTL_ENDPOINTS", String.join(",", givenEndpoints()));
+        }
+        if (configFile != null) {
+            variables.put("RAFTKVCTL_CONFIG", configFile.toAbsolutePath().toString());
+        }
+        if (tokenFile != null) {
+            variables.put("RAFTKVCTL_TOKEN_FILE", tokenFile.toAbsolutePath().toString());
+        }
+        return variables;
     }
 
     public ContextStore contextStore(Map<String, String> environment) {

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.kv;
 
+import java.util.Map;
 import io.raftkv.api.ExitCode;
 import io.raftkv.check.Daemon;
 import io.raftkv.ctl.cli.Invocation;
@@ -18,10 +19,11 @@ final class Reaction implements AutoCloseable {
 
     private final Invocation invocation;
     private final List<String> program;
+    private final Map<String, String> variables;
     /** The latest revision that no run has begun with. */
     private final BlockingQueue<Long> due = new LinkedBlockingQueue<>(1);
 
-    private final Interruption interruption = Interruption.run(this::stop);
+    private final Interruption interruption;
     private Thread thread;
     private Process running;
     private boolean stopped;
@@ -29,6 +31,8 @@ final class Reaction implements AutoCloseable {
     Reaction(Invocation invocation, List<String> program) {
         this.invocation = invocation;
         this.program = program;
+        this.variables = invocation.givenOptions().variablesForChildren(invocation.context(), invocation.environment());
+        this.interruption = Interruption.run(this::stop);
     }
 
     /** @throws CtlException if there is no such program */
@@ -68,6 +72,7 @@ final class Reaction implements AutoCloseable {
         if (!stopped) {
             ProcessBuilder builder =
                     new ProcessBuilder(program).inheritIO().redirectInput(Redirect.from(new File("/dev/null")));
+            builder.environment().putAll(variables);
             builder.environment().put(REVISION, Long.toString(revision));
             running = builder.start();
         }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class KvWatchIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     /** Notes its process, and then takes as long as the test wants. */
-    private static final String SLOW = "echo $$ $RAFTKVCTL_REVISION >>runs; until rm go 2>/dev/null; do sleep 0.1; done; exit 3";
+    private static final String SLOW = "echo $$ $RAFTKVCTL_CONTEXT $RAFTKVCTL_REVISION >>runs; until rm go 2>/dev/null; do sleep 0.1; done; exit 3";
 
     @TempDir
     private Path home;
@@ -57,7 +57,7 @@ final class KvWatchIT {
         assertThat(runs()).as("one run at a time").hasSize(1);
         Await.that("the command runs after the last change", SOON, () -> {
             List<String> runs = runs();
-            boolean done = runs.get(runs.size() - 1).endsWith(" " + last);
+            boolean done = runs.get(runs.size() - 1).endsWith(" playground " + last);
             if (!done) {
                 Files.writeString(home.resolve("go"), "");
             }
