@@ -95,7 +95,8 @@ final class EffectiveSettingsTest {
                         "auth.cluster_token_also",
                         "tls.certificate",
                         "tls.key",
-                        "tls.ca");
+                        "tls.ca",
+                        "watch.max_streams");
     }
 
     @ParameterizedTest
