@@ -71,7 +71,13 @@ final class RawTargetConnection extends HttpConnection {
     /** Looked at by another thread, so it may be a moment late; the caller looks again. */
     boolean isInHeadersLongerThan(Duration limit, long nowNanos) {
         HttpParser parser = getParser();
-        return !parser.isStart() && parser.inHeaderState() && nowNanos - parser.getBeginNanoTime() > limit.toNanos();
+        // First, because the request may end while we look. Between requests it is 0, which is no time long ago.
+        long begunNanos = parser.getBeginNanoTime();
+        return begunNanos != 0
+                && nowNanos - begunNanos > limit.toNanos()
+                && !parser.isStart()
+                && parser.inHeaderState()
+                && parser.getBeginNanoTime() == begunNanos;
     }
 
     @Override
