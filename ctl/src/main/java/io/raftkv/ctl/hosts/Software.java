@@ -96,6 +96,9 @@ public interface Software {
         /** Of version 1.0.0, which cannot say what it reads and writes. */
         private static final Pattern VERSION_LINE = Pattern.compile("raftkv-agent (\\S+) revision=(\\S+) .*");
 
+        /** Versions 1.0 and 1.1 let the JVM write among their output, as it does of a class archive of another Java. */
+        private static final Pattern OF_THE_JVM = Pattern.compile("\\[[0-9.,]+s]\\[(warning|error) *].*");
+
         private static final Map<String, Integer> FIRST_FORMATS =
                 Map.of("wal", 1, "snapshot", 1, "command", 1, "backup", 2, "protocol", 1);
 
@@ -103,9 +106,10 @@ public interface Software {
             problems = List.copyOf(problems);
         }
 
-        /** @param lines what it says of itself, and a line for each problem */
-        public static ProgramReport parse(String node, List<String> lines) {
-            String first = lines.isEmpty() ? "" : lines.get(0);
+        /** @param output what it says of itself, and a line for each problem */
+        public static ProgramReport parse(String node, List<String> output) {
+            List<String> lines = output.stream().filter(OF_THE_JVM.asMatchPredicate().negate()).toList();
+            String first = lines.isEmpty() ? output.stream().findFirst().orElse("") : lines.get(0);
             List<String> problems = lines.stream().skip(1).toList();
             Matcher version = VERSION_LINE.matcher(first);
             if (version.matches()) {
