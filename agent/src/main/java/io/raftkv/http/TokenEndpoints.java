@@ -39,11 +39,13 @@ final class TokenEndpoints {
 
     void create(Exchange exchange) {
         CreateRequest request = exchange.json(CreateRequest.class);
+        requireAccessControl(exchange);
         change(exchange, () -> tokens.create(request, exchange.caller().name()));
     }
 
     void rotate(Exchange exchange) {
         RotateRequest request = exchange.json(RotateRequest.class);
+        requireAccessControl(exchange);
         change(exchange, () -> tokens.rotate(request));
     }
 
@@ -52,17 +54,26 @@ final class TokenEndpoints {
                 .text("name")
                 .orElseThrow(() -> QueryParameters.bad("query parameter 'name' is missing"));
         boolean jwt = exchange.parameters().flag("jwt");
+        if (jwt) {
+            requireAccessControl(exchange);
+        }
         change(exchange, () -> jwt ? tokens.deny(name) : tokens.revoke(name));
     }
 
-    /** Else a stranger could leave a token in an open cluster, and keep it when the cluster is closed. */
-    private static void change(Exchange exchange, Supplier<CompletableFuture<TokenChange>> change) {
+    /**
+     * Else a stranger could leave a token in an open cluster, and keep it when the cluster is closed. To revoke one leaves
+     * nothing behind, and is the way back to a version without tokens.
+     */
+    private static void requireAccessControl(Exchange exchange) {
         if (exchange.caller().kind() == Caller.Kind.NONE) {
             throw new ApiException(
                     ErrorCode.CONFLICT,
                     "access control is off, so everybody may do everything, and tokens mean nothing. Remedy: switch it on"
                             + " first (raftkvctl runbook show tokens)");
         }
+    }
+
+    private static void change(Exchange exchange, Supplier<CompletableFuture<TokenChange>> change) {
         if (exchange.caller().kind() == Caller.Kind.TOLERATED) {
             throw new ApiException(
                     ErrorCode.UNAUTHENTICATED,

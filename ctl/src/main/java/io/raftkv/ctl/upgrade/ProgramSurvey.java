@@ -1,5 +1,6 @@
 package io.raftkv.ctl.upgrade;
 
+import io.raftkv.api.TokenApi;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.NodeApi.ProgramFormats;
 import io.raftkv.api.NodeApi.VersionResponse;
@@ -160,7 +161,9 @@ final class ProgramSurvey {
                         ExitCode.REFUSED,
                         node + " writes version " + written + " of the format '" + format + "', which raftkv-agent "
                                 + next.version() + " cannot read",
-                        "use a version in between, or restore a backup with the other version (runbook page restore)");
+                        format.equals(TokenApi.FORMAT)
+                                ? "that version knows no tokens: raftkvctl token list, and token revoke for each (runbook page access)"
+                                : "use a version in between, or restore a backup with the other version (runbook page restore)");
             }
             if (reads > written) {
                 unreadable.put(format, format + " (version " + reads + " of its format)");

@@ -123,6 +123,7 @@ final class AccessCloseIT {
         assertThat(acknowledged).as("acknowledged and not there").isEmpty();
         assertThat(kills).isGreaterThan(5);
         shouldHaveLeftNoSecretBehind();
+        shouldOpenTheWayBackToAVersionWithoutTokens(plain.get(0));
     }
 
     @Test
@@ -177,6 +178,16 @@ final class AccessCloseIT {
             assertThat(Http.send("GET", url + "/keys", null).status()).isEqualTo(400);
             assertThat(Http.send("GET", https(url) + "/keys", null).status()).isEqualTo(401);
         }
+    }
+
+    private void shouldOpenTheWayBackToAVersionWithoutTokens(String url) throws IOException {
+        assertThat(Http.send("GET", url + "/version", null).text()).contains("\"access\"");
+
+        for (String name : program.succeed("token", "list", "-o", "name").outLines()) {
+            program.succeed("token", "revoke", name, "--yes");
+        }
+
+        assertThat(Http.send("GET", url + "/version", null).text()).doesNotContain("\"access\"");
     }
 
     private void shouldChangeTheSecret() throws Exception {
