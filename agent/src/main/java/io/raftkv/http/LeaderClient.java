@@ -52,7 +52,7 @@ final class LeaderClient implements AutoCloseable {
      * Well below the leader's own limit, which is 20 seconds in versions 1.0 and 1.1: a request sent into a closing
      * connection has an unknown outcome.
      */
-    private static final Duration CONNECTION_KEPT = Duration.ofSeconds(10);
+    static final Duration CONNECTION_KEPT = Duration.ofSeconds(10);
 
     private static final List<HttpHeader> PASSED_ON =
             List.of(HttpHeader.AUTHORIZATION, HttpHeader.IF_MATCH, HttpHeader.IF_NONE_MATCH);
@@ -115,13 +115,10 @@ final class LeaderClient implements AutoCloseable {
     void send(Exchange exchange, String leaderHttp, Runnable noEffect) {
         String url = calls.toRecorded(leaderHttp);
         boolean withSecrets = calls.showsSecretsTo(url);
-        URI leader = URI.create(url);
         AtomicBoolean begun = new AtomicBoolean();
         AtomicBoolean written = new AtomicBoolean();
         long startNanos = System.nanoTime();
-        int port = leader.getPort() > 0 ? leader.getPort() : leader.getScheme().equals("https") ? 443 : 80;
-        Request request = client.newRequest(leader.getHost(), port)
-                .scheme(leader.getScheme())
+        Request request = requestTo(url)
                 .method(exchange.method())
                 .path(pathAndQuery(exchange.target()))
                 .timeout(remainingMillis(exchange), TimeUnit.MILLISECONDS)
@@ -159,6 +156,23 @@ final class LeaderClient implements AutoCloseable {
         } catch (RejectedExecutionException e) {
             exchange.error(ErrorCode.OVERLOADED, "too many requests are waiting to be forwarded", null);
         }
+    }
+
+    /** Makes or keeps a connection to a member, if a new one would take a handshake. Nothing comes of a failure. */
+    void greet(String memberHttp) {
+        String url = calls.toRecorded(memberHttp);
+        if (url.startsWith("https:")) {
+            requestTo(url)
+                    .path("/version")
+                    .timeout(CONNECTION_KEPT.toMillis(), TimeUnit.MILLISECONDS)
+                    .send(result -> {});
+        }
+    }
+
+    private Request requestTo(String url) {
+        URI member = URI.create(url);
+        int port = member.getPort() > 0 ? member.getPort() : member.getScheme().equals("https") ? 443 : 80;
+        return client.newRequest(member.getHost(), port).scheme(member.getScheme());
     }
 
     /** Encoded again: only the key matters, and an unusual encoding must not break the client's URI rules. */

@@ -1,6 +1,7 @@
 package io.raftkv.http;
 
 import io.raftkv.api.ClusterApi.LeaderResponse;
+import io.raftkv.api.ClusterApi.NodesResponse.NodeView;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.http.LeaderClient.ForwardingMark;
 import io.raftkv.node.member.ClusterService;
@@ -12,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,14 +28,17 @@ final class LeaderForwarder {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderForwarder.class);
     private static final Duration ELECTION_WAIT_MAX = Duration.ofSeconds(3);
+    private static final Duration BETWEEN_GREETINGS = LeaderClient.CONNECTION_KEPT.dividedBy(2);
 
     private final ClusterService cluster;
     private final LeaderClient client;
     private final Executor pool;
+    private final Executor timer;
     private final long waitNanosMax;
     private final Queue<Exchange> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waitingCount = new AtomicInteger();
     private final DelayedPoll nextPoll;
+    private final AtomicLong nextGreetingNanos = new AtomicLong(System.nanoTime());
 
     LeaderForwarder(
             ClusterService cluster,
@@ -44,6 +49,7 @@ final class LeaderForwarder {
         this.cluster = cluster;
         this.client = client;
         this.pool = pool;
+        this.timer = timer;
         this.nextPoll = new DelayedPoll(timer, this::poll);
         this.waitNanosMax = Math.min(ELECTION_WAIT_MAX.toNanos(), requestTimeout.toNanos() / 2);
     }
@@ -67,6 +73,24 @@ final class LeaderForwarder {
 
     private void send(Exchange exchange, String leaderHttp) {
         client.send(exchange, leaderHttp, () -> await(exchange));
+        long due = nextGreetingNanos.get();
+        long now = System.nanoTime();
+        if (now - due >= 0 && nextGreetingNanos.compareAndSet(due, now + BETWEEN_GREETINGS.toNanos())) {
+            timer.execute(() -> greetSuccessors(exchange.context().nodeId()));
+        }
+    }
+
+    /**
+     * One of the other followers may be the next leader, and the first handshake with it would take half as long as the
+     * election. So a node that forwards keeps a connection to each of them.
+     */
+    private void greetSuccessors(String nodeId) {
+        cluster.nodes().nodes().stream()
+                .filter(member ->
+                        member.role().equals("follower") && !member.id().equals(nodeId))
+                .map(NodeView::http)
+                .filter(url -> url != null && !url.isEmpty())
+                .forEach(client::greet);
     }
 
     private void await(Exchange exchange) {

@@ -24,13 +24,12 @@ final class FakeCluster implements ClusterService {
     volatile Supplier<CompletableFuture<?>> before = () -> CompletableFuture.completedFuture(null);
     volatile Object lastRequest;
     volatile OptionalLong lastLease;
+    volatile List<NodesResponse.NodeView> members = List.of(new NodesResponse.NodeView(
+            "node1", "node1:7000", "Voter", "http://node1:8080", "leader", "up", 10L, 0L, "1.0.0"));
 
     @Override
     public NodesResponse nodes() {
-        return new NodesResponse(
-                List.of(new NodesResponse.NodeView(
-                        "node1", "node1:7000", "Voter", "http://node1:8080", "leader", "up", 10L, 0L, "1.0.0")),
-                1);
+        return new NodesResponse(members, members.size());
     }
 
     @Override

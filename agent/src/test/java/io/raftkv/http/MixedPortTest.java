@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ClusterApi.NodesResponse.NodeView;
 import io.raftkv.auth.Tokens;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.it.cluster.Await;
@@ -32,6 +33,7 @@ final class MixedPortTest {
     private static final String PIPELINED = "PUT /keys/a HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n\r\nv"
             + "GET /version HTTP/1.1\r\nHost: x\r\n\r\nGET /absent HTTP/1.1\r\nHost: x\r\n\r\n";
     private static final String ADMIN = "Authorization: Bearer " + Tokens.of("admin");
+    private static final String GREETED = "kvstore_http_requests_total.*\"/version\".*2xx.* 1(\\.0)?";
     private static final String HELLO = "{\"node_id\":\"node2\"}";
 
     @TempDir
@@ -191,6 +193,34 @@ final class MixedPortTest {
                     .filteredOn(entry -> entry.path("principal").asText().equals("anonymous"))
                     .extracting(entry -> entry.path("request_id").asText())
                     .containsExactly("USED");
+        }
+    }
+
+    @Test
+    void shouldHaveShakenHandsWithThePossibleNextLeaderOnceItForwards() throws IOException {
+        changingOver(server, PlainConnections.ACCEPTED).start();
+        try (TestServer next = changingOver(new TestServer(), PlainConnections.ACCEPTED)
+                        .start();
+                TestServer follower = changingOver(new TestServer(), PlainConnections.ACCEPTED)
+                        .start();
+                RawClient client = follower.client()) {
+            follower.cluster.members = List.of(
+                    new NodeView("node3", "node3:7000", "Voter", next.url(), "follower", "up", null, null, "1.1.0"));
+            follower.cluster.before =
+                    () -> CompletableFuture.failedFuture(new NotLeaderException(Optional.of(server.url())));
+
+            client.post("/cluster/transfer", "{}", ADMIN);
+
+            Await.that(
+                    "the other follower is greeted",
+                    Duration.ofSeconds(30),
+                    () -> metrics(next).lines().anyMatch(line -> line.matches(GREETED)));
+        }
+    }
+
+    private static String metrics(TestServer server) throws IOException {
+        try (RawClient client = encrypted(server)) {
+            return client.get("/metrics", ADMIN).text();
         }
     }
 
