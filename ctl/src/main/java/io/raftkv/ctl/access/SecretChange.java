@@ -210,7 +210,7 @@ public final class SecretChange implements OperationKind {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         "no host has the new secret any more: somebody has changed raftkv.env",
-                        "raftkvctl op abort, then raftkvctl access rotate");
+                        "raftkvctl op abort ID, then raftkvctl access rotate");
             }
             return ClusterSecret.random(parameters.number());
         }

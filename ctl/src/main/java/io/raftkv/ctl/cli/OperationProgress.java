@@ -38,7 +38,7 @@ public final class OperationProgress implements OperationListener, AutoCloseable
     @Override
     public synchronized void examined(int step, String name) {
         waitFor(name);
-        current.note("checking whether it is already done");
+        current.note("checking whether it is done, or can begin");
     }
 
     @Override
