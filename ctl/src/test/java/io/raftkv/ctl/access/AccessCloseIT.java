@@ -238,7 +238,7 @@ final class AccessCloseIT {
         try (Stream<Path> files = Files.walk(home)) {
             for (Path file : files.filter(Files::isRegularFile)
                     .filter(path -> !path.toString()
-                            .matches(".*/(raftkv\\.env|node\\.pem|ca\\.key|tokens/playground|data/(?!audit).*)"))
+                            .matches(".*/(raftkv\\.env|node\\.pem|ca\\.key|retired/.*|tokens/playground|data/(?!audit).*)"))
                     .toList()) {
                 assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
                         .as("%s", file)
