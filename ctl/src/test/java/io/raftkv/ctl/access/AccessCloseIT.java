@@ -123,6 +123,7 @@ final class AccessCloseIT {
         assertThat(acknowledged).as("acknowledged and not there").isEmpty();
         assertThat(kills).isGreaterThan(5);
         shouldHaveLeftNoSecretBehind();
+        shouldOpenTheWayBackToAVersionWithoutTokens(plain.get(0));
     }
 
     @Test
@@ -179,6 +180,16 @@ final class AccessCloseIT {
         }
     }
 
+    private void shouldOpenTheWayBackToAVersionWithoutTokens(String url) throws IOException {
+        assertThat(Http.send("GET", url + "/version", null).text()).contains("\"access\"");
+
+        for (String name : program.succeed("token", "list", "-o", "name").outLines()) {
+            program.succeed("token", "revoke", name, "--yes");
+        }
+
+        assertThat(Http.send("GET", url + "/version", null).text()).doesNotContain("\"access\"");
+    }
+
     private void shouldChangeTheSecret() throws Exception {
         String old = signed("old");
 
@@ -227,7 +238,7 @@ final class AccessCloseIT {
         try (Stream<Path> files = Files.walk(home)) {
             for (Path file : files.filter(Files::isRegularFile)
                     .filter(path -> !path.toString()
-                            .matches(".*/(raftkv\\.env|node\\.pem|ca\\.key|tokens/playground|data/(?!audit).*)"))
+                            .matches(".*/(raftkv\\.env|node\\.pem|ca\\.key|retired/.*|tokens/playground|data/(?!audit).*)"))
                     .toList()) {
                 assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
                         .as("%s", file)
