@@ -1,6 +1,5 @@
 package io.raftkv.ctl.cli;
 
-import java.util.HashMap;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.context.Context.TlsFiles;
@@ -15,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;

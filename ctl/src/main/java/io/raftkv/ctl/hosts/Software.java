@@ -108,7 +108,9 @@ public interface Software {
 
         /** @param output what it says of itself, and a line for each problem */
         public static ProgramReport parse(String node, List<String> output) {
-            List<String> lines = output.stream().filter(OF_THE_JVM.asMatchPredicate().negate()).toList();
+            List<String> lines = output.stream()
+                    .filter(OF_THE_JVM.asMatchPredicate().negate())
+                    .toList();
             String first = lines.isEmpty() ? output.stream().findFirst().orElse("") : lines.get(0);
             List<String> problems = lines.stream().skip(1).toList();
             Matcher version = VERSION_LINE.matcher(first);

@@ -127,7 +127,10 @@ final class KvWatchCommand extends CtlCommand {
     private static Report report(Bookmark bookmark) {
         Report report = Report.of("KeysChanged", bookmark);
         if (bookmark.reset()) {
-            report.line(bookmark.revision(), "  reset   all keys as they are: ", bookmark.changes().size());
+            report.line(
+                    bookmark.revision(),
+                    "  reset   all keys as they are: ",
+                    bookmark.changes().size());
         }
         for (Change change : bookmark.changes()) {
             String key = change.keyEncoding() == null ? change.key() : "base64:" + change.key();

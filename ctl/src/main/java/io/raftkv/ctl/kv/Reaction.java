@@ -1,6 +1,5 @@
 package io.raftkv.ctl.kv;
 
-import java.util.Map;
 import io.raftkv.api.ExitCode;
 import io.raftkv.check.Daemon;
 import io.raftkv.ctl.cli.Invocation;
@@ -10,6 +9,7 @@ import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 

@@ -1,9 +1,9 @@
 package io.raftkv.ctl.upgrade;
 
-import io.raftkv.api.TokenApi;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.NodeApi.ProgramFormats;
 import io.raftkv.api.NodeApi.VersionResponse;
+import io.raftkv.api.TokenApi;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cluster.AtOnce;
 import io.raftkv.ctl.cluster.ClusterStatus;

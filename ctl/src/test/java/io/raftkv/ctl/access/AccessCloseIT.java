@@ -237,8 +237,10 @@ final class AccessCloseIT {
     private void shouldHaveLeftNoSecretBehind() throws IOException {
         try (Stream<Path> files = Files.walk(home)) {
             for (Path file : files.filter(Files::isRegularFile)
-                    .filter(path -> !path.toString()
-                            .matches(".*/(raftkv\\.env|node\\.pem|ca\\.key|retired/.*|tokens/playground|data/(?!audit).*)"))
+                    .filter(
+                            path -> !path.toString()
+                                    .matches(
+                                            ".*/(raftkv\\.env|node\\.pem|ca\\.key|retired/.*|tokens/playground|data/(?!audit).*)"))
                     .toList()) {
                 assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
                         .as("%s", file)

@@ -112,8 +112,8 @@ final class OperationProgressTest {
     void shouldMoveWhileAProofIsAsked() {
         tell(true, Output.Verbosity.NORMAL, progress -> {
             progress.examined(1, "stop node2");
-            Await.until(
-                    () -> said().contains("stop node2  ") && said().contains("checking whether it is done, or can begin"));
+            Await.until(() ->
+                    said().contains("stop node2  ") && said().contains("checking whether it is done, or can begin"));
             progress.found(1, "stop node2");
         });
 

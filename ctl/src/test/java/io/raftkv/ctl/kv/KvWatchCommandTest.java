@@ -40,7 +40,8 @@ final class KvWatchCommandTest {
     @Test
     void shouldGoOnAtAnotherNodeAndNeverShowHalfABatch() throws IOException {
         String batch = "{'changes':[" + PUT.formatted("b", "2", 12) + "]}\n";
-        node("200 {'revision':10}\n{'revision':11,'changes':[" + PUT.formatted("a", "1", 11) + "]}\n" + batch + "{'revi");
+        node("200 {'revision':10}\n{'revision':11,'changes':[" + PUT.formatted("a", "1", 11) + "]}\n" + batch
+                + "{'revi");
         node("404 {'code':'UNKNOWN_PATH','error':'version 1.1'}");
         node("200 " + batch + "{'revision':13,'changes':[{'op':'delete','key':'a/a','revision':13}]}\n");
 
@@ -143,7 +144,8 @@ final class KvWatchCommandTest {
         asked.add(exchange.getRequestURI().getQuery());
         try (exchange) {
             exchange.sendResponseHeaders(Integer.parseInt(answer.substring(0, 3)), 0);
-            exchange.getResponseBody().write(answer.substring(4).replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+            exchange.getResponseBody()
+                    .write(answer.substring(4).replace('\'', '"').getBytes(StandardCharsets.UTF_8));
         }
     }
 }

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class KvWatchIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     /** Notes its process, and then takes as long as the test wants. */
-    private static final String SLOW = "echo $$ $RAFTKVCTL_CONTEXT $RAFTKVCTL_REVISION >>runs; until rm go 2>/dev/null; do sleep 0.1; done; exit 3";
+    private static final String SLOW =
+            "echo $$ $RAFTKVCTL_CONTEXT $RAFTKVCTL_REVISION >>runs; until rm go 2>/dev/null; do sleep 0.1; done; exit 3";
 
     @TempDir
     private Path home;
@@ -52,7 +53,10 @@ final class KvWatchIT {
         put("app/b");
         String last = put("app/c");
 
-        Await.that("all is shown", SOON, () -> Files.readString(home.resolve("out")).contains("app/c"));
+        Await.that(
+                "all is shown",
+                SOON,
+                () -> Files.readString(home.resolve("out")).contains("app/c"));
         assertThat(home.resolve("out")).hasContent("app/a\napp/b\napp/c");
         assertThat(runs()).as("one run at a time").hasSize(1);
         Await.that("the command runs after the last change", SOON, () -> {
@@ -73,7 +77,10 @@ final class KvWatchIT {
         watchers.get(1).destroy();
 
         long command = Long.parseLong(runs().get(before).split(" ")[0]);
-        Await.that("the command ends with the watch", SOON, () -> ProcessHandle.of(command).isEmpty());
+        Await.that(
+                "the command ends with the watch",
+                SOON,
+                () -> ProcessHandle.of(command).isEmpty());
     }
 
     /** @return the revision */
