@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
             "It goes on at another node when one fails, and waits while none serves. Each change is shown once, in order."
                     + " Exit 6 if changes were missed that no node knows any more, unless there is --initial or a command.",
             "The command runs once at the start, and then after each change; changes that come while it runs are covered by"
-                    + " one more run. It reads the keys itself, for example with kv get."
+                    + " one more run, and a run that fails is repeated. It reads the keys itself, for example with kv get."
         })
 final class KvWatchCommand extends CtlCommand {
     private static final String DELIMITER = "--";

@@ -4,18 +4,27 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.check.Daemon;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.ctl.output.StopRequest.Interruption;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 
 /** The command of {@code kv watch}: one run at a time, on a thread of its own, so that a slow one does not hold up the watch. */
 final class Reaction implements AutoCloseable {
     static final String REVISION = "RAFTKVCTL_REVISION";
+
+    private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
+    private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
 
     private final Invocation invocation;
     private final List<String> program;
@@ -43,7 +52,7 @@ final class Reaction implements AutoCloseable {
             throw new CtlException(
                     ExitCode.USAGE, cannotStart(e), "no shell is involved; for one, use: -- sh -c 'COMMAND'", e);
         }
-        thread = Daemon.start("reaction", this::follow);
+        thread = Daemon.start("reaction", () -> follow(revision));
     }
 
     /** Only from the thread that has called {@link #begin}. */
@@ -52,19 +61,35 @@ final class Reaction implements AutoCloseable {
         due.add(revision);
     }
 
-    private void follow() {
+    /** A run that has failed is repeated: it may have met an outage, and the next change may be weeks away. */
+    private void follow(long first) {
         try {
-            awaitEnd();
+            long revision = first;
+            Optional<String> problem = awaitEnd();
+            Duration pause = FIRST_PAUSE;
             while (true) {
-                try {
-                    start(due.take());
-                    awaitEnd();
-                } catch (IOException e) { // it may be in the middle of an update
-                    warn(cannotStart(e));
+                if (problem.isEmpty()) {
+                    pause = FIRST_PAUSE;
+                    revision = due.take();
+                } else {
+                    warn(problem.get() + "; it runs again in " + HumanDuration.of(pause));
+                    revision = Objects.requireNonNullElse(due.poll(pause.toMillis(), TimeUnit.MILLISECONDS), revision);
+                    pause = Collections.min(List.of(pause.multipliedBy(2), LONGEST_PAUSE));
                 }
+                problem = run(revision);
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** @return what went wrong */
+    private Optional<String> run(long revision) throws InterruptedException {
+        try {
+            start(revision);
+            return awaitEnd();
+        } catch (IOException e) { // the program may be in the middle of an update
+            return Optional.of(cannotStart(e));
         }
     }
 
@@ -78,16 +103,14 @@ final class Reaction implements AutoCloseable {
         }
     }
 
-    private void awaitEnd() throws InterruptedException {
+    private Optional<String> awaitEnd() throws InterruptedException {
         int code = running.waitFor();
-        if (code != 0) {
-            warn(program.get(0) + " ended with exit code " + code);
-        }
+        return code == 0 ? Optional.empty() : Optional.of(program.get(0) + " ended with exit code " + code);
     }
 
-    private synchronized void warn(String problem) {
+    private synchronized void warn(String line) {
         if (!stopped) {
-            invocation.warn(problem + "; it runs again after the next change");
+            invocation.warn(line);
         }
     }
 

@@ -67,16 +67,14 @@ final class KvWatchIT {
             }
             return done;
         });
-        assertThat(program.said()).contains("sh ended with exit code 3");
 
-        Files.deleteIfExists(home.resolve("go"));
         int before = runs().size();
-        put("app/d");
         Files.writeString(home.resolve("go"), "");
-        Await.that("it runs again", SOON, () -> runs().size() > before && !Files.exists(home.resolve("go")));
+        Await.that("a run that has failed is repeated without a change", SOON, () -> runs().size() > before);
+        assertThat(program.said()).contains("sh ended with exit code 3; it runs again in");
         watchers.get(1).destroy();
 
-        long command = Long.parseLong(runs().get(before).split(" ")[0]);
+        long command = Long.parseLong(runs().get(runs().size() - 1).split(" ")[0]);
         Await.that(
                 "the command ends with the watch",
                 SOON,
