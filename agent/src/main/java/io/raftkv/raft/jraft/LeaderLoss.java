@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -38,6 +37,8 @@ final class LeaderLoss implements AutoCloseable {
     private static final long STEP_MILLIS_MAX = 100;
     private static final int STEPS_PER_ELECTION_TIMEOUT = 10;
     private static final int STEPS_PER_TURN = 3;
+    /** Half a step apart, as the questions are: the others may need one or two more to find out. */
+    private static final int TRIES_PER_TURN = 3;
     /** In election timeouts; the first connection to a member takes longer than a vote. */
     private static final int BETWEEN_GREETINGS = 30;
 
@@ -121,8 +122,8 @@ final class LeaderLoss implements AutoCloseable {
             LOG.info("the leader's process is gone leader={}", leader);
             distrust();
             ElectionTimer.reset(node); // it would not wait for this one's turn
-            long untilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(electionTimeoutMillis);
-            after(turn(leader) * stepMillis, () -> stand(leader, untilNanos));
+            Turns turns = turns(leader);
+            after(turns.millisUntil(0), () -> stand(leader, turns, 0));
         } else if (question < QUESTIONS) {
             after(stepMillis / 2, () -> ask(leader, question + 1));
         } else {
@@ -135,23 +136,37 @@ final class LeaderLoss implements AutoCloseable {
         EngineInternals.set(node, "lastLeaderTimestamp", Utils.monotonicMs() - electionTimeoutMillis);
     }
 
-    /** Candidates that stand at the same moment take each other's votes, so the members have an order. */
-    private long turn(PeerId leader) {
+    private Turns turns(PeerId leader) {
         List<PeerId> voters = node.getCurrentConf().getPeers().stream()
                 .filter(peer -> !peer.equals(leader))
                 .sorted((one, other) -> one.toString().compareTo(other.toString()))
                 .toList();
-        return STEPS_PER_TURN * voters.indexOf(self());
+        return new Turns(voters.indexOf(self()), Math.max(1, voters.size()), stepMillis, System.nanoTime());
     }
 
-    /** Again until there is a leader: others may not have found out yet. After that, the engine's own timer does it. */
-    private void stand(PeerId leader, long untilNanos) {
+    /**
+     * Candidates that stand at the same moment take each other's votes, and then wait for a whole election timeout. So the
+     * members take turns, and each tries only at the beginning of its own.
+     *
+     * @param place of this member, from 0
+     */
+    record Turns(int place, int members, long stepMillis, long beginNanos) {
+        /** When a try of this member is due, counted from the beginning. @param attempt from 0 */
+        long dueMillis(int attempt) {
+            long turn = (long) (attempt / TRIES_PER_TURN) * members + place;
+            return turn * STEPS_PER_TURN * stepMillis + attempt % TRIES_PER_TURN * stepMillis / 2;
+        }
+
+        long millisUntil(int attempt) {
+            return dueMillis(attempt) - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos);
+        }
+    }
+
+    /** Again until there is a leader, for one election timeout. After that, the engine's own timer does it. */
+    private void stand(PeerId leader, Turns turns, int attempt) {
         PeerId known = node.getLeaderId();
         boolean elected = known != null && !known.isEmpty() && !known.equals(leader);
-        if (elected
-                || System.nanoTime() - untilNanos > 0
-                || node.getNodeState() != State.STATE_FOLLOWER
-                || !refuses(leader)) {
+        if (elected || node.getNodeState() != State.STATE_FOLLOWER || !refuses(leader)) {
             looking.set(false);
             return;
         }
@@ -160,9 +175,11 @@ final class LeaderLoss implements AutoCloseable {
             distrust();
             ElectionTimer.fireNow(node);
         }
-        after(
-                STEPS_PER_TURN * stepMillis + ThreadLocalRandom.current().nextLong(stepMillis),
-                () -> stand(leader, untilNanos));
+        if (turns.dueMillis(attempt + 1) < electionTimeoutMillis) {
+            after(turns.millisUntil(attempt + 1), () -> stand(leader, turns, attempt + 1));
+        } else {
+            looking.set(false);
+        }
     }
 
     private boolean refuses(PeerId leader) {
