@@ -45,6 +45,7 @@ final class ManualPages {
         variables.put("RAFTKVCTL_KEY_FILE", "File with the key of encrypted archives, like --key-file.");
         variables.put("RAFTKVCTL_SSH", "The ssh program that reaches the nodes' machines.");
         variables.put("RAFTKVCTL_SSH_CONFIG", "The configuration file for that ssh program.");
+        variables.put("RAFTKVCTL_REVISION", "Set by kv watch for its command: a revision that its reads include.");
         variables.put("RAFTKVCTL_DEBUG", "If set, unexpected failures are printed with their stack trace.");
         variables.put("RAFTKV_AGENT", "The raftkv-agent program on this machine, where it is not on the PATH.");
         variables.put("NO_COLOR", "If set, there are no colours.");
