@@ -181,13 +181,13 @@ final class AccessCloseIT {
     }
 
     private void shouldOpenTheWayBackToAVersionWithoutTokens(String url) throws IOException {
-        assertThat(Http.send("GET", url + "/version", null).text()).contains("\"access\"");
+        assertThat(Http.send("GET", url + "/version", null).text()).contains("\"access\":2");
 
         for (String name : program.succeed("token", "list", "-o", "name").outLines()) {
             program.succeed("token", "revoke", name, "--yes");
         }
 
-        assertThat(Http.send("GET", url + "/version", null).text()).doesNotContain("\"access\"");
+        assertThat(Http.send("GET", url + "/version", null).text()).doesNotContain("\"access\":2");
     }
 
     private void shouldChangeTheSecret() throws Exception {
