@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /** The command of {@code kv watch}: one run at a time, on a thread of its own, so that a slow one does not hold up the watch. */
 final class Reaction implements AutoCloseable {
@@ -25,6 +26,9 @@ final class Reaction implements AutoCloseable {
 
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
     private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+    /** The system's words, as Java 17 and later versions wrap them. */
+    private static final Pattern SYSTEM_ERROR =
+            Pattern.compile("(?s)^(?:error=\\d+, |Exec failed, error: \\d+ \\()([^)]*).*");
 
     private final Invocation invocation;
     private final List<String> program;
@@ -117,7 +121,7 @@ final class Reaction implements AutoCloseable {
     private String cannotStart(IOException problem) {
         Throwable cause = problem.getCause() == null ? problem : problem.getCause();
         return "cannot run " + program.get(0) + ": "
-                + String.valueOf(cause.getMessage()).replaceFirst("^error=\\d+, ", "");
+                + SYSTEM_ERROR.matcher(String.valueOf(cause.getMessage())).replaceFirst("$1");
     }
 
     /** A run does not outlive the watch. */
