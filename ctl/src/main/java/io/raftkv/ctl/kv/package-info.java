@@ -9,5 +9,8 @@
  * <p>{@link io.raftkv.ctl.kv.KvHistoryCommand} tells what happened to keys. {@link io.raftkv.ctl.kv.HistoryPlan} decides
  * which backups to read, and when the log of a node takes over; {@link io.raftkv.ctl.kv.HistoryReading} has the agent's
  * offline program replay one after the other.
+ *
+ * <p>{@link io.raftkv.ctl.kv.KvWatchCommand} shows changes as they happen. {@link io.raftkv.ctl.kv.KeyWatch} follows them from
+ * node to node, and {@link io.raftkv.ctl.kv.Reaction} runs the user's command after them.
  */
 package io.raftkv.ctl.kv;
