@@ -20,6 +20,8 @@ public enum ErrorCode {
     LEASE_HELD(409, Effect.NONE),
     /** The named lease is no longer valid: it expired, was released, or somebody took it over. */
     LEASE_LOST(409, Effect.NONE),
+    /** The session has ended, never existed, or belongs to somebody else. */
+    SESSION_LOST(409, Effect.NONE),
     /** The log of this node does not continue the named backup. Make a full backup instead. */
     NO_CONTINUATION(409, Effect.NONE),
     /** The changes after the revision that a watch names are not known here. Read the keys again. */
@@ -31,6 +33,8 @@ public enum ErrorCode {
     UNSUPPORTED_BODY(415, Effect.NONE),
     RATE_LIMITED(429, Effect.NONE),
     INTERNAL(500, Effect.UNKNOWN),
+    /** A member runs a version that cannot read what this request would write. Finish the upgrade. */
+    NOT_SUPPORTED(501, Effect.NONE),
     /** A queue is full. Sent with Retry-After. */
     OVERLOADED(503, Effect.NONE),
     /** The node is starting or catching up. */

@@ -52,9 +52,15 @@ public enum ExitCode {
             case BAD_REQUEST, TOO_LARGE, UNSUPPORTED_BODY -> USAGE;
             case UNAUTHENTICATED, FORBIDDEN -> ACCESS_DENIED;
             case KEY_NOT_FOUND, NODE_NOT_FOUND, TOKEN_NOT_FOUND -> NOT_FOUND;
-            case CONFLICT, QUORUM_AT_RISK, NO_CONTINUATION, COMPACTED, CONDITION_FAILED, SUPERSEDED, NO_SPACE ->
-                REFUSED;
-            case LEASE_HELD, LEASE_LOST -> LOCKED;
+            case CONFLICT,
+                    QUORUM_AT_RISK,
+                    NO_CONTINUATION,
+                    COMPACTED,
+                    CONDITION_FAILED,
+                    SUPERSEDED,
+                    NO_SPACE,
+                    NOT_SUPPORTED -> REFUSED;
+            case LEASE_HELD, LEASE_LOST, SESSION_LOST -> LOCKED;
             case NO_LEADER -> NO_LEADER;
             case OUTCOME_UNKNOWN, TIMEOUT -> TIMEOUT;
             case UNKNOWN_PATH, METHOD_NOT_ALLOWED, RATE_LIMITED, INTERNAL, OVERLOADED, NOT_READY, DRAINING -> FAILURE;

@@ -16,18 +16,30 @@ public final class KeysApi {
      */
     public record KeysResponse(List<JsonNode> keys, int count, boolean hasMore, String nextCursor) {}
 
-    /** {@code POST /batch}: all operations in order, atomically, if every condition holds. */
-    public record BatchRequest(List<Operation> operations, List<Condition> conditions) {
+    /**
+     * {@code POST /batch}: all operations in order, atomically, if every condition holds.
+     *
+     * @param showCurrent whether a refusal shows the key whose condition failed
+     */
+    public record BatchRequest(List<Operation> operations, List<Condition> conditions, Boolean showCurrent) {
 
         /**
          * @param op {@code put} or {@code delete}
          * @param encoding of {@code value}: {@code utf8} (default) or {@code base64}
          * @param keyEncoding of {@code key}: {@code utf8} (default) or {@code base64}
+         * @param ttl of a put, such as {@code 30s}
+         * @param session to which a put binds its key
          */
-        public record Operation(String op, String key, String keyEncoding, String value, String encoding) {}
+        public record Operation(
+                String op, String key, String keyEncoding, String value, String encoding, String ttl, String session) {}
 
-        /** @param revision that the key must have; 0 = absent */
-        public record Condition(String key, String keyEncoding, Long revision) {}
+        /**
+         * Has one of {@code revision}, {@code exists} and {@code value}.
+         *
+         * @param revision that the key must have; 0 = absent
+         */
+        public record Condition(
+                String key, String keyEncoding, Long revision, Boolean exists, String value, String encoding) {}
     }
 
     /** @param revision after the batch */

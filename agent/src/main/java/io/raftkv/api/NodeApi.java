@@ -110,10 +110,10 @@ public final class NodeApi {
             long epoch,
             Map<String, Integer> formats,
             Map<String, Integer> oldest) {
-        /** The same, of a node that also writes this format. */
-        public VersionResponse writing(String format, int formatVersion) {
+        /** The same, of a node that writes these versions too, or instead. */
+        public VersionResponse writing(Map<String, Integer> later) {
             Map<String, Integer> more = new TreeMap<>(formats);
-            more.put(format, formatVersion);
+            more.putAll(later);
             return new VersionResponse(version, revision, engine, java, nodeId, clusterId, epoch, more, oldest);
         }
     }
@@ -123,9 +123,24 @@ public final class NodeApi {
      *
      * @param formats as in {@link VersionResponse}: what it writes
      * @param oldest the lowest version of each that it still reads
+     * @param onRequest later versions that it reads, and writes only once a client has used what needs them
      */
     public record ProgramFormats(
-            String version, String revision, Map<String, Integer> formats, Map<String, Integer> oldest) {}
+            String version,
+            String revision,
+            Map<String, Integer> formats,
+            Map<String, Integer> oldest,
+            Map<String, Integer> onRequest) {
+        /** Version 1.1 has nothing on request. */
+        public ProgramFormats {
+            onRequest = onRequest == null ? Map.of() : onRequest;
+        }
+
+        public boolean reads(String format, int written) {
+            Integer newest = onRequest.getOrDefault(format, formats.get(format));
+            return newest != null && written <= newest && written >= oldest.getOrDefault(format, Integer.MAX_VALUE);
+        }
+    }
 
     /**
      * {@code GET /admin/config}: the settings that this node is using.

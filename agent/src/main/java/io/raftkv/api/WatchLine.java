@@ -20,6 +20,7 @@ public record WatchLine(Long revision, Boolean reset, List<Change> changes, Stri
      * @param encoding {@code base64} for a value that is not UTF-8
      * @param omitted the value is too large for a watch, and has to be read
      * @param previous the revision that was replaced; absent if the key is new, and in the content after a reset
+     * @param cause {@code expired} or {@code session} for a key that no client deleted
      */
     public record Change(
             String op,
@@ -29,5 +30,6 @@ public record WatchLine(Long revision, Boolean reset, List<Change> changes, Stri
             String encoding,
             Boolean omitted,
             long revision,
-            Long previous) {}
+            Long previous,
+            String cause) {}
 }

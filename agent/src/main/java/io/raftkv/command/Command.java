@@ -9,11 +9,22 @@ public sealed interface Command {
     /** Calls the case of {@code cases} that fits: a new command compiles only when every reader handles it. */
     <R> R accept(Cases<R> cases);
 
+    /** Whether it is about keys that end or about sessions, which version 1 of the format cannot say. */
+    default boolean isTimed() {
+        return true;
+    }
+
     /** One branch per command. */
     interface Cases<R> {
         R write(Write write);
 
         R openEpoch(OpenEpoch openEpoch);
+
+        R openSession(OpenSession openSession);
+
+        R endSession(EndSession endSession);
+
+        R expire(Expire expire);
     }
 
     /**
@@ -25,6 +36,12 @@ public sealed interface Command {
             conditions = List.copyOf(conditions);
             mutations = List.copyOf(mutations);
             Check.argument(!mutations.isEmpty() || !conditions.isEmpty(), "a write needs a mutation or a condition");
+            Check.argument(space == Space.DATA || !Mutation.areTimed(mutations), "only keys of clients have lifetimes");
+        }
+
+        @Override
+        public boolean isTimed() {
+            return Mutation.areTimed(mutations);
         }
 
         @Override
@@ -53,6 +70,11 @@ public sealed interface Command {
         }
 
         @Override
+        public boolean isTimed() {
+            return false;
+        }
+
+        @Override
         public <R> R accept(Cases<R> cases) {
             return cases.openEpoch(this);
         }
@@ -65,6 +87,57 @@ public sealed interface Command {
         public long revisionAfter(long before) {
             long ofItsSecond = epoch <= EPOCH_IN_SECONDS_MAX ? epoch << REVISIONS_PER_SECOND_BITS : 0;
             return Math.max(Math.addExact(before, RAISED_BY_MIN), ofItsSecond);
+        }
+    }
+
+    /**
+     * Opens a session. Its id is the revision at which this happens.
+     *
+     * @param by who opens it; empty for somebody without credentials
+     */
+    record OpenSession(long ttlMillis, Bytes name, Bytes by) implements Command {
+        public OpenSession {
+            Check.argument(ttlMillis > 0, "not a time to live: %s ms", ttlMillis);
+        }
+
+        @Override
+        public <R> R accept(Cases<R> cases) {
+            return cases.openSession(this);
+        }
+    }
+
+    /**
+     * Ends a session and deletes its keys. Of more than {@link #KEYS_MAX} keys the rest is left to a repetition.
+     *
+     * @param expiredInTerm 0 if its client closes it. Else the term of the leader that found its time over: in any other
+     *     the command does nothing, because a leader in between may have confirmed a renewal
+     */
+    record EndSession(long id, long expiredInTerm) implements Command {
+        public static final int KEYS_MAX = 1000;
+
+        public EndSession {
+            Check.argument(id > 0, "not the id of a session: %s", id);
+            Check.argument(expiredInTerm >= 0, "term is negative: %s", expiredInTerm);
+        }
+
+        @Override
+        public <R> R accept(Cases<R> cases) {
+            return cases.endSession(this);
+        }
+    }
+
+    /** Deletes each of these keys if it still has that revision, and the service clock has reached its deadline. */
+    record Expire(List<Condition.RevisionIs> keys) implements Command {
+        /** Only brings the service clock into the log. */
+        public static final Expire TICK = new Expire(List.of());
+
+        public Expire {
+            keys = List.copyOf(keys);
+        }
+
+        @Override
+        public <R> R accept(Cases<R> cases) {
+            return cases.expire(this);
         }
     }
 
@@ -87,10 +160,28 @@ public sealed interface Command {
     public sealed interface Mutation {
         Bytes key();
 
-        /** Sets a key, whether or not it exists. */
-        record Put(Bytes key, Bytes value) implements Mutation {
+        /** Whether one of these puts a key with a lifetime. */
+        static boolean areTimed(List<Mutation> mutations) {
+            for (Mutation mutation : mutations) {
+                if (mutation instanceof Put put && put.lifetime() != null) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        /**
+         * Sets a key, whether or not it exists.
+         *
+         * @param lifetime {@code null} for a key that stays, whatever its earlier value was meant to do
+         */
+        record Put(Bytes key, Bytes value, Lifetime lifetime) implements Mutation {
             public Put {
                 Check.argument(!key.isEmpty(), "a key must not be empty");
+            }
+
+            public Put(Bytes key, Bytes value) {
+                this(key, value, null);
             }
         }
 

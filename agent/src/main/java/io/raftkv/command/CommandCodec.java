@@ -8,35 +8,46 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The bytes of a {@link CommandGroup} in the log: {@code agent/docs/formats/command.md}, version 1.
+ * The bytes of a {@link CommandGroup} in the log: {@code agent/docs/formats/command.md}.
  *
  * <p>One group has exactly one encoding and {@link #decode} accepts no other: replicas must never disagree about what
  * an entry says.
  */
 public final class CommandCodec {
-    /** The version that {@link #encode} writes. */
-    public static final int VERSION = 1;
+    /** Of a group without a timed command. */
+    public static final int VERSION_FIRST = 1;
+    /** Has the service clock, and timed commands. */
+    public static final int VERSION = 2;
 
     static final int HEADER_BYTES = 1 + Long.BYTES + Integer.BYTES;
     static final int KIND_WRITE = 1;
     static final int KIND_OPEN_EPOCH = 2;
+    static final int KIND_OPEN_SESSION = 3;
+    static final int KIND_END_SESSION = 4;
+    static final int KIND_EXPIRE = 5;
     static final int CONDITION_REVISION_IS = 1;
     static final int CONDITION_EXISTS = 2;
     static final int MUTATION_PUT = 1;
     static final int MUTATION_DELETE = 2;
+    static final int MUTATION_PUT_WITH_TTL = 3;
+    static final int MUTATION_PUT_IN_SESSION = 4;
 
     private static final int STAMP_OFFSET_BYTES = 1;
 
     private CommandCodec() {}
 
     public static byte[] encode(CommandGroup group) {
-        int sizeBytes = HEADER_BYTES;
+        ClockReading clock = group.clock();
+        int sizeBytes = HEADER_BYTES + (clock == null ? 0 : 2 * Long.BYTES);
         for (Command command : group.commands()) {
             sizeBytes = Math.addExact(sizeBytes, sizeBytes(command));
         }
         ByteBuffer target = ByteBuffer.allocate(sizeBytes);
-        target.put((byte) VERSION);
+        target.put((byte) (clock == null ? VERSION_FIRST : VERSION));
         target.putLong(group.stampMillis());
+        if (clock != null) {
+            target.putLong(clock.term()).putLong(clock.millis());
+        }
         target.putInt(group.commands().size());
         CommandEncoder writer = new CommandEncoder(target);
         for (Command command : group.commands()) {
@@ -70,9 +81,9 @@ public final class CommandCodec {
             throw new CommandFormatException(
                     "command group has " + encoded.length + " bytes, but its header alone needs " + HEADER_BYTES);
         }
-        if (encoded[0] != VERSION) {
-            throw new CommandFormatException(
-                    "command group has version " + (encoded[0] & 0xff) + ", but this program reads version " + VERSION);
+        if (encoded[0] < VERSION_FIRST || encoded[0] > VERSION) {
+            throw new CommandFormatException("command group has version " + (encoded[0] & 0xff)
+                    + ", but this program reads versions " + VERSION_FIRST + " to " + VERSION);
         }
     }
 
@@ -81,7 +92,7 @@ public final class CommandCodec {
      */
     static final class CommandReader {
         // The smallest encodings there are: a length larger than what fits is a lie.
-        private static final int COMMAND_BYTES_MIN = 1 + Long.BYTES;
+        private static final int COMMAND_BYTES_MIN = 1 + Integer.BYTES;
         private static final int KEYED_BYTES_MIN = 1 + Integer.BYTES;
 
         private final ByteBuffer source;
@@ -95,6 +106,8 @@ public final class CommandCodec {
         CommandGroup group() {
             try {
                 long stampMillis = source.getLong();
+                ClockReading clock =
+                        source.get(0) == VERSION_FIRST ? null : new ClockReading(source.getLong(), source.getLong());
                 int count = count(COMMAND_BYTES_MIN);
                 List<Command> commands = new ArrayList<>(count);
                 for (int i = 0; i < count; i++) {
@@ -103,7 +116,7 @@ public final class CommandCodec {
                 if (source.hasRemaining()) {
                     throw new CommandFormatException(source.remaining() + " bytes after the last command");
                 }
-                return new CommandGroup(stampMillis, commands);
+                return new CommandGroup(stampMillis, clock, commands);
             } catch (BufferUnderflowException e) {
                 throw new CommandFormatException("command group ends at byte " + source.limit() + " inside a field", e);
             } catch (IllegalArgumentException e) {
@@ -116,8 +129,20 @@ public final class CommandCodec {
             return switch (kind) {
                 case CommandCodec.KIND_WRITE -> write();
                 case CommandCodec.KIND_OPEN_EPOCH -> new Command.OpenEpoch(source.getLong());
+                case CommandCodec.KIND_OPEN_SESSION -> new Command.OpenSession(source.getLong(), bytes(), bytes());
+                case CommandCodec.KIND_END_SESSION -> new Command.EndSession(source.getLong(), source.getLong());
+                case CommandCodec.KIND_EXPIRE -> expire();
                 default -> throw unknown("command", kind);
             };
+        }
+
+        private Command expire() {
+            int count = count(Integer.BYTES + Long.BYTES);
+            List<Condition.RevisionIs> keys = new ArrayList<>(count);
+            for (int i = 0; i < count; i++) {
+                keys.add(new Condition.RevisionIs(bytes(), source.getLong()));
+            }
+            return new Command.Expire(keys);
         }
 
         private Command write() {
@@ -149,6 +174,10 @@ public final class CommandCodec {
             return switch (kind) {
                 case CommandCodec.MUTATION_PUT -> new Mutation.Put(bytes(), bytes());
                 case CommandCodec.MUTATION_DELETE -> new Mutation.Delete(bytes());
+                case CommandCodec.MUTATION_PUT_WITH_TTL ->
+                    new Mutation.Put(bytes(), bytes(), new Lifetime.Ttl(source.getLong()));
+                case CommandCodec.MUTATION_PUT_IN_SESSION ->
+                    new Mutation.Put(bytes(), bytes(), new Lifetime.Session(source.getLong()));
                 default -> throw unknown("mutation", kind);
             };
         }
@@ -199,9 +228,7 @@ public final class CommandCodec {
             target.putInt(write.mutations().size());
             for (Mutation mutation : write.mutations()) {
                 if (mutation instanceof Mutation.Put put) {
-                    target.put((byte) CommandCodec.MUTATION_PUT);
-                    put(put.key());
-                    put(put.value());
+                    put(put);
                 } else {
                     target.put((byte) CommandCodec.MUTATION_DELETE);
                     put(mutation.key());
@@ -215,6 +242,47 @@ public final class CommandCodec {
             target.put((byte) CommandCodec.KIND_OPEN_EPOCH);
             target.putLong(openEpoch.epoch());
             return null;
+        }
+
+        @Override
+        public Void openSession(Command.OpenSession open) {
+            target.put((byte) CommandCodec.KIND_OPEN_SESSION).putLong(open.ttlMillis());
+            put(open.name());
+            put(open.by());
+            return null;
+        }
+
+        @Override
+        public Void endSession(Command.EndSession end) {
+            target.put((byte) CommandCodec.KIND_END_SESSION).putLong(end.id()).putLong(end.expiredInTerm());
+            return null;
+        }
+
+        @Override
+        public Void expire(Command.Expire expire) {
+            target.put((byte) CommandCodec.KIND_EXPIRE).putInt(expire.keys().size());
+            for (Condition.RevisionIs key : expire.keys()) {
+                put(key.key());
+                target.putLong(key.revision());
+            }
+            return null;
+        }
+
+        private void put(Mutation.Put put) {
+            if (put.lifetime() instanceof Lifetime.Ttl ttl) {
+                put(CommandCodec.MUTATION_PUT_WITH_TTL, put).putLong(ttl.millis());
+            } else if (put.lifetime() instanceof Lifetime.Session session) {
+                put(CommandCodec.MUTATION_PUT_IN_SESSION, put).putLong(session.id());
+            } else {
+                put(CommandCodec.MUTATION_PUT, put);
+            }
+        }
+
+        private ByteBuffer put(int kind, Mutation.Put put) {
+            target.put((byte) kind);
+            put(put.key());
+            put(put.value());
+            return target;
         }
 
         private void put(Bytes bytes) {
@@ -238,7 +306,9 @@ public final class CommandCodec {
             }
             for (Mutation mutation : write.mutations()) {
                 size = Math.addExact(size, 1 + sized(mutation.key()));
-                size = mutation instanceof Mutation.Put put ? Math.addExact(size, sized(put.value())) : size;
+                if (mutation instanceof Mutation.Put put) {
+                    size = Math.addExact(size, sized(put.value()) + (put.lifetime() == null ? 0 : Long.BYTES));
+                }
             }
             return size;
         }
@@ -246,6 +316,25 @@ public final class CommandCodec {
         @Override
         public Integer openEpoch(Command.OpenEpoch openEpoch) {
             return 1 + Long.BYTES;
+        }
+
+        @Override
+        public Integer openSession(Command.OpenSession open) {
+            return 1 + Long.BYTES + sized(open.name()) + sized(open.by());
+        }
+
+        @Override
+        public Integer endSession(Command.EndSession end) {
+            return 1 + 2 * Long.BYTES;
+        }
+
+        @Override
+        public Integer expire(Command.Expire expire) {
+            int size = 1 + COUNT_BYTES;
+            for (Condition.RevisionIs key : expire.keys()) {
+                size = Math.addExact(size, sized(key.key()) + Long.BYTES);
+            }
+            return size;
         }
 
         private static int sized(Bytes bytes) {

@@ -33,4 +33,15 @@ public sealed interface CommandResult {
 
     /** The epoch is open. */
     record EpochOpened(long epoch, long revision) implements CommandResult {}
+
+    record SessionOpened(long id) implements CommandResult {}
+
+    /** @param whole false if it still has keys, and has to be ended again */
+    record SessionEnded(boolean whole) implements CommandResult {}
+
+    /** The session has ended or never existed; nothing changed. */
+    record SessionGone(long id) implements CommandResult {}
+
+    /** @param keys how many were deleted */
+    record Expired(int keys) implements CommandResult {}
 }

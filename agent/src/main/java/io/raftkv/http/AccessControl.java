@@ -48,7 +48,9 @@ final class AccessControl {
             browsers.check(exchange.method(), exchange.request().getHeaders());
         }
         exchange.caller(caller);
-        if (authenticator.enabled() && !anonymousAdmin && route.effect() == Route.Effect.READS) {
+        if (authenticator.enabled()
+                && !anonymousAdmin
+                && (route.effect() == Route.Effect.READS || exchange.isParked())) {
             exchange.showsOnlyIf(new Standing(authorization, caller, changes));
         }
         boolean allowed = switch (route.audience()) {

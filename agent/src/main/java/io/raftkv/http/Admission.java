@@ -220,8 +220,8 @@ final class Admission {
                 expireIfOver(exchange, now);
             }
             for (Exchange exchange : parked) {
-                // Waiting has no limit here, but taking the answer has.
-                if (exchange.isAnswered()) {
+                // Waiting has no limit here, but sending the body and taking the answer have.
+                if (exchange.isAnswered() || exchange.isReadingBody()) {
                     expireIfOver(exchange, now);
                 }
             }

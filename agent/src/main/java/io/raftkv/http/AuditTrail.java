@@ -75,7 +75,8 @@ final class AuditTrail {
 
     /** An answer is about to be sent. @param content its body */
     void answered(Exchange exchange, int status, byte[] content) {
-        if (!AuditedRoutes.include(exchange.route(), status)) {
+        if (!AuditedRoutes.include(exchange.route(), status)
+                && !exchange.trace().hasRaisedFormats()) {
             return;
         }
         if (status < 400) {
@@ -209,10 +210,10 @@ final class AuditTrail {
 
         private AuditTarget() {}
 
-        /** @return {@code null} when nothing is named, and for requests about keys */
+        /** @return {@code null} when nothing is named, and for requests about keys unless they raised the formats */
         static Map<String, String> of(Exchange exchange) {
             if (exchange.route().isData()) {
-                return null;
+                return exchange.trace().hasRaisedFormats() ? Map.of("first_use", "ttl or sessions") : null;
             }
             Optional<String> name = Optional.ofNullable(exchange.parameters()).flatMap(query -> query.text("name"));
             return name.map(text -> Map.of("name", shortened(text))).orElseGet(() -> of(exchange.body()));

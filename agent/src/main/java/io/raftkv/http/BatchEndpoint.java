@@ -5,10 +5,15 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.api.KeysApi.BatchRequest;
 import io.raftkv.api.KeysApi.BatchResponse;
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Command.Condition;
 import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandResult;
+import io.raftkv.command.Lifetime;
+import io.raftkv.http.BatchConditions.Unmet;
 import io.raftkv.http.KeyEndpoints.KeySize;
+import io.raftkv.node.KvService.Consistency;
+import io.raftkv.node.KvService.Item;
+import io.raftkv.node.write.RequestTrace;
+import io.raftkv.store.StoredValue;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** {@code POST /batch}: many changes in one log entry, all or none. */
 final class BatchEndpoint {
@@ -30,20 +36,65 @@ final class BatchEndpoint {
     void batch(Exchange exchange) {
         BatchRequest request = exchange.json(BatchRequest.class);
         List<Mutation> mutations = mutations(request);
-        List<Condition> conditions = conditions(request);
-        if (mutations.isEmpty() && conditions.isEmpty()) {
+        BatchConditions conditions = new BatchConditions(request.conditions(), keySizeBytesMax);
+        if (mutations.isEmpty() && conditions.withoutValues().isEmpty()) {
             throw new ApiException(ErrorCode.BAD_REQUEST, "the batch is empty: it needs operations or conditions");
         }
-        if (!exchange.handOver()) {
-            return;
-        }
-        exchange.answerWhen(kv.as(exchange.caller()).write(conditions, mutations, exchange.trace()), result -> {
-            if (result instanceof CommandResult.ConditionFailed failed) {
-                conditionFailed(exchange, request, failed);
-            } else {
-                exchange.answerJson(200, response(mutations, (CommandResult.Written) result));
+        kv.requireWritable(exchange.caller(), conditions.withoutValues(), mutations);
+        attempt(new Batch(exchange, conditions, mutations, Boolean.TRUE.equals(request.showCurrent())), 1);
+    }
+
+    private record Batch(
+            Exchange exchange, BatchConditions conditions, List<Mutation> mutations, boolean showCurrent) {}
+
+    private void attempt(Batch batch, int attempt) {
+        Exchange exchange = batch.exchange();
+        exchange.answerWhen(batch.conditions().checkable(key -> read(exchange, key)), checkable -> {
+            if (checkable.unmet().isPresent()) {
+                refuse(batch, checkable.unmet().get());
+            } else if (attempt > KeyEndpoints.ATTEMPTS_MAX) {
+                exchange.error(
+                        ErrorCode.OVERLOADED, "a key is changing too fast to compare its value; try again", null);
+            } else if (exchange.handOver()) {
+                exchange.answerWhen(
+                        kv.write(exchange.caller(), checkable.conditions(), batch.mutations(), exchange.trace()),
+                        result -> answer(batch, result, attempt));
             }
         });
+    }
+
+    private void answer(Batch batch, CommandResult result, int attempt) {
+        if (!(result instanceof CommandResult.ConditionFailed failed)) {
+            batch.exchange().answerJson(200, response(batch.mutations(), (CommandResult.Written) result));
+            return;
+        }
+        batch.exchange().takeBack();
+        if (batch.conditions().namesValue(failed.index())) {
+            attempt(batch, attempt + 1); // it was written since it was read, but perhaps with the same value
+        } else {
+            refuse(batch, new Unmet(failed.index(), failed.actualRevision()));
+        }
+    }
+
+    private void refuse(Batch batch, Unmet unmet) {
+        Exchange exchange = batch.exchange();
+        String message = batch.conditions().explain(unmet);
+        Bytes key = batch.conditions().key(unmet.index());
+        exchange.answerWhen(
+                batch.showCurrent()
+                        ? read(exchange, key)
+                        : CompletableFuture.completedFuture(Optional.<StoredValue>empty()),
+                found -> exchange.error(
+                        ErrorCode.CONDITION_FAILED,
+                        message,
+                        unmet.revision(),
+                        found.map(now -> ListEndpoint.item(new Item(key, now.revision(), now.value(), now.end()), kv))
+                                .orElse(null)));
+    }
+
+    /** With a trace of its own, because several run at once. */
+    private CompletableFuture<Optional<StoredValue>> read(Exchange exchange, Bytes key) {
+        return kv.get(exchange.caller(), key, Consistency.LINEARIZABLE, new RequestTrace());
     }
 
     private List<Mutation> mutations(BatchRequest request) {
@@ -56,12 +107,17 @@ final class BatchEndpoint {
             if (operation == null || operation.op() == null) {
                 throw bad(field + ".op is missing: put or delete");
             }
-            Bytes key = key(operation.key(), operation.keyEncoding(), field);
+            Bytes key = key(operation.key(), operation.keyEncoding(), field, keySizeBytesMax);
+            Lifetime lifetime = Lifetimes.of(
+                    Optional.ofNullable(operation.ttl()), Optional.ofNullable(operation.session()), field + ".%s");
             switch (operation.op()) {
-                case "put" -> mutations.add(new Mutation.Put(key, value(operation, field)));
+                case "put" -> mutations.add(new Mutation.Put(key, value(operation, field), lifetime));
                 case "delete" -> {
                     if (operation.value() != null) {
                         throw bad(field + ".value is not allowed: a delete has no value");
+                    }
+                    if (lifetime != null) {
+                        throw bad(field + " is a delete, and cannot have a ttl or a session");
                     }
                     mutations.add(new Mutation.Delete(key));
                 }
@@ -78,23 +134,7 @@ final class BatchEndpoint {
         return bytes(operation.value(), operation.encoding(), field + ".value");
     }
 
-    private List<Condition> conditions(BatchRequest request) {
-        List<Condition> conditions = new ArrayList<>();
-        if (request.conditions() == null) {
-            return conditions;
-        }
-        for (BatchRequest.Condition condition : request.conditions()) {
-            String field = "conditions[" + conditions.size() + "]";
-            if (condition == null || condition.revision() == null || condition.revision() < 0) {
-                throw bad(field + ".revision must be a revision, or 0 if the key must not exist");
-            }
-            conditions.add(new Condition.RevisionIs(
-                    key(condition.key(), condition.keyEncoding(), field), condition.revision()));
-        }
-        return conditions;
-    }
-
-    private Bytes key(String text, String encoding, String field) {
+    static Bytes key(String text, String encoding, String field, int keySizeBytesMax) {
         if (text == null || text.isEmpty()) {
             throw bad(field + ".key is missing");
         }
@@ -106,7 +146,7 @@ final class BatchEndpoint {
         return key;
     }
 
-    private static Bytes bytes(String text, String encoding, String field) {
+    static Bytes bytes(String text, String encoding, String field) {
         try {
             return TextEncoding.bytes(text, encoding);
         } catch (IllegalArgumentException e) {
@@ -116,15 +156,6 @@ final class BatchEndpoint {
 
     private static ApiException bad(String message) {
         return new ApiException(ErrorCode.BAD_REQUEST, message);
-    }
-
-    private static void conditionFailed(Exchange exchange, BatchRequest request, CommandResult.ConditionFailed failed) {
-        BatchRequest.Condition condition = request.conditions().get(failed.index());
-        exchange.error(
-                ErrorCode.CONDITION_FAILED,
-                "conditions[" + failed.index() + "] is not met: key '" + condition.key() + "' has revision "
-                        + failed.actualRevision() + ", not " + condition.revision(),
-                failed.actualRevision());
     }
 
     private static BatchResponse response(List<Mutation> mutations, CommandResult.Written written) {

@@ -20,7 +20,7 @@ final class BodyReader implements Runnable, Invocable {
     private static final int FIRST_BYTES_MAX = 64 * 1024;
 
     private final Request request;
-    private final long sizeBytesMax;
+    private final Limit limit;
     private final BodyBudget budget;
     private final Consumer<byte[]> whole;
     private final Consumer<Throwable> failed;
@@ -30,10 +30,12 @@ final class BodyReader implements Runnable, Invocable {
     private int length;
     private long taken;
 
-    BodyReader(
-            Request request, long sizeBytesMax, BodyBudget budget, Consumer<byte[]> whole, Consumer<Throwable> failed) {
+    /** @param reason completes "the most that" */
+    record Limit(long bytes, String reason) {}
+
+    BodyReader(Request request, Limit limit, BodyBudget budget, Consumer<byte[]> whole, Consumer<Throwable> failed) {
         this.request = request;
-        this.sizeBytesMax = sizeBytesMax;
+        this.limit = limit;
         this.budget = budget;
         this.whole = whole;
         this.failed = failed;
@@ -42,7 +44,7 @@ final class BodyReader implements Runnable, Invocable {
 
     /** Refuses a body at once if its announced size is too large. */
     void start() {
-        if (announced > sizeBytesMax) {
+        if (announced > limit.bytes()) {
             throw tooLarge();
         }
         run();
@@ -92,7 +94,7 @@ final class BodyReader implements Runnable, Invocable {
         if (arrived == 0) {
             return;
         }
-        if (length + (long) arrived > sizeBytesMax) {
+        if (length + (long) arrived > limit.bytes()) {
             throw tooLarge();
         }
         if (length + arrived > buffer.length) {
@@ -107,7 +109,7 @@ final class BodyReader implements Runnable, Invocable {
         if (announced > 0) {
             wanted = Math.min(wanted, announced);
         }
-        int capacity = (int) Math.max(needed, Math.min(wanted, sizeBytesMax));
+        int capacity = (int) Math.max(needed, Math.min(wanted, limit.bytes()));
         int more = capacity - buffer.length;
         if (!budget.take(more)) {
             throw new ApiException(ErrorCode.OVERLOADED, "too many request bodies are being received at once");
@@ -119,8 +121,7 @@ final class BodyReader implements Runnable, Invocable {
     private ApiException tooLarge() {
         return new ApiException(
                 ErrorCode.TOO_LARGE,
-                "the body is larger than " + sizeBytesMax
-                        + " bytes, the most that limits.max_request_size and limits.memory allow");
+                "the body is larger than " + limit.bytes() + " bytes, the most that " + limit.reason());
     }
 
     @Override

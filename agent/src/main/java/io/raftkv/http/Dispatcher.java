@@ -2,6 +2,7 @@ package io.raftkv.http;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.api.SessionApi;
 import io.raftkv.auth.AuthException;
 import io.raftkv.http.RawTargetConnection.RawTarget;
 import io.raftkv.http.Route.RouteTable;
@@ -22,7 +23,8 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
     private final AccessControl access;
     private final UnprotectedRequests unprotected;
     private final Admission admission;
-    private final long bodySizeBytesMax;
+    private final BodyReader.Limit ofBody;
+    private final BodyReader.Limit ofWaitingBody;
     private final RequestIds requestIds = new RequestIds();
 
     Dispatcher(
@@ -37,7 +39,10 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
         this.access = access;
         this.unprotected = unprotected;
         this.admission = admission;
-        this.bodySizeBytesMax = bodySizeBytesMax;
+        this.ofBody = new BodyReader.Limit(bodySizeBytesMax, "limits.max_request_size and limits.memory allow");
+        this.ofWaitingBody = bodySizeBytesMax < SessionApi.WAITING_VALUE_BYTES_MAX
+                ? ofBody
+                : new BodyReader.Limit(SessionApi.WAITING_VALUE_BYTES_MAX, "a request with 'wait' may have");
     }
 
     @Override
@@ -80,7 +85,7 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
             exchange.parameters(new QueryParameters(exchange.target().query(), route.parameters()));
         }
         if (route.body()) {
-            exchange.readBody(bodySizeBytesMax, () -> serve(exchange));
+            exchange.readBody(exchange.isParked() ? ofWaitingBody : ofBody, () -> serve(exchange));
         } else {
             serve(exchange);
         }

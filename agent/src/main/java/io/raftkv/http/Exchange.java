@@ -69,8 +69,18 @@ final class Exchange implements Callback {
     private volatile boolean bodyComplete;
     private volatile Drain drain;
     private volatile boolean parked;
+    private volatile Waiting waiting;
+    private volatile long attemptNanos = startNanos;
     /** What the connection had before a wait or a large answer; 0 if nothing was changed. */
     private long idleMillisBefore;
+
+    /** A write that waits until its condition holds, and may be tried several times. */
+    interface Waiting {
+        /** Its condition has failed. @return false if the client is to be told so */
+        boolean goesOn();
+
+        void finished();
+    }
 
     Exchange(ServerContext context, Request request, Response response, Callback callback, String requestId) {
         this.context = context;
@@ -163,6 +173,32 @@ final class Exchange implements Callback {
         return parked;
     }
 
+    void waitsAs(Waiting write) {
+        waiting = write;
+    }
+
+    boolean isWaiting() {
+        return waiting != null;
+    }
+
+    /** See {@link Waiting#goesOn}. */
+    boolean goesOnWaiting() {
+        return waiting != null && waiting.goesOn();
+    }
+
+    /** The time limits for finding the leader and for its answer count from now. */
+    void beginAttempt() {
+        attemptNanos = System.nanoTime();
+    }
+
+    long attemptNanos() {
+        return attemptNanos;
+    }
+
+    boolean isReadingBody() {
+        return bodyReader != null && !bodyComplete;
+    }
+
     /** Tells once that the client of a parked request has left, or has something else to say. */
     void onImpatience(Runnable listener) {
         // The rest of a body that nobody reads would look the same.
@@ -171,8 +207,9 @@ final class Exchange implements Callback {
         }
     }
 
+    /** Who has written something is told so, whatever has become of its credentials. */
     private boolean refuseIfRevoked() {
-        boolean revoked = !isStillAllowed();
+        boolean revoked = !isStillAllowed() && route.effect() == Route.Effect.READS;
         if (revoked) {
             error(ErrorCode.UNAUTHENTICATED, AuthException.NOT_VALID, null);
         }
@@ -223,10 +260,10 @@ final class Exchange implements Callback {
     }
 
     /** Reads the body, then calls {@code next}. */
-    void readBody(long sizeBytesMax, Runnable next) {
+    void readBody(BodyReader.Limit limit, Runnable next) {
         bodyReader = new BodyReader(
                 request,
-                sizeBytesMax,
+                limit,
                 context.bodyBudget(),
                 whole -> {
                     body = whole;
@@ -400,7 +437,7 @@ final class Exchange implements Callback {
             context.forwarder().forward(this, elsewhere);
         } else if (cause instanceof ApiException known) {
             error(known.code(), known.getMessage(), null);
-        } else if (!bodyComplete && bodyReader != null) {
+        } else if (isReadingBody()) {
             // Truncated, badly chunked or too slow: the connection cannot be used again, and nothing was stored.
             error(ErrorCode.BAD_REQUEST, "the body ended before it was complete", null);
         } else {
@@ -414,7 +451,12 @@ final class Exchange implements Callback {
 
     /** @param revision see {@link ApiError} */
     void error(ErrorCode code, String message, Long revision) {
-        byte[] content = ErrorBody.of(new ApiError(message, code.name(), requestId, revision));
+        error(code, message, revision, null);
+    }
+
+    /** @param current the key whose condition failed, as JSON; {@code null} for none */
+    void error(ErrorCode code, String message, Long revision, String current) {
+        byte[] content = ErrorBody.of(new ApiError(message, code.name(), requestId, revision), current);
         answer(code.httpStatus(), JSON, content, ErrorBody.hint(code, revision));
     }
 
@@ -436,7 +478,7 @@ final class Exchange implements Callback {
         }
         ErrorCode code = ErrorCode.TIMEOUT;
         String message = "no result within " + limit.toMillis() + " ms";
-        if (bodyReader != null && !bodyComplete) {
+        if (isReadingBody()) {
             code = ErrorCode.BAD_REQUEST;
             message = "the body was not complete within " + limit.toMillis() + " ms";
         } else if (now == Handover.Stage.HANDED_OVER && route.effect() == Route.Effect.WRITES) {
@@ -470,6 +512,9 @@ final class Exchange implements Callback {
         answer.giveBack();
         if (parked) {
             connection().socket().onInput(null);
+        }
+        if (waiting != null) {
+            waiting.finished();
         }
         if (idleMillisBefore > 0) {
             limitIdleness(idleMillisBefore);

@@ -5,6 +5,7 @@ import io.raftkv.config.ConfigLoader.LoadedConfig;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.node.KvService;
 import io.raftkv.node.NodeService;
+import io.raftkv.node.expiry.SessionService;
 import io.raftkv.node.member.ClusterService;
 import io.raftkv.node.member.LeaseService;
 import io.raftkv.node.member.TokenService;
@@ -33,6 +34,7 @@ public final class HttpServer implements AutoCloseable {
      */
     public record Services(
             KvService kv,
+            SessionService sessions,
             ClusterService cluster,
             LeaseService leases,
             TokenService tokens,

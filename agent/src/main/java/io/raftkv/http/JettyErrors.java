@@ -77,6 +77,11 @@ final class JettyErrors implements Request.Handler {
         private ErrorBody() {}
 
         static byte[] of(ApiError error) {
+            return of(error, null);
+        }
+
+        /** @param current JSON, {@code null} for no such field */
+        static byte[] of(ApiError error, String current) {
             StringBuilder text = new StringBuilder(192);
             JsonStringEncoder encoder = JsonStringEncoder.getInstance();
             text.append("{\"error\":\"");
@@ -88,6 +93,9 @@ final class JettyErrors implements Request.Handler {
             text.append('"');
             if (error.revision() != null) {
                 text.append(",\"revision\":").append(error.revision().longValue());
+            }
+            if (current != null) {
+                text.append(",\"current\":").append(current);
             }
             return text.append("}\n").toString().getBytes(StandardCharsets.UTF_8);
         }

@@ -2,12 +2,14 @@ package io.raftkv.http;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.api.SessionApi;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Command.Condition;
 import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandResult;
 import io.raftkv.http.Route.RouteTable;
 import io.raftkv.node.KvService.Consistency;
+import io.raftkv.store.KeyEnd;
 import io.raftkv.store.StoredValue;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,15 +24,17 @@ import org.eclipse.jetty.http.HttpHeader;
 /** {@code /keys/{key}}: one value, as raw bytes. */
 final class KeyEndpoints {
     /** How often a write is repeated if its key changed between reading the revision and writing. */
-    private static final int ATTEMPTS_MAX = 8;
+    static final int ATTEMPTS_MAX = 8;
 
     private final KvAccess kv;
     private final SelectorTurns turns;
+    private final WaitingPuts waitingPuts;
     private final int keySizeBytesMax;
 
     KeyEndpoints(KvAccess kv, SelectorTurns turns, int keySizeBytesMax) {
         this.kv = kv;
         this.turns = turns;
+        this.waitingPuts = new WaitingPuts(kv, turns);
         this.keySizeBytesMax = keySizeBytesMax;
     }
 
@@ -46,7 +50,7 @@ final class KeyEndpoints {
         Optional<Duration> patience = exchange.parameters().patience();
         Consumer<Optional<StoredValue>> answer = found -> answer(exchange, preconditions, type, found);
         if (patience.isEmpty()) {
-            exchange.answerWhen(kv.as(exchange.caller()).get(key, consistency, exchange.trace()), answer);
+            exchange.answerWhen(kv.get(exchange.caller(), key, consistency, exchange.trace()), answer);
         } else if (consistency == Consistency.STALE) {
             throw QueryParameters.bad(
                     "query parameter 'wait' does not go with consistency=stale: a node that is cut off"
@@ -56,18 +60,28 @@ final class KeyEndpoints {
         }
     }
 
-    private static void answer(
-            Exchange exchange, Preconditions preconditions, HttpField type, Optional<StoredValue> found) {
+    private void answer(Exchange exchange, Preconditions preconditions, HttpField type, Optional<StoredValue> found) {
         long revision = found.map(StoredValue::revision).orElse(0L);
         if (!preconditions.ifMatchHolds(revision)) {
             conditionFailed(exchange, revision);
         } else if (found.isEmpty()) {
             exchange.error(ErrorCode.KEY_NOT_FOUND, "no such key", null);
-        } else if (!preconditions.ifNoneMatchHolds(revision)) {
-            exchange.answer(304, null, Exchange.EMPTY, etag(revision));
         } else {
-            exchange.answer(200, type, found.get().value().unsafeArray(), etag(revision));
+            if (found.get().end() != null) {
+                exchange.responseHeader(header(found.get().end()));
+            }
+            if (preconditions.ifNoneMatchHolds(revision)) {
+                exchange.answer(200, type, found.get().value().unsafeArray(), etag(revision));
+            } else {
+                exchange.answer(304, null, Exchange.EMPTY, etag(revision));
+            }
         }
+    }
+
+    private HttpField header(KeyEnd end) {
+        return end.kind() == KeyEnd.Kind.SESSION
+                ? new HttpField(SessionApi.SESSION, Long.toString(end.number()))
+                : new HttpField(SessionApi.EXPIRES_IN, Long.toString((kv.millisUntil(end.number()) + 999) / 1000));
     }
 
     /** No type that a browser would run or show as a page can be asked for. */
@@ -86,11 +100,22 @@ final class KeyEndpoints {
         }
         requirePlainBody(exchange);
         Bytes key = key(exchange);
-        write(
-                exchange,
-                key,
-                new Mutation.Put(key, Bytes.wrap(exchange.body())),
-                written -> exchange.answer(201, null, Exchange.EMPTY, etag(written.revision())));
+        Mutation put = new Mutation.Put(key, Bytes.wrap(exchange.body()), Lifetimes.of(exchange.parameters()));
+        Runnable write = () -> write(
+                exchange, key, put, written -> exchange.answer(201, null, Exchange.EMPTY, etag(written.revision())));
+        Optional<Duration> patience = exchange.parameters().patience();
+        // One that waits already comes here again if this node was elected while it was on its way to the leader.
+        if (patience.isEmpty() || exchange.isWaiting()) {
+            write.run();
+            return;
+        }
+        List<Condition> absent = List.of(new Condition.RevisionIs(key, 0));
+        if (!Preconditions.of(exchange.request().getHeaders()).asConditions(key).equals(Optional.of(absent))) {
+            throw QueryParameters.bad("query parameter 'wait' needs the header If-None-Match: * and no other condition:"
+                    + " a PUT can wait only until its key is gone");
+        }
+        kv.requireWritable(exchange.caller(), absent, List.of(put));
+        waitingPuts.add(exchange, key, patience.get(), write);
     }
 
     /** Of these, the value would be the wrapping. A plain form stays: {@code curl --data} says that it sends one. */
@@ -124,18 +149,17 @@ final class KeyEndpoints {
             if (!exchange.handOver()) {
                 return;
             }
-            exchange.answerWhen(
-                    kv.as(exchange.caller()).write(conditions.get(), mutations, exchange.trace()), result -> {
-                        if (result instanceof CommandResult.ConditionFailed failed) {
-                            conditionFailed(exchange, failed.actualRevision());
-                        } else {
-                            onWritten.accept(written(result));
-                        }
-                    });
+            exchange.answerWhen(kv.write(exchange.caller(), conditions.get(), mutations, exchange.trace()), result -> {
+                if (result instanceof CommandResult.ConditionFailed failed) {
+                    conditionFailed(exchange, failed.actualRevision());
+                } else {
+                    onWritten.accept(written(result));
+                }
+            });
             return;
         }
         exchange.answerWhen(
-                kv.as(exchange.caller()).get(key, Consistency.LINEARIZABLE, exchange.trace()),
+                kv.get(exchange.caller(), key, Consistency.LINEARIZABLE, exchange.trace()),
                 found -> writeAt(
                         new ConditionalWrite(exchange, key, mutations, preconditions, onWritten),
                         found.map(StoredValue::revision).orElse(0L),
@@ -158,11 +182,11 @@ final class KeyEndpoints {
             return;
         }
         exchange.answerWhen(
-                kv.as(exchange.caller())
-                        .write(
-                                List.of(new Condition.RevisionIs(write.key(), revision)),
-                                write.mutations(),
-                                exchange.trace()),
+                kv.write(
+                        exchange.caller(),
+                        List.of(new Condition.RevisionIs(write.key(), revision)),
+                        write.mutations(),
+                        exchange.trace()),
                 result -> {
                     if (result instanceof CommandResult.ConditionFailed failed) {
                         exchange.takeBack();
@@ -185,6 +209,9 @@ final class KeyEndpoints {
     }
 
     private static void conditionFailed(Exchange exchange, long revision) {
+        if (exchange.goesOnWaiting()) {
+            return;
+        }
         exchange.error(
                 ErrorCode.CONDITION_FAILED,
                 revision == 0

@@ -57,6 +57,12 @@ final class KeyWait implements Receiver {
         this.answer = answer;
     }
 
+    /** One delivery without words: at the first change after this revision, or when the time is over. */
+    static WatchRequest untilChange(KeyRange range, long after, long nanos) {
+        return new WatchRequest(
+                new Subject(range, false, WORDLESS), Optional.of(after), false, Optional.of(Duration.ofNanos(nanos)));
+    }
+
     void begin(Duration patience) {
         synchronized (this) {
             untilNanos = exchange.startNanos() + patience.toNanos();
@@ -74,8 +80,8 @@ final class KeyWait implements Receiver {
 
     private void read(Consistency consistency) {
         // Taken before the read: a change in between then costs one more read, but is not missed.
-        long seen = kv.watchedRevision().orElseThrow(() -> QueryParameters.bad(KvAccess.WATCHES_OFF));
-        exchange.answerWhen(kv.as(exchange.caller()).get(key, consistency, exchange.trace()), found -> {
+        long seen = kv.watchedRevision();
+        exchange.answerWhen(kv.get(exchange.caller(), key, consistency, exchange.trace()), found -> {
             if (!isNothingNew.test(found.map(StoredValue::revision).orElse(0L)) || !watchAfter(seen)) {
                 answer.accept(found);
             }
@@ -86,11 +92,7 @@ final class KeyWait implements Receiver {
     private synchronized boolean watchAfter(long revision) {
         long leftNanos = untilNanos - System.nanoTime();
         if (leftNanos > 0) {
-            Subject subject = new Subject(KeyRange.only(key), false, WORDLESS);
-            watching = kv.watch(
-                    exchange.caller(),
-                    new WatchRequest(subject, Optional.of(revision), false, Optional.of(Duration.ofNanos(leftNanos))),
-                    this);
+            watching = kv.watch(exchange.caller(), untilChange(KeyRange.only(key), revision, leftNanos), this);
         }
         return leftNanos > 0;
     }

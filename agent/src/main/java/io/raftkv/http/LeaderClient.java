@@ -183,7 +183,9 @@ final class LeaderClient implements AutoCloseable {
             path = RouteTable.KEY_PREFIX
                     + PercentEncoding.encode(PercentEncoding.decode(path, start, path.length(), false));
         }
-        return target.query() == null ? path : path + "?" + target.query();
+        // A request waits on the node that it came to, and holds none of the few connections to the leader meanwhile.
+        String query = target.query() == null ? "" : QueryParameters.withoutWait(target.query());
+        return query.isEmpty() ? path : path + "?" + query;
     }
 
     private static String contentType(Exchange exchange) {
@@ -195,7 +197,7 @@ final class LeaderClient implements AutoCloseable {
         Duration limit = exchange.route().timeoutMin().compareTo(requestTimeout) > 0
                 ? exchange.route().timeoutMin()
                 : requestTimeout;
-        long spentMillis = (System.nanoTime() - exchange.startNanos()) / 1_000_000;
+        long spentMillis = (System.nanoTime() - exchange.attemptNanos()) / 1_000_000;
         return Math.max(1, limit.toMillis() - spentMillis);
     }
 
@@ -227,6 +229,9 @@ final class LeaderClient implements AutoCloseable {
         if (status == ErrorCode.NO_LEADER.httpStatus() && isNoLeader(body)) {
             exchange.takeBack();
             noEffect.run();
+            return;
+        }
+        if (status == ErrorCode.CONDITION_FAILED.httpStatus() && exchange.goesOnWaiting()) {
             return;
         }
         for (HttpHeader header : PASSED_BACK) {

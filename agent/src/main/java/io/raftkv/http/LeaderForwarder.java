@@ -107,7 +107,7 @@ final class LeaderForwarder {
     }
 
     private boolean waitedTooLong(Exchange exchange) {
-        return System.nanoTime() - exchange.startNanos() > waitNanosMax;
+        return System.nanoTime() - exchange.attemptNanos() > waitNanosMax;
     }
 
     /** Checks whether there is a leader by now. */

@@ -6,9 +6,11 @@ import io.raftkv.command.Bytes;
 import io.raftkv.http.BatchEndpoint.TextEncoding;
 import io.raftkv.node.KvService;
 import io.raftkv.node.KvService.Consistency;
+import io.raftkv.store.KeyEnd;
 import io.raftkv.store.KeyRange;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -41,8 +43,10 @@ final class ListEndpoint {
             return;
         }
         exchange.answerWhen(
-                kv.as(exchange.caller())
-                        .list(new KvService.ListQuery(range, reverse, limit, values, PAGE_BYTES_MAX), consistency),
+                kv.list(
+                        exchange.caller(),
+                        new KvService.ListQuery(range, reverse, limit, values, PAGE_BYTES_MAX),
+                        consistency),
                 page -> exchange.answer(200, Exchange.JSON, page(page, reverse, values)));
     }
 
@@ -79,7 +83,7 @@ final class ListEndpoint {
      * The page as JSON. It ends when the JSON reaches {@link #PAGE_BYTES_MAX}, even if the values themselves are
      * smaller: control characters take six bytes each.
      */
-    private static byte[] page(KvService.Page page, boolean reverse, boolean values) {
+    private byte[] page(KvService.Page page, boolean reverse, boolean values) {
         List<KvService.Item> items = page.items();
         List<Integer> percentEncoded = new ArrayList<>();
         ByteArrayOutputStream out = new ByteArrayOutputStream(64 + 32 * items.size());
@@ -90,7 +94,7 @@ final class ListEndpoint {
             while (written < items.size() && out.size() <= PAGE_BYTES_MAX) {
                 KvService.Item item = items.get(written);
                 if (values) {
-                    writeItem(json, item);
+                    writeItem(json, item, kv);
                 } else if (!writeName(json, item.key())) {
                     percentEncoded.add(written);
                 }
@@ -129,7 +133,18 @@ final class ListEndpoint {
         return text.isPresent();
     }
 
-    private static void writeItem(JsonGenerator json, KvService.Item item) throws IOException {
+    /** One key as an object, as a page with values has it. */
+    static String item(KvService.Item item, KvAccess kv) {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator json = Json.mapper().createGenerator(text)) {
+            writeItem(json, item, kv);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return text.toString();
+    }
+
+    private static void writeItem(JsonGenerator json, KvService.Item item, KvAccess kv) throws IOException {
         json.writeStartObject();
         Optional<String> key = TextEncoding.text(item.key());
         json.writeStringField("key", key.isPresent() ? key.get() : TextEncoding.base64(item.key()));
@@ -140,6 +155,11 @@ final class ListEndpoint {
         json.writeStringField("value", value.isPresent() ? value.get() : TextEncoding.base64(item.value()));
         json.writeStringField("encoding", value.isPresent() ? TextEncoding.UTF8 : TextEncoding.BASE64);
         json.writeNumberField("revision", item.revision());
+        if (item.end() != null && item.end().kind() == KeyEnd.Kind.DEADLINE) {
+            json.writeNumberField("expires_in_ms", kv.millisUntil(item.end().number()));
+        } else if (item.end() != null) {
+            json.writeStringField("session", Long.toString(item.end().number()));
+        }
         json.writeEndObject();
     }
 

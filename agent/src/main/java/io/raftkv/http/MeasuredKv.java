@@ -97,7 +97,7 @@ final class MeasuredKv implements KvService {
     }
 
     private static Outcome outcome(Operation operation, CommandResult result) {
-        if (result instanceof CommandResult.ConditionFailed) {
+        if (!(result instanceof CommandResult.Written)) {
             return Outcome.CONFLICT;
         }
         return operation == Operation.DELETE

@@ -6,11 +6,13 @@ import io.raftkv.command.Bytes;
 import io.raftkv.config.NearestName;
 import io.raftkv.config.Values;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** The query string, read strictly. Unknown, repeated or malformed parameters are named in a 400. */
 final class QueryParameters {
@@ -101,20 +103,25 @@ final class QueryParameters {
 
     /** Whether a query that was not read yet names {@code wait}, however it is spelt. */
     static boolean hasWait(String query) {
-        for (String parameter : query.split("&", -1)) {
-            int equals = parameter.indexOf('=');
-            try {
-                if (equals > 0
-                        && PercentEncoding.decode(parameter, 0, equals, true)
-                                .toUtf8()
-                                .equals(WAIT)) {
-                    return true;
-                }
-            } catch (IllegalArgumentException refusedLater) {
-                return false;
-            }
+        return Arrays.stream(query.split("&", -1)).anyMatch(QueryParameters::isWait);
+    }
+
+    static String withoutWait(String query) {
+        return Arrays.stream(query.split("&", -1))
+                .filter(parameter -> !isWait(parameter))
+                .collect(Collectors.joining("&"));
+    }
+
+    private static boolean isWait(String parameter) {
+        int equals = parameter.indexOf('=');
+        try {
+            return equals > 0
+                    && PercentEncoding.decode(parameter, 0, equals, true)
+                            .toUtf8()
+                            .equals(WAIT);
+        } catch (IllegalArgumentException refusedLater) {
+            return false;
         }
-        return false;
     }
 
     /** For how long the client wants to wait for a change. */

@@ -106,7 +106,7 @@ record Route(
 
     /** Whether clients use it for their keys and values, and not operators for the cluster. */
     boolean isData() {
-        return template.startsWith("/keys") || template.equals("/batch");
+        return template.startsWith("/keys") || template.equals("/batch") || template.equals(Routes.SESSIONS);
     }
 
     /** Whether a request with this query may wait for a change, for as long as its client wants. */

@@ -20,6 +20,7 @@ final class Routes {
     static final String HELLO = "/cluster/hello";
 
     static final String WATCH = "/watch";
+    static final String SESSIONS = "/sessions";
 
     /** Membership changes catch a node up or wait for one to go; a client waits with them. */
     private static final Duration MEMBERSHIP_CHANGE = Duration.ofSeconds(60);
@@ -37,6 +38,7 @@ final class Routes {
                         Route.of("GET", "/keys/{key}", Role.READ, keys::get).taking("consistency", "wait", "type"),
                         Route.of("HEAD", "/keys/{key}", Role.READ, keys::get).taking("consistency", "wait", "type"),
                         Route.of("PUT", "/keys/{key}", Role.WRITE, keys::put)
+                                .taking("ttl", "session", "wait")
                                 .readingBody()
                                 .writing(),
                         // A body means nothing here, but one that is cut or no HTTP means that this is not what the
@@ -59,6 +61,23 @@ final class Routes {
                                 .taking("key", "prefix", "start", "end", "after", "initial", "values", "wait"),
                         Route.of("POST", "/batch", Role.WRITE, batch::batch)
                                 .readingBody()
+                                .writing())
+                .map(Route::perKey)
+                .toList();
+    }
+
+    static List<Route> sessions(SessionEndpoints sessions) {
+        return Stream.of(
+                        Route.of("GET", SESSIONS, Role.READ, sessions::show).taking("session", "after", "limit"),
+                        Route.of("POST", SESSIONS, Role.WRITE, sessions::open)
+                                .taking("ttl", "name")
+                                .readingBody()
+                                .writing(),
+                        Route.of("PUT", SESSIONS, Role.WRITE, sessions::renew)
+                                .taking("session")
+                                .writing(),
+                        Route.of("DELETE", SESSIONS, Role.WRITE, sessions::close)
+                                .taking("session")
                                 .writing())
                 .map(Route::perKey)
                 .toList();

@@ -27,6 +27,7 @@ import io.raftkv.metrics.StorageMetrics;
 import io.raftkv.metrics.WatchMetrics;
 import io.raftkv.node.KvService;
 import io.raftkv.node.NodeService;
+import io.raftkv.node.expiry.SessionService;
 import io.raftkv.node.member.ClusterService;
 import io.raftkv.node.member.LeaseService;
 import io.raftkv.node.member.MemberCalls;
@@ -59,6 +60,7 @@ final class ServerAssembly {
     private final AgentConfig config;
     private final ConfigEndpoint configuration;
     private final KvService kv;
+    private final SessionService sessions;
     private final Optional<Watches> watches;
     private final int streamsMax;
     private final ClusterService cluster;
@@ -80,6 +82,7 @@ final class ServerAssembly {
         this.config = loaded.config();
         this.configuration = new ConfigEndpoint(loaded);
         this.kv = services.kv();
+        this.sessions = services.sessions();
         this.watches = services.watches();
         this.streamsMax =
                 JettySetup.streamsMax(config.watch(), Runtime.getRuntime().maxMemory());
@@ -164,6 +167,7 @@ final class ServerAssembly {
         int keySizeBytesMax = config.limits().maxKeySizeBytes();
         KvAccess measured = new KvAccess(
                 new MeasuredKv(kv, new StorageMetrics(metrics, config.cache().enabled()), metrics.raft(), slow),
+                sessions,
                 watches);
         SelectorTurns turns = new SelectorTurns();
         WatchMetrics watchMetrics = new WatchMetrics(
@@ -181,6 +185,9 @@ final class ServerAssembly {
                 new ListEndpoint(measured),
                 new BatchEndpoint(measured, keySizeBytesMax),
                 new WatchEndpoint(measured, turns, watchMetrics, keySizeBytesMax)));
+        SessionEndpoints ofSessions = new SessionEndpoints(sessions);
+        ofSessions.register(metrics);
+        routes.addAll(Routes.sessions(ofSessions));
         routes.addAll(Routes.cluster(new ClusterEndpoints(cluster)));
         routes.addAll(Routes.lease(new LeaseEndpoints(leases)));
         routes.addAll(Routes.tokens(tokens));

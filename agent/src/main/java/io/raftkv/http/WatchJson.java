@@ -107,7 +107,7 @@ enum WatchJson implements Format {
                                 + " MiB: watch fewer keys, or with values=false");
             }
             json.writeStartObject();
-            json.writeStringField("op", change.kind() == Change.Kind.DELETE ? "delete" : "put");
+            json.writeStringField("op", change.kind().isPut() ? "put" : "delete");
             text("key", "key_encoding", change.key());
             if (values && change.kind() == Change.Kind.PUT) {
                 text("value", "encoding", change.value());
@@ -117,6 +117,9 @@ enum WatchJson implements Format {
             json.writeNumberField("revision", change.revision());
             if (change.previous() != 0) {
                 json.writeNumberField("previous", change.previous());
+            }
+            if (!change.kind().isPut() && change.kind() != Change.Kind.DELETE) {
+                json.writeStringField("cause", change.kind() == Change.Kind.EXPIRED ? "expired" : "session");
             }
             json.writeEndObject();
         }

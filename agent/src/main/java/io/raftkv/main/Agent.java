@@ -123,7 +123,8 @@ final class Agent {
                 Optional.ofNullable(prepared.identity().fence()),
                 prepared.identity().ahead(),
                 prepared.identityFile(),
-                prepared.membersOnDisk());
+                prepared.membersOnDisk(),
+                throwaway);
 
         RunningNode node = RunningNode.start(
                 parts,
@@ -137,7 +138,13 @@ final class Agent {
         HttpServer http = HttpServer.start(
                 loaded,
                 new Services(
-                        node.keyValues(), node.cluster(), node.leases(), node.tokens(), node.status(), node.watches()),
+                        node.keyValues(),
+                        node.sessions(),
+                        node.cluster(),
+                        node.leases(),
+                        node.tokens(),
+                        node.status(),
+                        node.watches()),
                 authenticator(config, node.access()),
                 certificates,
                 metrics);

@@ -80,7 +80,7 @@ final class AgentCommand implements Callable<Integer> {
     @Option(
             names = "--throwaway",
             description = {
-                "For programs that test a copy of a node. The agent contacts no other agent, and stops as soon as its"
+                "For programs that test a copy of a node. The agent contacts no other agent, lets no key expire, and stops as soon as its"
                         + " standard input ends, even if the program that started it was killed."
             })
     private boolean throwaway;

@@ -19,11 +19,11 @@ record BuildInfo(String version, String revision) {
     /** The Raft engine and its version; {@code docs/adr/0001-raft-engine.md} says why this one. */
     public static final String ENGINE = "sofajraft/1.4.1";
 
-    /** What is written to disk and sent, by the version of its format. Tokens are written only if somebody makes one. */
+    /** What is written to disk and sent, by the version of its format, until somebody uses what needs a later one. */
     static final Map<String, Integer> FORMATS = Map.of(
             "wal", Wal.FORMAT_VERSION,
-            "snapshot", SnapshotManifest.FORMAT_VERSION,
-            "command", CommandCodec.VERSION,
+            "snapshot", SnapshotManifest.FORMAT_VERSION_FIRST,
+            "command", CommandCodec.VERSION_FIRST,
             "backup", BackupManifest.FORMAT_VERSION,
             "protocol", OwnFormats.READ.newest("protocol"));
 
@@ -67,6 +67,6 @@ record BuildInfo(String version, String revision) {
     ProgramFormats formats() {
         Map<String, Integer> writable = new HashMap<>(FORMATS);
         writable.put(TokenApi.FORMAT, TokenApi.FORMAT_VERSION);
-        return new ProgramFormats(version, revision, writable, OLDEST);
+        return new ProgramFormats(version, revision, writable, OLDEST, OwnFormats.TIMED);
     }
 }

@@ -56,6 +56,26 @@ public enum MetricsCatalogue {
             "Time from applying a change on this node until it is written to a watcher's socket."),
     WATCH_HISTORY_REVISIONS("raftkv_watch_history_revisions", GAUGE, "How many revisions a watch can reach back."),
 
+    SESSIONS("raftkv_sessions", GAUGE, "Open sessions of the cluster."),
+    SESSION_RENEWALS(
+            "raftkv_session_renewals_total",
+            COUNTER,
+            "Renewals that this node answered as the leader: renewed, lost.",
+            "result"),
+    SESSIONS_ENDED(
+            "raftkv_sessions_ended_total",
+            COUNTER,
+            "Sessions that this node ended as the leader: closed, expired.",
+            "cause"),
+    EXPIRED_KEYS(
+            "raftkv_expired_keys_total",
+            COUNTER,
+            "Keys that this node deleted as the leader because their ttl was over."),
+    EXPIRY_BACKLOG(
+            "raftkv_expiry_backlog_seconds",
+            GAUGE,
+            "For how long the first key that is due has waited to be deleted; 0 on a follower."),
+
     AUDIT_ENTRIES("raftkv_audit_entries_total", COUNTER, "Lines written to the audit trail."),
     AUDIT_ERRORS(
             "raftkv_audit_errors_total",

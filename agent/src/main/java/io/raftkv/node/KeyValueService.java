@@ -118,7 +118,7 @@ final class KeyValueService implements KvService {
                     hasMore[0] = true;
                     return false;
                 }
-                items.add(new Item(key, value.revision(), query.values() ? value.value() : null));
+                items.add(new Item(key, value.revision(), query.values() ? value.value() : null, value.end()));
                 bytes[0] += key.length() + (query.values() ? value.value().length() : 0);
                 return true;
             });

@@ -5,6 +5,7 @@ import io.raftkv.command.Command.Condition;
 import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandResult;
 import io.raftkv.node.write.RequestTrace;
+import io.raftkv.store.KeyEnd;
 import io.raftkv.store.KeyRange;
 import io.raftkv.store.StoredValue;
 import java.util.List;
@@ -40,8 +41,11 @@ public interface KvService {
      */
     record Page(List<Item> items, boolean hasMore, long revision) {}
 
-    /** @param value {@code null} when values were not asked for */
-    record Item(Bytes key, long revision, Bytes value) {}
+    /**
+     * @param value {@code null} when values were not asked for
+     * @param end {@code null} for a key that stays
+     */
+    record Item(Bytes key, long revision, Bytes value, KeyEnd end) {}
 
     /** How fresh a read must be. */
     public enum Consistency {

@@ -65,6 +65,11 @@ public final class NodeEvents implements EngineListener {
         return leadsInTerm == term;
     }
 
+    /** The term in which this node was last told that it leads; 0 if it was told otherwise since. */
+    long leadingTerm() {
+        return leadsInTerm;
+    }
+
     /** Hears {@code true} when leadership was gained and {@code false} when it was lost; and once now. */
     void onLeadership(Consumer<Boolean> listener) {
         leadershipListeners.add(listener);

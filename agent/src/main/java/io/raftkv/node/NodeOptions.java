@@ -95,6 +95,7 @@ public record NodeOptions(AgentConfig config) {
      * @param fence why this node must stay silent, if members said so in an earlier life
      * @param membersOnDisk base URLs to ask before the state names anybody
      * @param ahead members that an earlier life saw in a higher epoch which nobody led
+     * @param throwaway whether this is a copy that shows a state as it was: no key and no session of it expires
      */
     public record NodeParts(
             AgentConfig config,
@@ -109,5 +110,6 @@ public record NodeOptions(AgentConfig config) {
             Optional<Identity.Fenced> fence,
             List<Identity.Ahead> ahead,
             IdentityFile identityFile,
-            Set<String> membersOnDisk) {}
+            Set<String> membersOnDisk,
+            boolean throwaway) {}
 }

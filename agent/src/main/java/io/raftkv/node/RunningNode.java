@@ -14,6 +14,10 @@ import io.raftkv.node.NodeEvents.NodeListener;
 import io.raftkv.node.NodeEvents.ReplayWatch;
 import io.raftkv.node.NodeOptions.NodeParts;
 import io.raftkv.node.StoredState.SnapshotMembers;
+import io.raftkv.node.expiry.Deadlines;
+import io.raftkv.node.expiry.Expiry;
+import io.raftkv.node.expiry.SessionService;
+import io.raftkv.node.expiry.Sessions;
 import io.raftkv.node.member.AccessDirectory;
 import io.raftkv.node.member.AskedAgents;
 import io.raftkv.node.member.CarriedTokens;
@@ -48,10 +52,12 @@ import io.raftkv.node.member.ServingGate.Reason;
 import io.raftkv.node.member.StartInquiry;
 import io.raftkv.node.member.StateHashHistory;
 import io.raftkv.node.member.StoppedEngine;
+import io.raftkv.node.member.TimedFormats;
 import io.raftkv.node.member.TokenChanges;
 import io.raftkv.node.member.TokenService;
 import io.raftkv.node.member.VoterStorage;
 import io.raftkv.node.start.ClusterContacts;
+import io.raftkv.node.start.OwnFormats;
 import io.raftkv.node.start.StartRefusedException;
 import io.raftkv.node.watch.Watches;
 import io.raftkv.node.write.CommandWriter;
@@ -65,7 +71,9 @@ import io.raftkv.wal.SegmentHeader.SegmentInfo;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -115,6 +123,9 @@ public final class RunningNode implements AutoCloseable {
     private final PeerExchange exchange;
     private final Upkeep upkeep;
     private final KeyValueService keyValues;
+    private final Deadlines deadlines;
+    private final Expiry expiry;
+    private final Sessions sessions;
     private final MembershipService membership;
     private final NodeStatus status;
 
@@ -176,6 +187,8 @@ public final class RunningNode implements AutoCloseable {
         peerUrls = new PeerUrls(self, directory, reachRecord, config.raft().joinAddr());
         leaseRecord.load(parts.state());
         reachRecord.load(parts.state());
+        deadlines = new Deadlines(parts.state(), System::nanoTime);
+        deadlines.load(parts.state());
         reachRecord.search(parts.wal().wal(), parts.state().header().applied().index());
         fence = new Fence(self, stopped(), gate, () -> directory.records(self), parts.identityFile(), fatal);
         fence.recall(parts.ahead());
@@ -194,14 +207,19 @@ public final class RunningNode implements AutoCloseable {
         watches = options.watches()
                 .map(limits -> new Watches(watched, parts.state().header().revision(), limits));
         events = new NodeEvents(
-                parts.state(), cache, List.of(directory, access, leaseRecord, reachRecord), watches, listener, fatal);
+                parts.state(),
+                cache,
+                List.of(directory, access, leaseRecord, reachRecord, deadlines),
+                watches,
+                listener,
+                fatal);
 
         long lastIndexAtStart = parts.wal().wal().lastIndex();
         engine = mayTakePart(client) ? starter.start(options.engine(parts, state, reachRecord::of, events)) : stopped();
         fence.watch(engine);
         ReplayWatch replay = new ReplayWatch(engine, lastIndexAtStart, listener, System::nanoTime);
         Leadership leadership = new Leadership(engine, directory);
-        proposer = new Proposer(engine, options.proposer(), System::currentTimeMillis, listener);
+        proposer = new Proposer(engine, options.proposer(), System::currentTimeMillis, deadlines::reading, listener);
         CommandWriter writer = new CommandWriter(proposer, leadership::writeFailure, timeout);
         ClusterView view = new ClusterView(self, engine, directory, peers, reachRecord, contactWindow);
         transfer = new LeadershipTransfer(engine, view, leadership, contactWindow, timeout);
@@ -221,7 +239,7 @@ public final class RunningNode implements AutoCloseable {
                 directory,
                 changes,
                 new AskedAgents(client, new StartInquiry(self, parts.state().header(), client)::mine),
-                access::isUsed);
+                this::laterFormats);
         RemoveProcedure removal = new RemoveProcedure(self, directory, changes, transfer);
         PromoteProcedure promotion = new PromoteProcedure(directory, changes);
         MembershipIntents intents =
@@ -289,6 +307,11 @@ public final class RunningNode implements AutoCloseable {
         keyValues = new KeyValueService(
                 engine, writer, parts.state(), cache, gate, this::shortage, leadership, readers, timeout);
         watched.started(engine, leadership, keyValues, timeout);
+        TimedFormats formats = new TimedFormats(deadlines::isInUse, directory, changes, leases, duties, gate);
+        ExpiringKeys expiring = new ExpiringKeys(
+                engine, gate, leadership, new ReadBarrier(engine, timeout), writer, formats, this::shortage);
+        expiry = new Expiry(deadlines, expiring, System::nanoTime);
+        sessions = new Sessions(deadlines, expiring, expiry, parts.state(), readers);
         membership = new MembershipService(
                 view,
                 gate,
@@ -321,9 +344,10 @@ public final class RunningNode implements AutoCloseable {
                 new RequestedSnapshots(engine, timeout, () -> logNeeded(view)),
                 new OutgoingBackups(parts, engine, state::header, state::newestSnapshot, gate, leadership, reserve),
                 draining,
-                () -> access.isUsed() ? version.writing(TokenApi.FORMAT, TokenApi.FORMAT_VERSION) : version);
+                () -> version.writing(laterFormats()));
 
         events.onLeadership(gained -> {
+            deadlines.follow(events::leadingTerm);
             if (gained) {
                 transfer.leadershipGained();
                 leases.leadershipGained();
@@ -333,10 +357,17 @@ public final class RunningNode implements AutoCloseable {
         duties.start();
         exchange.start();
         upkeep.start();
+        if (!parts.throwaway()) {
+            expiry.start();
+        }
     }
 
     public KvService keyValues() {
         return keyValues;
+    }
+
+    public SessionService sessions() {
+        return sessions;
     }
 
     /** Empty if they are switched off. */
@@ -414,6 +445,7 @@ public final class RunningNode implements AutoCloseable {
     @Override
     public void close() {
         watches.ifPresent(Watches::close);
+        expiry.close();
         upkeep.close();
         exchange.close();
         duties.close();
@@ -436,6 +468,15 @@ public final class RunningNode implements AutoCloseable {
         if (heard && now.appliedIndex() >= now.commitIndex() - Quorum.LAG_MAX || now.role() == EngineRole.INACTIVE) {
             access.caughtUp();
         }
+    }
+
+    /** Of which the cluster writes a later version than the first, because somebody has used what needs it. */
+    private Map<String, Integer> laterFormats() {
+        Map<String, Integer> later = new HashMap<>(deadlines.isInUse() ? OwnFormats.TIMED : Map.of());
+        if (access.isUsed()) {
+            later.put(TokenApi.FORMAT, TokenApi.FORMAT_VERSION);
+        }
+        return later;
     }
 
     private PeerHello.Storage storage() {

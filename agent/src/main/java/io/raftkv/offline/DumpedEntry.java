@@ -1,10 +1,12 @@
 package io.raftkv.offline;
 
+import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
 import io.raftkv.command.Command.Condition;
 import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandCodec.CommandFormatException;
+import io.raftkv.command.Lifetime;
 import io.raftkv.command.Space;
 import io.raftkv.offline.DumpedEntry.DumpedChange;
 import io.raftkv.offline.OfflineSubcommand.Lines;
@@ -84,7 +86,27 @@ record DumpedEntry(
 
             @Override
             public List<DumpedChange> openEpoch(Command.OpenEpoch open) {
-                return List.of(DumpedChange.ofEpoch(open.epoch()));
+                return List.of(DumpedChange.numbered("open_epoch", open.epoch()));
+            }
+
+            @Override
+            public List<DumpedChange> openSession(Command.OpenSession open) {
+                return List.of(new DumpedChange("open_session", null, null, null, null, null, open.ttlMillis(), null));
+            }
+
+            @Override
+            public List<DumpedChange> endSession(Command.EndSession end) {
+                return List.of(
+                        DumpedChange.numbered(end.expiredInTerm() == 0 ? "close_session" : "expire_session", end.id()));
+            }
+
+            @Override
+            public List<DumpedChange> expire(Command.Expire expire) {
+                return expire.keys().isEmpty()
+                        ? List.of(DumpedChange.numbered("tick", null))
+                        : expire.keys().stream()
+                                .map(due -> DumpedChange.ofKey("expire", Space.DATA, due.key(), due.revision()))
+                                .toList();
             }
         });
     }
@@ -109,43 +131,71 @@ record DumpedEntry(
     /**
      * One part of a command in a log.
      *
-     * @param what {@code put}, {@code delete}, {@code if_revision}, {@code if_exists} or {@code open_epoch}
+     * @param what {@code put}, {@code delete}, {@code if_revision}, {@code if_exists}, {@code open_epoch}, {@code
+     *     open_session}, {@code close_session}, {@code expire_session}, {@code expire} or {@code tick}
      * @param space {@code data}, or {@code system} for the cluster's own records
      * @param sizeBytes of the value that is put
      * @param value {@code null} unless values were asked for
-     * @param number the revision of a condition, or the epoch
+     * @param number the revision of a condition or of a key that expires, the epoch, or the session that ends
+     * @param ttlMs of a key that is put, or of a session that is opened
+     * @param session to which a put binds its key
      */
-    record DumpedChange(String what, String space, ShownBytes key, Integer sizeBytes, ShownBytes value, Long number) {
+    record DumpedChange(
+            String what,
+            String space,
+            ShownBytes key,
+            Integer sizeBytes,
+            ShownBytes value,
+            Long number,
+            Long ttlMs,
+            Long session) {
+
         static DumpedChange of(Space space, Condition condition) {
-            ShownBytes key = ShownBytes.of(condition.key());
             return condition instanceof Condition.RevisionIs revision
-                    ? new DumpedChange("if_revision", ShownBytes.name(space), key, null, null, revision.revision())
-                    : new DumpedChange("if_exists", ShownBytes.name(space), key, null, null, null);
+                    ? ofKey("if_revision", space, condition.key(), revision.revision())
+                    : ofKey("if_exists", space, condition.key(), null);
         }
 
         static DumpedChange of(Space space, Mutation mutation, boolean values) {
-            ShownBytes key = ShownBytes.of(mutation.key());
-            if (mutation instanceof Mutation.Put put) {
-                // Cluster records may contain secrets, even if only as hashes.
-                ShownBytes value = values && space == Space.DATA ? ShownBytes.of(put.value()) : null;
-                return new DumpedChange(
-                        "put", ShownBytes.name(space), key, put.value().length(), value, null);
+            if (!(mutation instanceof Mutation.Put put)) {
+                return ofKey("delete", space, mutation.key(), null);
             }
-            return new DumpedChange("delete", ShownBytes.name(space), key, null, null, null);
+            return new DumpedChange(
+                    "put",
+                    ShownBytes.name(space),
+                    ShownBytes.of(put.key()),
+                    put.value().length(),
+                    // Cluster records may contain secrets, even if only as hashes.
+                    values && space == Space.DATA ? ShownBytes.of(put.value()) : null,
+                    null,
+                    put.lifetime() instanceof Lifetime.Ttl ttl ? ttl.millis() : null,
+                    put.lifetime() instanceof Lifetime.Session bound ? bound.id() : null);
         }
 
-        static DumpedChange ofEpoch(long epoch) {
-            return new DumpedChange("open_epoch", null, null, null, null, epoch);
+        static DumpedChange ofKey(String what, Space space, Bytes key, Long revision) {
+            return new DumpedChange(what, ShownBytes.name(space), ShownBytes.of(key), null, null, revision, null, null);
+        }
+
+        static DumpedChange numbered(String what, Long number) {
+            return new DumpedChange(what, null, null, null, null, number, null, null);
         }
 
         String text() {
             String place =
                     (space == null || space.equals("data") ? "" : " " + space) + (key == null ? "" : " " + key.text());
             return switch (what) {
-                case "put" -> "put" + place + "  " + sizeBytes + " bytes" + (value == null ? "" : "  " + value.text());
+                case "put" ->
+                    "put" + place + "  " + sizeBytes + " bytes" + (ttlMs == null ? "" : "  ttl " + ttlMs + " ms")
+                            + (session == null ? "" : "  session " + session)
+                            + (value == null ? "" : "  " + value.text());
                 case "if_revision" -> "if" + place + " has revision " + number;
                 case "if_exists" -> "if" + place + " exists";
                 case "open_epoch" -> "opens epoch " + number;
+                case "open_session" -> "opens a session with a ttl of " + ttlMs + " ms";
+                case "close_session" -> "closes session " + number;
+                case "expire_session" -> "session " + number + " expires";
+                case "expire" -> "expire" + place + " if it has revision " + number;
+                case "tick" -> "notes the service clock";
                 default -> what + place;
             };
         }

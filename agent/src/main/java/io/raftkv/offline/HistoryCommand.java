@@ -9,6 +9,7 @@ import io.raftkv.offline.KeyHistory.Period;
 import io.raftkv.offline.OfflineSubcommand.Lines;
 import io.raftkv.offline.OfflineSubcommand.WorkDirectory;
 import io.raftkv.offline.StateDiff.ShownBytes;
+import io.raftkv.store.KeyEnd;
 import io.raftkv.store.KeyRange;
 import io.raftkv.store.KvStateMachine.KeyChange;
 import io.raftkv.store.StateHeader;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -137,13 +139,14 @@ final class HistoryCommand extends OfflineSubcommand {
                     change.key(),
                     change.before(),
                     change.after(),
+                    change.cause(),
                     valueBytes));
         }
 
         @Override
         public void differs(Bytes key, StoredValue before, StoredValue after) {
             Long revision = after == null ? null : after.revision();
-            show(ShownChange.of(null, null, revision, key, before, after, valueBytes));
+            show(ShownChange.of(null, null, revision, key, before, after, null, valueBytes));
         }
 
         private void show(ShownChange change) {
@@ -194,6 +197,7 @@ final class HistoryCommand extends OfflineSubcommand {
      * @param replaced whether the key existed before
      * @param sizeBytes of the value that was put
      * @param value its first bytes, if asked for
+     * @param cause {@code expired} or {@code session} for a key that no client deleted
      */
     private record ShownChange(
             String change,
@@ -203,7 +207,8 @@ final class HistoryCommand extends OfflineSubcommand {
             ShownBytes key,
             boolean replaced,
             Integer sizeBytes,
-            ShownBytes value) {
+            ShownBytes value,
+            String cause) {
         static ShownChange of(
                 Long index,
                 Long stampMillis,
@@ -211,6 +216,7 @@ final class HistoryCommand extends OfflineSubcommand {
                 Bytes key,
                 StoredValue before,
                 StoredValue after,
+                KeyEnd.Cause cause,
                 int valueBytes) {
             return new ShownChange(
                     after == null ? "deleted" : "put",
@@ -220,7 +226,8 @@ final class HistoryCommand extends OfflineSubcommand {
                     ShownBytes.of(key),
                     before != null,
                     after == null ? null : after.value().length(),
-                    after == null || valueBytes == 0 ? null : ShownBytes.of(beginning(after.value(), valueBytes)));
+                    after == null || valueBytes == 0 ? null : ShownBytes.of(beginning(after.value(), valueBytes)),
+                    cause == null ? null : cause.name().toLowerCase(Locale.ROOT));
         }
 
         /** Never half a character, so that the beginning of a text is text. */
@@ -240,7 +247,8 @@ final class HistoryCommand extends OfflineSubcommand {
             String when = stampMillis == null ? "at an unknown time" : Lines.time(stampMillis) + "  index " + index;
             return when + (revision == null ? "" : "  revision " + revision) + "  " + change + "  " + key.text()
                     + (sizeBytes == null ? "" : "  " + sizeBytes + " bytes")
-                    + (value == null ? "" : "  " + value.text());
+                    + (value == null ? "" : "  " + value.text())
+                    + (cause == null ? "" : "  (" + cause + ")");
         }
     }
 }

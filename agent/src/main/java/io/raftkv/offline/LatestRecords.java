@@ -71,7 +71,7 @@ record LatestRecords(MemberDirectory.Contents contents, Optional<StateHeader> st
 
     /**
      * A snapshot with a log replayed over it in memory, for callers that need members and counts but not the data. Of
-     * the clients' writes, it keeps only keys and revisions, because only these decide whether a later command takes
+     * the clients' writes, it keeps only keys, revisions and ends, because only these decide whether a later command takes
      * effect. So its state hash means nothing, and its size is that of the keys after the snapshot.
      */
     static final class RecordsKeySpace implements KeySpace {
@@ -116,11 +116,13 @@ record LatestRecords(MemberDirectory.Contents contents, Optional<StateHeader> st
                 records.put(key, value);
                 return true;
             }));
-            changed.forEach((key, value) -> {
-                if (key.space() == space && range.contains(key.key())) {
-                    value.ifPresentOrElse(present -> records.put(key.key(), present), () -> records.remove(key.key()));
+            for (var later : changed.tailMap(new SpaceKey(space, range.start())).entrySet()) {
+                Bytes key = later.getKey().key();
+                if (!range.contains(key)) {
+                    break;
                 }
-            });
+                later.getValue().ifPresentOrElse(present -> records.put(key, present), () -> records.remove(key));
+            }
             for (var record : records.entrySet()) {
                 if (!visitor.visit(record.getKey(), record.getValue())) {
                     return;
@@ -136,7 +138,7 @@ record LatestRecords(MemberDirectory.Contents contents, Optional<StateHeader> st
         }
 
         private static StoredValue kept(SpaceKey key, StoredValue value) {
-            return key.space() == Space.SYSTEM ? value : new StoredValue(value.revision(), Bytes.EMPTY);
+            return key.space() == Space.SYSTEM ? value : new StoredValue(value.revision(), Bytes.EMPTY, value.end());
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.raftkv.raft;
 
 import io.raftkv.check.Check;
 import io.raftkv.check.Daemon;
+import io.raftkv.command.ClockReading;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandGroup;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Group commit: commands that arrive while earlier ones are being written share one log entry.
@@ -47,6 +49,7 @@ public final class Proposer implements AutoCloseable {
 
     private final RaftEngine engine;
     private final LongSupplier clockMillis;
+    private final Supplier<ClockReading> serviceClock;
     private final LongSupplier clockNanos;
     private final Runnable submitted;
     private final ProposerListener listener;
@@ -68,8 +71,13 @@ public final class Proposer implements AutoCloseable {
     private boolean closed;
 
     /** Starts the proposer's thread. @param clockMillis milliseconds since 1970; may go back, stamps will not */
-    public Proposer(RaftEngine engine, ProposerOptions options, LongSupplier clockMillis, ProposerListener listener) {
-        this(engine, options, clockMillis, System::nanoTime, listener, () -> {});
+    public Proposer(
+            RaftEngine engine,
+            ProposerOptions options,
+            LongSupplier clockMillis,
+            Supplier<ClockReading> serviceClock,
+            ProposerListener listener) {
+        this(engine, options, clockMillis, serviceClock, System::nanoTime, listener, () -> {});
         Daemon.start("raft-proposer", this::run);
     }
 
@@ -77,11 +85,13 @@ public final class Proposer implements AutoCloseable {
             RaftEngine engine,
             ProposerOptions options,
             LongSupplier clockMillis,
+            Supplier<ClockReading> serviceClock,
             LongSupplier clockNanos,
             ProposerListener listener,
             Runnable submitted) {
         this.engine = engine;
         this.clockMillis = clockMillis;
+        this.serviceClock = serviceClock;
         this.clockNanos = clockNanos;
         this.submitted = submitted;
         this.lastTakeNanos = clockNanos.getAsLong();
@@ -103,9 +113,10 @@ public final class Proposer implements AutoCloseable {
             RaftEngine engine,
             ProposerOptions options,
             LongSupplier clockMillis,
+            Supplier<ClockReading> serviceClock,
             LongSupplier clockNanos,
             Runnable submitted) {
-        return new Proposer(engine, options, clockMillis, clockNanos, ProposerListener.NONE, submitted);
+        return new Proposer(engine, options, clockMillis, serviceClock, clockNanos, ProposerListener.NONE, submitted);
     }
 
     private record Waiting(
@@ -280,7 +291,8 @@ public final class Proposer implements AutoCloseable {
                 batch.size(), bytes, clockNanos.getAsLong() - batch.get(0).sinceNanos());
         CompletableFuture<RaftEngine.Applied> applied;
         try {
-            applied = engine.propose(new CommandGroup(stampMillis, commands));
+            ClockReading clock = CommandGroup.needClock(commands) ? serviceClock.get() : null;
+            applied = engine.propose(new CommandGroup(stampMillis, clock, commands));
         } catch (RuntimeException e) {
             applied = CompletableFuture.failedFuture(e);
         }

@@ -46,6 +46,11 @@ public interface RaftEngine extends AutoCloseable {
         return status().role() == EngineRole.LEADER;
     }
 
+    /** Whether this node leads now, and in this term. Never waits. */
+    default boolean leadsIn(long term) {
+        return leads() && status().term() == term;
+    }
+
     /** Per peer, without this node; empty unless this node leads. */
     Map<PeerAddress, PeerProgress> progress();
 

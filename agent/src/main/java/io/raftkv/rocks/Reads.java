@@ -34,7 +34,7 @@ final class Reads implements KeySpaceReader.View {
     @Override
     public StoredValue get(Space space, Bytes key) {
         byte[] bytes = get(ColumnFamily.of(space), key.unsafeArray());
-        return bytes == null ? null : StateEncoding.decodeValue(bytes);
+        return bytes == null ? null : StoredValue.decode(bytes);
     }
 
     /** As it was when this was made. */
@@ -83,7 +83,7 @@ final class Reads implements KeySpaceReader.View {
             iterator.seekToFirst();
         }
         while (iterator.isValid()) {
-            if (!visitor.visit(Bytes.wrap(iterator.key()), StateEncoding.decodeValue(iterator.value()))) {
+            if (!visitor.visit(Bytes.wrap(iterator.key()), StoredValue.decode(iterator.value()))) {
                 return;
             }
             if (reverse) {

@@ -103,7 +103,7 @@ public final class RocksKeySpace implements KeySpace {
             if (change.getValue() == null) {
                 batch.delete(family, key);
             } else {
-                batch.put(family, key, StateEncoding.encode(change.getValue()));
+                batch.put(family, key, change.getValue().encode());
             }
         }
         var meta = database.handle(ColumnFamily.META);

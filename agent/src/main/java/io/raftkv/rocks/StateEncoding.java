@@ -1,14 +1,11 @@
 package io.raftkv.rocks;
 
-import io.raftkv.command.Bytes;
 import io.raftkv.command.LogPosition;
 import io.raftkv.store.KeySpaceFailure;
 import io.raftkv.store.StateHash;
 import io.raftkv.store.StateHeader;
-import io.raftkv.store.StoredValue;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 
 /** The bytes inside a state: {@code agent/docs/formats/state.md}, version 1. */
 final class StateEncoding {
@@ -26,23 +23,6 @@ final class StateEncoding {
 
     static byte[] localKey(String name) {
         return (LOCAL_PREFIX + name).getBytes(StandardCharsets.US_ASCII);
-    }
-
-    static byte[] encode(StoredValue stored) {
-        byte[] value = stored.value().unsafeArray();
-        return ByteBuffer.allocate(Long.BYTES + value.length)
-                .putLong(stored.revision())
-                .put(value)
-                .array();
-    }
-
-    /** @throws KeySpaceFailure if the bytes are too short for a revision */
-    static StoredValue decodeValue(byte[] bytes) {
-        if (bytes.length < Long.BYTES) {
-            throw new KeySpaceFailure("a stored value of " + bytes.length + " bytes has no revision", null);
-        }
-        return new StoredValue(
-                ByteBuffer.wrap(bytes).getLong(), Bytes.wrap(Arrays.copyOfRange(bytes, Long.BYTES, bytes.length)));
     }
 
     static byte[] encode(StateHeader header) {

@@ -36,12 +36,20 @@ public record SnapshotManifest(
         List<FileEntry> files,
         long createdMillis,
         String createdBy) {
-    public static final int FORMAT_VERSION = 1;
+    /** Of a state that has never had a key with an end, or a session. */
+    public static final int FORMAT_VERSION_FIRST = 1;
+    /** The same fields; the number keeps programs away that would misread such keys. */
+    public static final int FORMAT_VERSION = 2;
+
     public static final String FILE_NAME = "MANIFEST.json";
 
     public SnapshotManifest {
         Check.argument(
-                formatVersion == FORMAT_VERSION, "format version %s, known is %s", formatVersion, FORMAT_VERSION);
+                formatVersion >= FORMAT_VERSION_FIRST && formatVersion <= FORMAT_VERSION,
+                "format version %s, known are %s to %s",
+                formatVersion,
+                FORMAT_VERSION_FIRST,
+                FORMAT_VERSION);
         Objects.requireNonNull(clusterId, "cluster id");
         Check.argument(epoch >= 0 && index >= 0 && term >= 0, "negative position: %s/%s/%s", epoch, term, index);
         Check.argument(revision >= 0 && keyCount >= 0 && dataBytes >= 0, "negative count");

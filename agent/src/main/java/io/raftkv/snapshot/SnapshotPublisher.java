@@ -5,6 +5,7 @@ import io.raftkv.disk.Disk.DiskFile;
 import io.raftkv.rocks.StateSource;
 import io.raftkv.rocks.StoredKeySpace;
 import io.raftkv.snapshot.SnapshotManifest.FileEntry;
+import io.raftkv.store.ClockRecord;
 import io.raftkv.store.KeySpaceFailure;
 import io.raftkv.store.KeySpaceReader;
 import io.raftkv.store.StateHeader;
@@ -126,7 +127,7 @@ public final class SnapshotPublisher {
         try (KeySpaceReader.View state = keySpace.openCheckpoint(staging)) {
             StateHeader header = state.header();
             return new SnapshotManifest(
-                    SnapshotManifest.FORMAT_VERSION,
+                    ClockRecord.isIn(state) ? SnapshotManifest.FORMAT_VERSION : SnapshotManifest.FORMAT_VERSION_FIRST,
                     origin.clusterId(),
                     origin.epoch(),
                     header.applied().index(),

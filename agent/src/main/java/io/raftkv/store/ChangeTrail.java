@@ -16,8 +16,9 @@ public record ChangeTrail(long after, List<Step> steps) {
      * @param previous the revision that the key had; 0 if it was absent
      * @param first whether its command changed nothing before it
      * @param value {@code null} if the key was deleted
+     * @param cause {@code null} if a client made the change
      */
-    public record Step(long revision, long previous, boolean first, Bytes key, Bytes value) {}
+    public record Step(long revision, long previous, boolean first, Bytes key, Bytes value, KeyEnd.Cause cause) {}
 
     /** @param revision of the state between the two */
     public ChangeTrail followedBy(ChangeTrail next, long revision) {

@@ -61,6 +61,12 @@ public final class Changes {
         byKey.forEach(visitor);
     }
 
+    /** As {@link #forEach}, for a range that has an end. */
+    void forEach(Space space, KeyRange range, BiConsumer<SpaceKey, StoredValue> visitor) {
+        byKey.subMap(new SpaceKey(space, range.start()), new SpaceKey(space, range.end()))
+                .forEach(visitor);
+    }
+
     /** The changed keys in order, {@code null} standing for a removal. */
     public Set<Map.Entry<SpaceKey, StoredValue>> entries() {
         return Collections.unmodifiableSet(byKey.entrySet());

@@ -43,6 +43,7 @@ public final class KvStateMachine {
      * @param revision counter after it: that of the new value, if there is one
      * @param before {@code null} when the key was absent
      * @param after {@code null} when it was removed
+     * @param cause {@code null} if a client made the change
      */
     public record KeyChange(
             LogPosition position,
@@ -51,7 +52,8 @@ public final class KvStateMachine {
             Space space,
             Bytes key,
             StoredValue before,
-            StoredValue after) {}
+            StoredValue after,
+            KeyEnd.Cause cause) {}
 
     /** The effect of one entry: a result per command, and the net changes that were committed. */
     public record Applied(List<CommandResult> results, Changes changes, StateHeader header) {}

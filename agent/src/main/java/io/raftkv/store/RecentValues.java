@@ -38,8 +38,9 @@ final class RecentValues {
      *
      * @param bytes of key and value
      * @param hash its share of the {@link StateHash}
+     * @param end {@code null} for a key that stays; no others are kept here
      */
-    record Figures(long revision, long bytes, StateHash hash) {}
+    record Figures(long revision, long bytes, StateHash hash, KeyEnd end) {}
 
     /** @return {@code null} if nothing is known here; the store may have a value */
     Figures of(Space space, Bytes key) {
@@ -48,11 +49,15 @@ final class RecentValues {
             return null;
         }
         int at = place * LONGS;
-        return new Figures(figures[at], figures[at + 1], new StateHash(figures[at + 2], figures[at + 3]));
+        return new Figures(figures[at], figures[at + 1], new StateHash(figures[at + 2], figures[at + 3]), null);
     }
 
     void put(Space space, Bytes key, Figures value) {
         if (space != Space.DATA || key.length() > KEY_BYTES_MAX) {
+            return;
+        }
+        if (value.end() != null) {
+            remove(space, key);
             return;
         }
         int place = find(key);

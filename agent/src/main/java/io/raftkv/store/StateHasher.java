@@ -8,7 +8,7 @@ import java.security.MessageDigest;
 
 /**
  * Hashes single keys for the {@link StateHash}: the first 128 bits of SHA-256 over space (1 byte), key length (4
- * bytes), key, revision (8 bytes) and value, integers big-endian. For one thread.
+ * bytes), key, and the value as it is stored, integers big-endian. For one thread.
  */
 final class StateHasher {
     /** A key and a usual value; what goes in at once costs one call, and the digest works in larger bites. */
@@ -18,15 +18,12 @@ final class StateHasher {
     private ByteBuffer input = ByteBuffer.allocate(INPUT_BYTES);
 
     public StateHash of(Space space, Bytes key, StoredValue value) {
-        int before = 1 + Integer.BYTES + key.length() + Long.BYTES;
+        int before = 1 + Integer.BYTES + key.length() + value.headBytes();
         if (before > input.capacity()) {
             input = ByteBuffer.allocate(before);
         }
-        input.clear()
-                .put((byte) space.code())
-                .putInt(key.length())
-                .put(key.unsafeArray())
-                .putLong(value.revision());
+        value.putHead(
+                input.clear().put((byte) space.code()).putInt(key.length()).put(key.unsafeArray()));
         byte[] content = value.value().unsafeArray();
         if (content.length <= input.remaining()) {
             input.put(content);

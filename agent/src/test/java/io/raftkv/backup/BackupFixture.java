@@ -84,7 +84,7 @@ final class BackupFixture {
             entries.add(new SnapshotManifest.FileEntry(name, content.length, FileDigest.sha256(content)));
         }
         SnapshotManifest manifest = new SnapshotManifest(
-                SnapshotManifest.FORMAT_VERSION,
+                SnapshotManifest.FORMAT_VERSION_FIRST,
                 CLUSTER,
                 1,
                 index,

@@ -40,9 +40,12 @@ public class EncodingBenchmark {
                                 Workload.key(number).toUtf8(),
                                 null,
                                 Workload.value(number).toUtf8(),
+                                null,
+                                null,
                                 null))
                         .toList(),
-                List.of());
+                List.of(),
+                null);
         batchBody = Json.mapper().writeValueAsBytes(batch);
     }
 

@@ -1,5 +1,6 @@
 package io.raftkv.bench;
 
+import io.raftkv.command.ClockReading;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.CommandResult;
@@ -40,7 +41,12 @@ public class ProposerBenchmark {
     public void start() {
         ProposerOptions options =
                 new ProposerOptions(true, 100, 1 << 20, Duration.ofMillis(10), ProposerOptions.DEFAULT_QUEUE_CAPACITY);
-        proposer = new Proposer(new InstantEngine(), options, System::currentTimeMillis, ProposerListener.NONE);
+        proposer = new Proposer(
+                new InstantEngine(),
+                options,
+                System::currentTimeMillis,
+                () -> ClockReading.NONE,
+                ProposerListener.NONE);
         commands = new Workload().group(clients).commands();
     }
 

@@ -5,6 +5,7 @@ import io.raftkv.command.Bytes;
 import io.raftkv.command.Command.Condition;
 import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandResult;
+import io.raftkv.command.Lifetime;
 import io.raftkv.command.LogPosition;
 import io.raftkv.node.KvService;
 import io.raftkv.node.KvService.Consistency;
@@ -14,6 +15,7 @@ import io.raftkv.node.watch.Watches;
 import io.raftkv.node.write.RequestTrace;
 import io.raftkv.store.ChangeTrail;
 import io.raftkv.store.ChangeTrail.Step;
+import io.raftkv.store.KeyEnd;
 import io.raftkv.store.KeyRange;
 import io.raftkv.store.StateHash;
 import io.raftkv.store.StateHeader;
@@ -132,10 +134,11 @@ final class FakeKv implements KvService, WatchedNode {
             boolean existed = previous != 0;
             Bytes value = mutation instanceof Mutation.Put put ? put.value() : null;
             if (existed || value != null) {
-                trail.steps().add(new Step(revision + 1, previous, trail.steps().isEmpty(), mutation.key(), value));
+                trail.steps()
+                        .add(new Step(revision + 1, previous, trail.steps().isEmpty(), mutation.key(), value, null));
             }
             if (mutation instanceof Mutation.Put put) {
-                values.put(put.key(), new StoredValue(++revision, put.value()));
+                values.put(put.key(), new StoredValue(++revision, put.value(), end(put.lifetime())));
                 results.add(new CommandResult.MutationResult(revision, existed));
             } else {
                 revision += existed ? 1 : 0;
@@ -145,6 +148,14 @@ final class FakeKv implements KvService, WatchedNode {
         }
         watches.ifPresent(present -> present.applied(trail, header()));
         return new CommandResult.Written(revision, results);
+    }
+
+    /** The service clock stands at 0. */
+    private static KeyEnd end(Lifetime lifetime) {
+        if (lifetime instanceof Lifetime.Session session) {
+            return KeyEnd.with(session.id());
+        }
+        return lifetime instanceof Lifetime.Ttl ttl ? KeyEnd.at(ttl.millis()) : null;
     }
 
     private synchronized Page page(ListQuery query) {
@@ -160,7 +171,8 @@ final class FakeKv implements KvService, WatchedNode {
             items.add(new Item(
                     entry.getKey(),
                     entry.getValue().revision(),
-                    query.values() ? entry.getValue().value() : null));
+                    query.values() ? entry.getValue().value() : null,
+                    entry.getValue().end()));
             bytes += query.values() ? entry.getValue().value().length() : 0;
         }
         return new Page(items, false, revision);

@@ -5,6 +5,7 @@ import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ConfigLoader.LoadedConfig;
 import io.raftkv.config.EffectiveSettings.EffectiveSetting;
 import io.raftkv.metrics.Metrics;
+import io.raftkv.node.expiry.SteppedExpiry;
 import io.raftkv.node.watch.Watches;
 import io.raftkv.pem.PlainConnections;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.util.Optional;
 /** A real server on a free loopback port, over fakes; built by changing what a test cares about. */
 final class TestServer implements AutoCloseable {
     final FakeKv kv = new FakeKv();
+    final SteppedExpiry sessions = new SteppedExpiry();
     final FakeCluster cluster = new FakeCluster();
     final FakeLeases leases = new FakeLeases();
     final FakeTokens tokens = new FakeTokens();
@@ -49,7 +51,7 @@ final class TestServer implements AutoCloseable {
         kv.watches = watchLimits.map(chosen -> new Watches(kv, kv.revision, chosen));
         server = HttpServer.start(
                 loaded(),
-                new HttpServer.Services(kv, cluster, leases, tokens, node, kv.watches),
+                new HttpServer.Services(kv, sessions.service, cluster, leases, tokens, node, kv.watches),
                 authenticator,
                 certificates,
                 metrics);

@@ -145,14 +145,15 @@ final class WatchRouteTest {
         client.put("/keys/a%0A%22%C3%A4", "line\nfeed");
         client.put("/keys/large", "x".repeat((64 << 10) + 1));
 
-        WatchLine.Change binary = new WatchLine.Change("put", "/wA=", "base64", "/wA=", "base64", null, 2, null);
+        WatchLine.Change binary = new WatchLine.Change("put", "/wA=", "base64", "/wA=", "base64", null, 2, null, null);
         assertThat(one.news().changes()).containsExactly(binary);
         assertThat(all.news().changes().get(0).value()).isEmpty();
         assertThat(all.news().changes()).containsExactly(binary);
         assertThat(all.news().changes())
-                .containsExactly(new WatchLine.Change("put", "a\n\"\u00e4", null, "line\nfeed", null, null, 3, null));
+                .containsExactly(
+                        new WatchLine.Change("put", "a\n\"\u00e4", null, "line\nfeed", null, null, 3, null, null));
         assertThat(all.news().changes())
-                .containsExactly(new WatchLine.Change("put", "large", null, null, null, true, 4, null));
+                .containsExactly(new WatchLine.Change("put", "large", null, null, null, true, 4, null, null));
     }
 
     @Test

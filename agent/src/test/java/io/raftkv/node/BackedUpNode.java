@@ -72,7 +72,8 @@ final class BackedUpNode implements RaftEngine {
                 Optional.empty(),
                 List.of(),
                 null,
-                Set.of());
+                Set.of(),
+                false);
     }
 
     @Override

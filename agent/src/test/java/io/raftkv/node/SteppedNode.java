@@ -6,6 +6,7 @@ import io.raftkv.api.ClusterApi.JoinResponse;
 import io.raftkv.api.ClusterApi.RemoveRequest;
 import io.raftkv.api.PeerHello;
 import io.raftkv.api.Problem;
+import io.raftkv.command.ClockReading;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.disk.Disk;
 import io.raftkv.node.NodeEvents.NodeListener;
@@ -51,6 +52,7 @@ import io.raftkv.rocks.StoredKeySpace;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -158,6 +160,7 @@ public final class SteppedNode {
                 engine,
                 new ProposerOptions(true, 4, 1 << 20, Duration.ofMillis(5), 1000),
                 clockMillis,
+                () -> ClockReading.NONE,
                 clockNanos,
                 this::proposeAtOnce);
         CommandWriter writer = new CommandWriter(proposer, leadership::writeFailure, LONG);
@@ -167,8 +170,7 @@ public final class SteppedNode {
         BooleanSupplier upToDate = () -> events.leadsIn(engine.status().term());
         ConfigurationChanges changes = new ConfigurationChanges(engine, writer, leadership, upToDate, LONG);
         epoch = new EpochOpening(self, engine, keySpace, directory, new LeaseRecord(), List::of, LONG);
-        joining =
-                new JoinProcedure(self, true, directory, changes, new FakeAgents(Optional.empty(), false), () -> false);
+        joining = new JoinProcedure(self, true, directory, changes, new FakeAgents(Optional.empty(), false), Map::of);
         removal = new RemoveProcedure(self, directory, changes, transfer);
         PromoteProcedure promotion = new PromoteProcedure(directory, changes);
         intents = new MembershipIntents(self, directory, changes, epoch, promotion, removal, upToDate);

@@ -3,6 +3,7 @@ package io.raftkv.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.command.Bytes;
+import io.raftkv.command.ClockReading;
 import io.raftkv.command.Command;
 import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandCodec;
@@ -257,13 +258,18 @@ final class ProposerTest {
     }
 
     private Proposer proposer(ProposerOptions options) {
-        return new Proposer(engine, options, clock::get, ProposerListener.NONE);
+        return new Proposer(engine, options, clock::get, () -> ClockReading.NONE, ProposerListener.NONE);
     }
 
     /** Sends batches only when the test says so. */
     private Proposer onDemand(int batchSize, LongSupplier nanos) {
         return Proposer.onDemand(
-                engine, new ProposerOptions(true, batchSize, 1 << 20, NEVER, 1000), clock::get, nanos, () -> {});
+                engine,
+                new ProposerOptions(true, batchSize, 1 << 20, NEVER, 1000),
+                clock::get,
+                () -> ClockReading.NONE,
+                nanos,
+                () -> {});
     }
 
     private void submit(int commands) {

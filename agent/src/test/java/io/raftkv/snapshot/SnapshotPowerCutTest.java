@@ -109,7 +109,7 @@ class SnapshotPowerCutTest {
 
         private static SnapshotManifest manifest(long index, List<FileEntry> files) {
             return new SnapshotManifest(
-                    SnapshotManifest.FORMAT_VERSION,
+                    SnapshotManifest.FORMAT_VERSION_FIRST,
                     SnapshotFixture.CLUSTER,
                     1,
                     index,

@@ -22,7 +22,7 @@ final class RecentValuesTest {
     }
 
     private static Figures figures(long number) {
-        return new Figures(number, number + 1, new StateHash(number + 2, number + 3));
+        return new Figures(number, number + 1, new StateHash(number + 2, number + 3), null);
     }
 
     @RepeatedTest(5)

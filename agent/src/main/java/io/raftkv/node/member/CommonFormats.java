@@ -3,46 +3,43 @@ package io.raftkv.node.member;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Formats;
-import io.raftkv.api.TokenApi;
 import io.raftkv.node.member.MemberDirectory.MemberRecord;
 import io.raftkv.node.member.SystemRecords.Versioned;
-import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * Which versions of the formats every member reads. Members run different programs during an upgrade, and one that
- * meets a log entry or a snapshot that it cannot read stops. So a leader writes nothing later than {@link #common}, and
- * admits nobody who does not read that.
+ * Which versions of the formats a cluster writes, and who reads them. Members run different programs during an upgrade, and
+ * one that meets a log entry or a snapshot that it cannot read stops. So a cluster writes the first version of everything
+ * until somebody uses what needs a later one, and from then on admits nobody who does not read that.
  */
 final class CommonFormats {
-    private final Collection<Versioned<MemberRecord>> members;
+    private CommonFormats() {}
 
-    private final boolean hasTokens;
-
-    /** @param members running or not, because all of them will read the log */
-    CommonFormats(Collection<Versioned<MemberRecord>> members, boolean hasTokens) {
-        this.members = members;
-        this.hasTokens = hasTokens;
+    /**
+     * The members that do not read these versions, running or not, because all of them will read the log. Who has not asked
+     * to join yet is checked when it does.
+     */
+    static List<String> tooOldFor(Map<String, Integer> versions, MemberDirectory directory) {
+        return directory.contents().members().values().stream()
+                .map(Versioned::value)
+                .filter(member -> member.instanceId() != null)
+                .filter(member -> versions.entrySet().stream()
+                        .anyMatch(format -> member.node().reads().newest(format.getKey()) < format.getValue()))
+                .map(MemberRecord::nodeId)
+                .toList();
     }
 
-    /** The newest version of a format that all members read; of tokens, only once there are some. */
-    int common(String format) {
-        if (format.equals(TokenApi.FORMAT)) {
-            return hasTokens ? TokenApi.FORMAT_VERSION : Formats.FIRST;
-        }
-        return members.stream()
-                .mapToInt(member -> member.value().node().reads().newest(format))
-                .min()
-                .orElse(Formats.FIRST);
-    }
-
-    /** @throws ApiException when this node could not read what the cluster writes */
-    void require(String nodeId, String version, Formats reads) {
+    /**
+     * @param written the formats of which the cluster writes a later version than the first
+     * @throws ApiException when this node could not read what the cluster writes
+     */
+    static void require(Map<String, Integer> written, String nodeId, String version, Formats reads) {
         TreeSet<String> formats = new TreeSet<>(reads.newest().keySet());
-        members.forEach(
-                member -> formats.addAll(member.value().node().reads().newest().keySet()));
+        formats.addAll(written.keySet());
         for (String format : formats) {
-            int common = common(format);
+            int common = written.getOrDefault(format, Formats.FIRST);
             if (common < reads.oldest(format) || common > reads.newest(format)) {
                 throw new ApiException(
                         ErrorCode.CONFLICT,

@@ -83,6 +83,11 @@ public final class ConfigurationChanges {
         }
     }
 
+    /** Writes the service clock, and nothing else. */
+    void tick() {
+        writer.submitAndWait(Command.Expire.TICK);
+    }
+
     /** Waits for a change of the configuration that the engine has started. */
     void await(String what, CompletableFuture<Void> change) {
         try {

@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +42,7 @@ public final class JoinProcedure {
     private final MemberDirectory directory;
     private final ConfigurationChanges changes;
     private final OtherAgents others;
-    private final BooleanSupplier hasTokens;
+    private final Supplier<Map<String, Integer>> written;
     /** What each was told last. */
     private final Map<String, String> refusals = new ConcurrentHashMap<>();
 
@@ -58,20 +58,23 @@ public final class JoinProcedure {
         boolean listens(PeerAddress address);
     }
 
-    /** @param raftEnabled false for a node that opens no Raft port: no other could ever reach it */
+    /**
+     * @param raftEnabled false for a node that opens no Raft port: no other could ever reach it
+     * @param written the formats of which the cluster writes a later version than the first
+     */
     public JoinProcedure(
             NodeIdentity self,
             boolean raftEnabled,
             MemberDirectory directory,
             ConfigurationChanges changes,
             OtherAgents others,
-            BooleanSupplier hasTokens) {
+            Supplier<Map<String, Integer>> written) {
         this.self = self;
         this.raftEnabled = raftEnabled;
         this.directory = directory;
         this.changes = changes;
         this.others = others;
-        this.hasTokens = hasTokens;
+        this.written = written;
     }
 
     /** @param fromMember whether its sender has the cluster token */
@@ -111,10 +114,7 @@ public final class JoinProcedure {
         refuseContradiction(request, contents);
         Formats reads = request.reads() == null ? Formats.NOT_ANNOUNCED : request.reads();
         if (Boolean.TRUE.equals(request.auto())) { // an operator cannot know, and the node will ask by itself
-            List<Versioned<MemberRecord>> members = contents.members().values().stream()
-                    .filter(member -> !member.value().nodeId().equals(request.nodeId()))
-                    .toList();
-            new CommonFormats(members, hasTokens.getAsBoolean()).require(request.nodeId(), request.version(), reads);
+            CommonFormats.require(written.get(), request.nodeId(), request.version(), reads);
         }
         String warning = contents.members().containsKey(request.nodeId()) ? null : refuseForeigner(request, address);
 

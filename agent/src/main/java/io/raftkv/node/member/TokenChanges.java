@@ -18,6 +18,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -175,12 +176,7 @@ public final class TokenChanges implements TokenService {
 
     /** A member that does not know these records would refuse the new token, and take the revoked JWT. */
     private void requireRoom() {
-        List<String> earlier = members.contents().members().values().stream()
-                .map(SystemRecords.Versioned::value)
-                .filter(member -> member.instanceId() != null) // who has not asked yet is checked when it does
-                .filter(member -> member.node().reads().newest(TokenApi.FORMAT) < TokenApi.FORMAT_VERSION)
-                .map(member -> member.nodeId())
-                .toList();
+        List<String> earlier = CommonFormats.tooOldFor(Map.of(TokenApi.FORMAT, TokenApi.FORMAT_VERSION), members);
         if (!earlier.isEmpty()) {
             throw conflict("the agent on " + String.join(", ", earlier) + " is too old for tokens. Remedy: upgrade it"
                     + " (raftkvctl runbook show upgrade); JWTs work with all versions");

@@ -24,5 +24,9 @@ public final class OwnFormats {
                     TokenApi.FORMAT_VERSION),
             Map.of("command", 1, "snapshot", 1, "protocol", 1));
 
+    /** What a cluster writes from the first key with a time to live, or the first session, on. */
+    public static final Map<String, Integer> TIMED =
+            Map.of("command", CommandCodec.VERSION, "snapshot", SnapshotManifest.FORMAT_VERSION);
+
     private OwnFormats() {}
 }

@@ -1,6 +1,8 @@
 package io.raftkv.node.watch;
 
 import io.raftkv.command.Bytes;
+import io.raftkv.store.ChangeTrail.Step;
+import io.raftkv.store.KeyEnd;
 
 /**
  * What happened to one key, as a watcher is told.
@@ -22,14 +24,25 @@ public record Change(
         PUT,
         /** A put whose value is too large to be told. */
         OMITTED,
-        DELETE;
+        DELETE,
+        /** Deleted because its time to live was over. */
+        EXPIRED,
+        /** Deleted because its session ended. */
+        SESSION_ENDED;
 
-        /** @param value {@code null} for a key that was deleted */
-        static Kind of(Bytes value) {
-            if (value == null) {
-                return DELETE;
+        static Kind of(Step step) {
+            if (step.cause() != null) {
+                return step.cause() == KeyEnd.Cause.EXPIRED ? EXPIRED : SESSION_ENDED;
             }
+            return step.value() == null ? DELETE : of(step.value());
+        }
+
+        private static Kind of(Bytes value) {
             return value.length() > VALUE_BYTES_MAX ? OMITTED : PUT;
+        }
+
+        public boolean isPut() {
+            return this == PUT || this == OMITTED;
         }
     }
 

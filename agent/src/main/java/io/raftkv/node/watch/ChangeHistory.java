@@ -98,7 +98,7 @@ final class ChangeHistory {
     }
 
     private void write(Step step, long bookmark, long nowNanos) {
-        Kind kind = Kind.of(step.value());
+        Kind kind = Kind.of(step);
         byte[] key = step.key().unsafeArray();
         byte[] value = (kind == Kind.PUT ? step.value() : Bytes.EMPTY).unsafeArray();
         if (written - lastMarked >= MARK_EVERY_BYTES) {

@@ -42,6 +42,7 @@ public final class RequestTrace implements ProposalTiming {
 
     private final long[] nanos = new long[Part.values().length];
     private boolean cacheHit;
+    private boolean formatsRaised;
 
     public RequestTrace() {
         Arrays.fill(nanos, -1);
@@ -75,6 +76,15 @@ public final class RequestTrace implements ProposalTiming {
 
     public boolean isCacheHit() {
         return cacheHit;
+    }
+
+    /** The request was the first in its cluster to use a time to live or a session. */
+    public void markFormatsRaised() {
+        formatsRaised = true;
+    }
+
+    public boolean hasRaisedFormats() {
+        return formatsRaised;
     }
 
     /** Visits the parts that occurred, in order. */

@@ -316,6 +316,11 @@ public final class JraftEngine implements RaftEngine {
         return state == State.STATE_LEADER || state == State.STATE_TRANSFERRING;
     }
 
+    @Override
+    public boolean leadsIn(long wanted) {
+        return leads() && term.term() == wanted;
+    }
+
     private EngineRole role(State state, Configuration configuration) {
         return switch (state) {
             case STATE_LEADER, STATE_TRANSFERRING -> EngineRole.LEADER;

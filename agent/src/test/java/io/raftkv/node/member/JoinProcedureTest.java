@@ -104,38 +104,27 @@ class JoinProcedureTest {
     @Test
     void shouldRefuseAProgramThatCannotReadWhatTheClusterWrites() {
         Formats later = new Formats(Map.of("command", 3), Map.of("command", 2));
-        CommonFormats updated = new CommonFormats(List.of(member(later), member(later)), false);
-        CommonFormats updating = new CommonFormats(List.of(member(later), member(null)), false);
+        Map<String, Integer> updated = Map.of("command", 3);
 
-        assertThat(updating.common("command")).as("1.0.0 announces nothing").isEqualTo(1);
-        assertThat(updated.common("command")).isEqualTo(3);
-        updated.require("node4", "1.3.0", later);
-        updating.require("node4", "1.0.0", Formats.NOT_ANNOUNCED);
-        assertThatThrownBy(() -> updated.require("node4", "1.0.0", Formats.NOT_ANNOUNCED))
+        CommonFormats.require(updated, "node4", "1.3.0", later);
+        CommonFormats.require(Map.of(), "node4", "1.0.0", Formats.NOT_ANNOUNCED);
+        assertThatThrownBy(() -> CommonFormats.require(updated, "node4", "1.0.0", Formats.NOT_ANNOUNCED))
                 .isInstanceOf(ApiException.class)
                 .hasMessageContaining("node4 runs raftkv-agent 1.0.0")
                 .hasMessageContaining("this cluster writes version 3");
-        assertThatThrownBy(() -> updating.require("node4", "1.3.0", later))
+        assertThatThrownBy(() -> CommonFormats.require(Map.of(), "node4", "1.3.0", later))
                 .isInstanceOf(ApiException.class)
                 .hasMessageContaining("from version 2 to 3, but this cluster writes version 1");
     }
 
     @Test
-    void shouldAdmitAnEarlierProgramUntilThereAreTokens() {
-        List<Versioned<MemberRecord>> members = List.of(member(OwnFormats.READ));
-
-        new CommonFormats(members, false).require("node4", "1.1.0", Formats.NOT_ANNOUNCED);
-        new CommonFormats(members, true).require("node4", "1.2.0", OwnFormats.READ);
-        assertThatThrownBy(() -> new CommonFormats(members, true).require("node4", "1.1.0", Formats.NOT_ANNOUNCED))
-                .hasMessageContaining("the format 'access'");
-    }
-
-    private static Versioned<MemberRecord> member(Formats reads) {
-        return new Versioned<>(
-                new MemberRecord(
-                        new NodeDescription("node1", "node1:7000", null, "i", 1, "test", reads),
-                        MemberRecord.Intent.VOTER),
-                1);
+    void shouldAdmitAnEarlierProgramUntilThereAreTokensOrLifetimes() {
+        CommonFormats.require(Map.of(), "node4", "1.1.0", Formats.NOT_ANNOUNCED);
+        for (Map<String, Integer> written : List.of(Map.of("access", 2), OwnFormats.TIMED)) {
+            CommonFormats.require(written, "node4", "1.2.0", OwnFormats.READ);
+            assertThatThrownBy(() -> CommonFormats.require(written, "node4", "1.1.0", Formats.NOT_ANNOUNCED))
+                    .hasMessageContaining("but this cluster writes version 2");
+        }
     }
 
     private static JoinRequest request(String nodeId) {

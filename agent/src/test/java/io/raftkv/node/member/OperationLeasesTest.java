@@ -7,6 +7,7 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.LeaseApi.LeaseRequest;
 import io.raftkv.api.LeaseApi.LeaseResponse;
+import io.raftkv.command.ClockReading;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.LogPosition;
@@ -58,7 +59,8 @@ class OperationLeasesTest {
     @BeforeEach
     void lead() {
         ProposerOptions options = new ProposerOptions(true, 100, 1 << 20, Duration.ZERO, 100);
-        proposer = new Proposer(engine, options, System::currentTimeMillis, ProposerListener.NONE);
+        proposer = new Proposer(
+                engine, options, System::currentTimeMillis, () -> ClockReading.NONE, ProposerListener.NONE);
         Leadership leadership = new Leadership(engine, new MemberDirectory());
         CommandWriter writer = new CommandWriter(proposer, leadership::writeFailure, TIME);
         ConfigurationChanges changes = new ConfigurationChanges(engine, writer, leadership, () -> upToDate, TIME);

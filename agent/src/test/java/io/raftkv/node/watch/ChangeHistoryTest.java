@@ -74,7 +74,7 @@ final class ChangeHistoryTest {
                 Change.Kind kind =
                         value == null ? Change.Kind.DELETE : length > 64 << 10 ? Change.Kind.OMITTED : Change.Kind.PUT;
                 long previous = random.nextInt(1000);
-                steps.add(new Step(++revision, previous, i == 0, key, value));
+                steps.add(new Step(++revision, previous, i == 0, key, value, null));
                 list.add(new Change(
                         revision, previous, bookmark, nanos, kind, key, kind == Change.Kind.PUT ? value : Bytes.EMPTY));
             }
@@ -138,7 +138,7 @@ final class ChangeHistoryTest {
 
     private static void put(ChangeHistory history, int valueBytes) {
         long revision = history.newest() + 1;
-        Step step = new Step(revision, 0, true, Bytes.utf8("k"), filled(revision, valueBytes));
+        Step step = new Step(revision, 0, true, Bytes.utf8("k"), filled(revision, valueBytes), null);
         history.append(new ChangeTrail(revision - 1, List.of(step)), revision, 0);
     }
 

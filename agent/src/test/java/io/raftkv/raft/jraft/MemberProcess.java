@@ -1,6 +1,7 @@
 package io.raftkv.raft.jraft;
 
 import io.raftkv.command.Bytes;
+import io.raftkv.command.ClockReading;
 import io.raftkv.command.Command;
 import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.Space;
@@ -88,6 +89,7 @@ final class MemberProcess {
                 member.engine(),
                 new ProposerOptions(true, 100, 1 << 20, Duration.ofMillis(10), 16_384),
                 System::currentTimeMillis,
+                () -> ClockReading.NONE,
                 ProposerListener.NONE)) {
             for (int client = 0; client < clients; client++) {
                 write(proposer, client, new Totals(writes, failures, running, endNanos));

@@ -153,12 +153,12 @@ final class Benchmark {
                                     .spliterator(),
                             false)
                     .map(JsonNode::asText)
-                    .map(key -> new BatchRequest.Operation("delete", key, null, null, null))
+                    .map(key -> new BatchRequest.Operation("delete", key, null, null, null, null, null))
                     .toList();
             if (deletes.isEmpty()) {
                 return;
             }
-            client.batch(Json.mapper().writeValueAsBytes(new BatchRequest(deletes, List.of())));
+            client.batch(Json.mapper().writeValueAsBytes(new BatchRequest(deletes, List.of(), null)));
         }
     }
 

@@ -116,7 +116,8 @@ public interface Software {
             Matcher version = VERSION_LINE.matcher(first);
             if (version.matches()) {
                 return new ProgramReport(
-                        new ProgramFormats(version.group(1), version.group(2), FIRST_FORMATS, FIRST_FORMATS), problems);
+                        new ProgramFormats(version.group(1), version.group(2), FIRST_FORMATS, FIRST_FORMATS, Map.of()),
+                        problems);
             }
             try {
                 return new ProgramReport(Json.mapper().readValue(first, ProgramFormats.class), problems);

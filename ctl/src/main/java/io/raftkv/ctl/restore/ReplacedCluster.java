@@ -307,6 +307,21 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
             }
 
             @Override
+            public Integer openSession(Command.OpenSession open) {
+                return 0;
+            }
+
+            @Override
+            public Integer endSession(Command.EndSession end) {
+                return 0;
+            }
+
+            @Override
+            public Integer expire(Command.Expire expire) {
+                return 0;
+            }
+
+            @Override
             public Integer openEpoch(Command.OpenEpoch opened) {
                 return 0;
             }

@@ -154,9 +154,7 @@ final class ProgramSurvey {
 
     private static void compare(String node, VersionResponse now, ProgramFormats next, Map<String, String> unreadable) {
         now.formats().forEach((format, written) -> {
-            Integer reads = next.formats().get(format);
-            Integer oldest = next.oldest().get(format);
-            if (reads == null || oldest == null || written < oldest || written > reads) {
+            if (!next.reads(format, written)) {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         node + " writes version " + written + " of the format '" + format + "', which raftkv-agent "
@@ -165,8 +163,9 @@ final class ProgramSurvey {
                                 ? "that version knows no tokens: raftkvctl token list, and token revoke for each (runbook page access)"
                                 : "use a version in between, or restore a backup with the other version (runbook page restore)");
             }
-            if (reads > written) {
-                unreadable.put(format, format + " (version " + reads + " of its format)");
+            int writes = next.formats().get(format);
+            if (writes > written) {
+                unreadable.put(format, format + " (version " + writes + " of its format)");
             }
         });
     }

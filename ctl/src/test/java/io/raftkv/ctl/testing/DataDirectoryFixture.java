@@ -69,7 +69,7 @@ public final class DataDirectoryFixture {
         Files.createDirectories(snapshot);
         Files.write(snapshot.resolve("000012.sst"), content);
         SnapshotManifest manifest = new SnapshotManifest(
-                SnapshotManifest.FORMAT_VERSION,
+                SnapshotManifest.FORMAT_VERSION_FIRST,
                 cluster,
                 1,
                 index,

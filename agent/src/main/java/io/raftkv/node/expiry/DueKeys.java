@@ -1,0 +1,117 @@
+package io.raftkv.node.expiry;
+
+import io.raftkv.command.Bytes;
+import io.raftkv.command.Command.Condition.RevisionIs;
+import io.raftkv.command.Space;
+import io.raftkv.store.KeyEnd;
+import io.raftkv.store.KeyRange;
+import io.raftkv.store.KeySpaceReader;
+import io.raftkv.store.StoredValue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/**
+ * Finds the keys whose deadline is over, in the index of deadlines. It remembers where the index begins, because the store is
+ * slow to skip entries that were deleted.
+ *
+ * <p>A search takes that mark away and sets it anew afterwards. An entry that is applied meanwhile sets it too, and the
+ * earlier one stays. So no entry is missed, and the apply thread never waits for a search.
+ */
+final class DueKeys {
+    static final KeyRange INDEX = KeyEnd.Kind.DEADLINE.index();
+    static final int KEYS_MAX = 1000;
+    private static final int BYTES_MAX = 256 << 10;
+
+    private final KeySpaceReader state;
+    /** No entry is before this; {@code null} if there is none at all. */
+    private Bytes mark;
+
+    /** Keys for one command. */
+    static final class Due {
+        private final List<RevisionIs> keys = new ArrayList<>();
+        private Bytes firstEntry;
+        private int bytes;
+
+        List<RevisionIs> keys() {
+            return keys;
+        }
+
+        boolean isFull() {
+            return keys.size() >= KEYS_MAX || bytes >= BYTES_MAX;
+        }
+
+        /** For how long the first of them has been due. */
+        long lateMillis(long nowMillis) {
+            return firstEntry == null
+                    ? 0
+                    : nowMillis - KeyEnd.Kind.DEADLINE.endOf(firstEntry).number();
+        }
+
+        private boolean add(Bytes entry, StoredValue value) {
+            firstEntry = firstEntry == null ? entry : firstEntry;
+            keys.add(new RevisionIs(KeyEnd.Kind.DEADLINE.keyOf(entry), value.revision()));
+            bytes += entry.length();
+            return !isFull();
+        }
+    }
+
+    DueKeys(KeySpaceReader state) {
+        this.state = state;
+    }
+
+    /** There may be an entry here. */
+    synchronized void mark(Bytes entry) {
+        if (mark == null || entry.compareTo(mark) < 0) {
+            mark = entry;
+        }
+    }
+
+    /** False if there certainly is no key with a deadline. */
+    synchronized boolean mayBeAny() {
+        return mark != null;
+    }
+
+    /** As many as one command takes, the earliest first. */
+    Due first(long nowMillis) {
+        Bytes later = KeyEnd.at(nowMillis + 1).entry(Bytes.EMPTY);
+        Due due = new Due();
+        search(from -> {
+            if (from.compareTo(later) >= 0) {
+                return from;
+            }
+            state.scan(Space.SYSTEM, new KeyRange(from, later), false, due::add);
+            // Those that were found stay marked until a search finds them gone: their command may fail.
+            return due.firstEntry == null ? later : due.firstEntry;
+        });
+        return due;
+    }
+
+    /** Looks whether any key has a deadline, however far away. */
+    boolean isAny() {
+        search(from -> {
+            List<Bytes> first = new ArrayList<>(1);
+            state.scan(Space.SYSTEM, new KeyRange(from, INDEX.end()), false, (entry, value) -> !first.add(entry));
+            return first.isEmpty() ? null : first.get(0);
+        });
+        return mayBeAny();
+    }
+
+    /** @param search from the mark to where it belongs now */
+    private void search(UnaryOperator<Bytes> search) {
+        Bytes next = takeMark();
+        try {
+            next = next == null ? null : search.apply(next);
+        } finally {
+            if (next != null) {
+                mark(next);
+            }
+        }
+    }
+
+    private synchronized Bytes takeMark() {
+        Bytes taken = mark;
+        mark = null;
+        return taken;
+    }
+}

@@ -1,0 +1,107 @@
+package io.raftkv.node.expiry;
+
+import io.raftkv.node.expiry.SessionService.Session;
+import io.raftkv.store.SessionRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * All sessions, and when each was renewed. The times mean something on the leader only: a new one begins them anew. Renewing
+ * and finding a session due exclude each other, so no renewal is confirmed for one whose end may be in the log.
+ */
+final class SessionTable {
+    private final ServiceClock clock;
+    private final NavigableMap<Long, Row> rows = new TreeMap<>();
+
+    private static final class Row {
+        SessionRecord record;
+        long renewedMillis;
+        /** The last term in which it was found due. */
+        long dueInTerm;
+    }
+
+    SessionTable(ServiceClock clock) {
+        this.clock = clock;
+    }
+
+    /** @param record {@code null} when it was removed */
+    synchronized void applied(long id, SessionRecord record) {
+        if (record == null) {
+            rows.remove(id);
+            return;
+        }
+        Row row = rows.computeIfAbsent(id, unseen -> new Row());
+        row.record = record;
+        row.renewedMillis = clock.reading().millis();
+    }
+
+    synchronized void clear() {
+        rows.clear();
+    }
+
+    /** The leader before this one may have confirmed a renewal in its last moment. */
+    synchronized void renewAll() {
+        long now = clock.reading().millis();
+        rows.values().forEach(row -> row.renewedMillis = now);
+    }
+
+    /** @return false if it has ended, or this leader has decided to end it */
+    synchronized boolean renew(long id, long term) {
+        Row row = rows.get(id);
+        if (row == null || row.record.hasEnded() || row.dueInTerm >= term) {
+            return false;
+        }
+        row.renewedMillis = Math.max(row.renewedMillis, clock.reading().millis());
+        return true;
+    }
+
+    /** The first that are due, or that have ended and still have keys. From here on they cannot be renewed in this term. */
+    synchronized List<Long> due(long term, long nowMillis, int most) {
+        List<Long> due = new ArrayList<>();
+        for (Map.Entry<Long, Row> each : rows.entrySet()) {
+            Row row = each.getValue();
+            if (row.record.hasEnded()
+                    || row.dueInTerm == term
+                    || row.renewedMillis + row.record.ttlMillis() <= nowMillis) {
+                row.dueInTerm = term;
+                due.add(each.getKey());
+                if (due.size() == most) {
+                    break;
+                }
+            }
+        }
+        return due;
+    }
+
+    /** Empty once it has ended. */
+    synchronized Optional<Session> find(long id) {
+        return Optional.ofNullable(rows.get(id))
+                .filter(row -> !row.record.hasEnded())
+                .map(row -> session(id, row));
+    }
+
+    synchronized List<Session> list(long after, int most, Predicate<Session> wanted) {
+        return rows.tailMap(after, false).entrySet().stream()
+                .filter(each -> !each.getValue().record.hasEnded())
+                .map(each -> session(each.getKey(), each.getValue()))
+                .filter(wanted)
+                .limit(most)
+                .toList();
+    }
+
+    synchronized int size() {
+        return rows.size();
+    }
+
+    private Session session(long id, Row row) {
+        long ttl = row.record.ttlMillis();
+        long left = row.renewedMillis + ttl - clock.reading().millis();
+        return new Session(
+                id, row.record.name().toUtf8(), row.record.by().toUtf8(), ttl, Math.max(0, Math.min(ttl, left)));
+    }
+}

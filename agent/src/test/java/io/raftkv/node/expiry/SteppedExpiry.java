@@ -1,0 +1,98 @@
+package io.raftkv.node.expiry;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.command.ClockReading;
+import io.raftkv.command.Command;
+import io.raftkv.command.CommandGroup;
+import io.raftkv.command.CommandResult;
+import io.raftkv.command.LogPosition;
+import io.raftkv.command.Space;
+import io.raftkv.store.KvStateMachine;
+import io.raftkv.store.MemoryKeySpace;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Sessions and expiry over the real state machine, with a log that commits at once and a time that the test moves. */
+public final class SteppedExpiry implements LeadingNode {
+    final MemoryKeySpace state = new MemoryKeySpace();
+    private final KvStateMachine machine = new KvStateMachine(state);
+    long nanos;
+    long term = 1;
+    final Deadlines deadlines = new Deadlines(state, () -> nanos);
+    final Expiry expiry = new Expiry(deadlines, this, () -> nanos);
+    public final Sessions service = new Sessions(deadlines, this, expiry, state, Runnable::run);
+    final List<CommandGroup> log = new ArrayList<>();
+
+    Optional<ApiException> refusal = Optional.empty();
+    boolean majority = true;
+    /** Whether proposals fail with an unknown outcome, and are never committed. */
+    boolean losesProposals;
+
+    public SteppedExpiry() {
+        deadlines.follow(() -> term);
+    }
+
+    /** The thread of expiry runs meanwhile. */
+    void pass(Duration time) {
+        long until = nanos + time.toNanos();
+        while (nanos < until) {
+            nanos = Math.min(until, nanos + (deadlines.needLooks() ? expiry.turn() : Expiry.LOOK_NANOS));
+        }
+    }
+
+    /** Nothing runs meanwhile. */
+    void hang(Duration time) {
+        nanos += time.toNanos();
+    }
+
+    /** A new leader knows only what the state says. */
+    void elect(Duration without) {
+        deadlines.follow(() -> 0);
+        hang(without);
+        deadlines.load(state);
+        term++;
+        deadlines.follow(() -> term);
+    }
+
+    @Override
+    public Optional<ApiException> refusal() {
+        return refusal;
+    }
+
+    @Override
+    public Optional<ApiException> shortage() {
+        return Optional.empty();
+    }
+
+    @Override
+    public CompletableFuture<?> confirm(long wanted) {
+        return majority && wanted == term
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.failedFuture(new ApiException(ErrorCode.NO_LEADER, "no majority"));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> raiseFormats(String caller) {
+        return CompletableFuture.completedFuture(!deadlines.isInUse());
+    }
+
+    @Override
+    public synchronized CompletableFuture<CommandResult> submit(Command command) {
+        if (losesProposals) {
+            return CompletableFuture.failedFuture(new ApiException(ErrorCode.OUTCOME_UNKNOWN, "lost"));
+        }
+        ClockReading clock = command.isTimed() ? deadlines.reading() : null;
+        log.add(new CommandGroup(0, clock, List.of(command)));
+        KvStateMachine.Applied applied = machine.apply(new LogPosition(term, log.size()), log.get(log.size() - 1));
+        applied.changes().forEach((key, value) -> {
+            if (key.space() == Space.SYSTEM) {
+                deadlines.applied(key.key(), value);
+            }
+        });
+        return CompletableFuture.completedFuture(applied.results().get(0));
+    }
+}
