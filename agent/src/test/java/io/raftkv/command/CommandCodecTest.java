@@ -14,6 +14,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CommandCodecTest {
     private static final CommandGroup GOLDEN = new CommandGroup(
@@ -33,17 +35,39 @@ class CommandCodecTest {
 
     @Test
     void shouldWriteVersionOneByteForByte() throws Exception {
-        assertThat(CommandCodec.encode(GOLDEN)).isEqualTo(goldenBytes());
+        assertThat(CommandCodec.encode(GOLDEN)).isEqualTo(goldenBytes(1));
     }
 
     @Test
     void shouldReadVersionOne() throws Exception {
-        assertThat(CommandCodec.decode(goldenBytes())).isEqualTo(GOLDEN);
+        assertThat(CommandCodec.decode(goldenBytes(1))).isEqualTo(GOLDEN);
+    }
+
+    @Test
+    void shouldWriteAndReadVersionTwoByteForByte() throws Exception {
+        CommandGroup timed = new CommandGroup(
+                1_700_000_000_000L,
+                new ClockReading(3, 60_000),
+                List.of(
+                        new Command.Write(
+                                Space.DATA,
+                                List.of(),
+                                List.of(
+                                        new Mutation.Put(Bytes.utf8("a"), Bytes.utf8("1"), new Lifetime.Ttl(30_000)),
+                                        new Mutation.Put(Bytes.utf8("b"), Bytes.EMPTY, new Lifetime.Session(58)))),
+                        new Command.OpenSession(10_000, Bytes.utf8("web"), Bytes.utf8("op")),
+                        new Command.EndSession(58, 3),
+                        new Command.Expire(List.of(new Condition.RevisionIs(Bytes.utf8("a"), 12))),
+                        Command.Expire.TICK));
+
+        assertThat(CommandCodec.encode(timed)).isEqualTo(goldenBytes(2));
+        assertThat(CommandCodec.decode(goldenBytes(2))).isEqualTo(timed);
+        assertThat(CommandCodec.stampMillis(goldenBytes(2))).isEqualTo(1_700_000_000_000L);
     }
 
     @Test
     void shouldTellTheStampWithoutDecoding() throws Exception {
-        byte[] encoded = goldenBytes();
+        byte[] encoded = goldenBytes(1);
         Arrays.fill(encoded, CommandCodec.HEADER_BYTES, encoded.length, (byte) 0xee);
         assertThat(CommandCodec.stampMillis(encoded)).isEqualTo(1_700_000_000_000L);
     }
@@ -55,9 +79,10 @@ class CommandCodecTest {
         assertThat(CommandCodec.encode(GOLDEN)).hasSize(sum);
     }
 
-    @Test
-    void shouldRefuseEveryTruncation() throws Exception {
-        byte[] encoded = goldenBytes();
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldRefuseEveryTruncation(int version) throws Exception {
+        byte[] encoded = goldenBytes(version);
         for (int length = 0; length < encoded.length; length++) {
             byte[] truncated = Arrays.copyOf(encoded, length);
             assertThatThrownBy(() -> CommandCodec.decode(truncated))
@@ -68,7 +93,7 @@ class CommandCodecTest {
 
     @Test
     void shouldRefuseBytesAfterTheLastCommand() throws Exception {
-        byte[] longer = Arrays.copyOf(goldenBytes(), goldenBytes().length + 1);
+        byte[] longer = Arrays.copyOf(goldenBytes(1), goldenBytes(1).length + 1);
         assertThatThrownBy(() -> CommandCodec.decode(longer))
                 .isInstanceOf(CommandFormatException.class)
                 .hasMessage("1 bytes after the last command");
@@ -76,10 +101,10 @@ class CommandCodecTest {
 
     @Test
     void shouldRefuseOtherVersions() throws Exception {
-        byte[] encoded = goldenBytes();
-        encoded[0] = 2;
-        assertThatThrownBy(() -> CommandCodec.decode(encoded)).hasMessageContaining("version 2");
-        assertThatThrownBy(() -> CommandCodec.stampMillis(encoded)).hasMessageContaining("version 2");
+        byte[] encoded = goldenBytes(1);
+        encoded[0] = 3;
+        assertThatThrownBy(() -> CommandCodec.decode(encoded)).hasMessageContaining("version 3");
+        assertThatThrownBy(() -> CommandCodec.stampMillis(encoded)).hasMessageContaining("version 3");
     }
 
     @Test
@@ -94,9 +119,10 @@ class CommandCodecTest {
                 .hasMessageContaining("count 2147483647");
     }
 
-    @Test
-    void shouldDecodeNothingElseToTheSameGroup() throws Exception {
-        byte[] encoded = goldenBytes();
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldDecodeNothingElseToTheSameGroup(int version) throws Exception {
+        byte[] encoded = goldenBytes(version);
         for (int i = 0; i < encoded.length; i++) {
             for (int bit = 0; bit < Byte.SIZE; bit++) {
                 byte[] flipped = encoded.clone();
@@ -114,7 +140,7 @@ class CommandCodecTest {
             byte[] garbage = new byte[random.nextInt(64)];
             random.nextBytes(garbage);
             if (garbage.length > 0) {
-                garbage[0] = CommandCodec.VERSION;
+                garbage[0] = (byte) (1 + random.nextInt(CommandCodec.VERSION));
             }
             try {
                 assertEitherRefusedOrExact(garbage);
@@ -134,8 +160,9 @@ class CommandCodecTest {
         assertThat(CommandCodec.encode(group)).isEqualTo(bytes);
     }
 
-    private static byte[] goldenBytes() throws Exception {
-        try (InputStream golden = CommandCodecTest.class.getResourceAsStream("/testdata/command-v1/group.hex")) {
+    private static byte[] goldenBytes(int version) throws Exception {
+        try (InputStream golden =
+                CommandCodecTest.class.getResourceAsStream("/testdata/command-v" + version + "/group.hex")) {
             StringBuilder hex = new StringBuilder();
             for (String line : new String(golden.readAllBytes(), StandardCharsets.UTF_8).split("\n", -1)) {
                 // Three blanks end the bytes of a line; what follows explains them.

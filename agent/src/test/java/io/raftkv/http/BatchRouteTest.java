@@ -58,6 +58,49 @@ final class BatchRouteTest {
     }
 
     @Test
+    void shouldAskWhetherAKeyExistsOrHasAValueAndShowTheOneThatFailed() throws IOException {
+        server.kv.set("owner", "ada");
+        String conditions = """
+                {"conditions":[{"key":"owner","exists":true},{"key":"new","exists":false},{"key":"owner","value":"%s"}],
+                 "operations":[{"op":"put","key":"new","value":"y"}],"show_current":true}""";
+
+        RawClient.Answer refused = batch(conditions.replace("%s", "bob"));
+
+        assertThat(refused.json().path("error").asText())
+                .isEqualTo("conditions[2] is not met: key 'owner' has another value");
+        assertThat(refused.json().path("current"))
+                .hasToString("{\"key\":\"owner\",\"value\":\"ada\",\"encoding\":\"utf8\",\"revision\":1}");
+        assertThat(batch(conditions.replace("%s", "ada")).status()).isEqualTo(200);
+        assertThat(batch(conditions.replace("%s", "ada"))
+                        .json()
+                        .at("/current/key")
+                        .asText())
+                .isEqualTo("new");
+        assertThat(batch("{\"conditions\":[{\"key\":\"absent\",\"value\":\"\"}]}")
+                        .text())
+                .contains("does not exist")
+                .doesNotContain("current");
+        assertThat(batch("{\"conditions\":[{\"key\":\"owner\",\"value\":\"ada\",\"revision\":1}]}")
+                        .status())
+                .isEqualTo(400);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ada, 200", "bob, 412"})
+    void shouldCompareAValueAgainThatWasWrittenSinceItWasRead(String meanwhile, int status) throws IOException {
+        server.kv.set("owner", "ada");
+        server.kv.beforeWrites = () -> {
+            server.kv.beforeWrites = server.kv.before;
+            server.kv.set("owner", meanwhile);
+            return server.kv.before.get();
+        };
+
+        assertThat(batch("{\"conditions\":[{\"key\":\"owner\",\"value\":\"ada\"}]}")
+                        .status())
+                .isEqualTo(status);
+    }
+
+    @Test
     void shouldChangeNothingAndNameTheConditionThatFailed() throws IOException {
         server.kv.set("held", "x");
         RawClient.Answer answer = batch("""

@@ -34,6 +34,10 @@ final class FakeKv implements KvService, WatchedNode {
     final NavigableMap<Bytes, StoredValue> values = new TreeMap<>();
     long revision = 0;
     volatile Supplier<CompletableFuture<?>> before = () -> CompletableFuture.completedFuture(null);
+    volatile Supplier<CompletableFuture<?>> beforeWrites = () -> before.get();
+    /** ReadIndex rounds of watches. */
+    final AtomicInteger rounds = new AtomicInteger();
+
     volatile Consistency lastConsistency;
     volatile int writes;
     final AtomicInteger asked = new AtomicInteger();
@@ -52,6 +56,7 @@ final class FakeKv implements KvService, WatchedNode {
 
     @Override
     public CompletableFuture<Long> confirm() {
+        rounds.incrementAndGet();
         return before.get().thenApply(ignored -> 0L);
     }
 
@@ -79,7 +84,7 @@ final class FakeKv implements KvService, WatchedNode {
     public CompletableFuture<CommandResult> write(
             List<Condition> conditions, List<Mutation> mutations, RequestTrace trace) {
         asked.incrementAndGet();
-        return before.get().thenApply(ignored -> apply(conditions, mutations));
+        return beforeWrites.get().thenApply(ignored -> apply(conditions, mutations));
     }
 
     @Override
@@ -100,6 +105,10 @@ final class FakeKv implements KvService, WatchedNode {
 
     synchronized void set(String key, String value) {
         mutate(List.of(new Mutation.Put(Bytes.utf8(key), Bytes.utf8(value))));
+    }
+
+    synchronized void remove(String key) {
+        mutate(List.of(new Mutation.Delete(Bytes.utf8(key))));
     }
 
     /** As a snapshot from the leader does it: nobody hears how the key got this value. */

@@ -17,18 +17,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Tokens that a test hands out and takes back by itself; requests to change them only succeed. */
+/** Tokens that a test hands out and takes back by itself; requests to change them succeed, and revoke. */
 final class FakeTokens implements TokenService, StoredAccess {
     private final Map<String, Token> byHash = new ConcurrentHashMap<>();
     private final AtomicLong changes = new AtomicLong();
 
     /** @return the header that a request has it in */
     String issue(Grant... grants) {
+        return issue("app", grants);
+    }
+
+    String issue(String name, Grant... grants) {
         String secret = TokenSecret.random();
         String hash = TokenSecret.hash(secret);
         byHash.put(
                 hash,
-                new Token("app", "c", List.of(grants), 0, "ann", null, List.of(new SecretHash(hash, 0, null)), null));
+                new Token(name, "c", List.of(grants), 0, "ann", null, List.of(new SecretHash(hash, 0, null)), null));
         return "Authorization: Bearer " + secret;
     }
 
@@ -64,6 +68,9 @@ final class FakeTokens implements TokenService, StoredAccess {
 
     @Override
     public CompletableFuture<TokenChange> revoke(String name) {
+        if (byHash.values().removeIf(token -> token.name().equals(name))) {
+            changes.incrementAndGet();
+        }
         return CompletableFuture.completedFuture(new TokenChange(name, 1));
     }
 

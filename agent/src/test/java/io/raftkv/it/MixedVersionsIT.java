@@ -3,14 +3,19 @@ package io.raftkv.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.disk.LocalDisk;
 import io.raftkv.it.cluster.Await;
+import io.raftkv.it.cluster.Http;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
 import io.raftkv.it.cluster.Writer;
 import io.raftkv.released.ReleasedAgent;
+import io.raftkv.snapshot.PublishedSnapshot;
+import io.raftkv.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -43,7 +48,10 @@ class MixedVersionsIT {
                     .start();
             cluster.awaitVoters(4);
 
+            assertThat(new3.put("a?ttl=1h", "v").code()).isEqualTo("NOT_SUPPORTED");
             lead(old4);
+            assertThat(new3.post("/sessions", "").text()).contains("node1, node2, node4 is too old");
+            assertThat(old1.put("a?ttl=1h", "v").status()).isEqualTo(400);
             writer.awaitMore(SOME);
             lead(new3);
             new3.kill9();
@@ -56,6 +64,54 @@ class MixedVersionsIT {
             writer.verify(new3);
         }
         requireSameState();
+    }
+
+    @Test
+    void shouldCloseTheWayBackWithTheFirstLifetimeAndNoSooner() throws IOException {
+        TestNode node = cluster.newNode("node1").set("raft.bootstrap", "true").running(ReleasedAgent.program());
+        cluster.awaitReady(node.start());
+        assertThat(node.put("permanent", "v").status()).isEqualTo(201);
+        node.terminate();
+        cluster.awaitReady(
+                node.running(TestNode.binaries().resolve("raftkv-agent")).start());
+        Await.that(
+                "it has said what it reads", SOON, () -> node.get("/sessions").status() == 200);
+
+        String lease = node.post("/admin/lease", "{\"holder\":\"ada\",\"operation\":\"rollback\"}")
+                .json()
+                .path("lease")
+                .asText();
+        assertThat(node.put("a?ttl=1h", "v").code()).isEqualTo("NOT_SUPPORTED");
+        Http.send("DELETE", node.url("/admin/lease"), null, "X-Raftkv-Lease", lease);
+        assertThat(node.put("a?session=7", "v").code()).isEqualTo("SESSION_LOST");
+        assertThat(writtenVersions(node)).containsOnly(1);
+
+        String session =
+                node.post("/sessions?ttl=10m", "").json().path("session").asText();
+        assertThat(node.put("a?ttl=1h", "v").status()).isEqualTo(201);
+        assertThat(node.put("lock?session=" + session, "v").status()).isEqualTo(201);
+
+        assertThat(writtenVersions(node)).containsOnly(2);
+        assertThat(node.json("/admin/audit").findValuesAsText("first_use")).hasSize(1);
+        cluster.joining("node2", node).running(ReleasedAgent.program()).launch();
+        cluster.awaitReady(node.kill9().start());
+        assertThat(node.getServed("/keys/a").headers()).containsKey("x-raftkv-expires-in");
+        assertThat(node.json("/sessions?session=" + session).path("keys")).hasToString("[\"lock\"]");
+        assertThat(node.get("/keys/permanent").text()).isEqualTo("v");
+        Await.that(
+                "the earlier version is refused", SOON, () -> node.logText().contains("this cluster writes version 2"));
+    }
+
+    /** What it says of commands and snapshots, and what its next snapshot has. */
+    private static List<Integer> writtenVersions(TestNode node) throws IOException {
+        snapshot(node);
+        JsonNode formats = node.json("/version").path("formats");
+        PublishedSnapshot newest =
+                new SnapshotStore(new LocalDisk(), node.data()).newest().orElseThrow();
+        return List.of(
+                formats.path("command").asInt(),
+                formats.path("snapshot").asInt(),
+                newest.manifest().formatVersion());
     }
 
     private void lead(TestNode heir) {

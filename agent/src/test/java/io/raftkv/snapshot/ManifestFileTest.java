@@ -81,7 +81,7 @@ class ManifestFileTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "\"format_version\" : 1 | \"format_version\" : 2 | format version 2, known is 1",
+                "\"format_version\" : 1 | \"format_version\" : 3 | format version 3, known are 1 to 2",
                 "\"index\" : 12345,     |                        | is damaged",
                 "\"000008.sst\"         | \"../000008.sst\"      | not the name of a snapshot's file: ../000008.sst",
                 "\"000008.sst\"         | \"/etc/passwd\"        | not the name of a snapshot's file",

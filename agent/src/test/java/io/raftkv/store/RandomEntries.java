@@ -1,10 +1,13 @@
 package io.raftkv.store;
 
 import io.raftkv.command.Bytes;
+import io.raftkv.command.ClockReading;
 import io.raftkv.command.Command;
 import io.raftkv.command.Command.Condition;
 import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandGroup;
+import io.raftkv.command.CommandResult;
+import io.raftkv.command.Lifetime;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.Space;
 import java.util.ArrayList;
@@ -16,6 +19,10 @@ public final class RandomEntries {
     private static final int KEYS = 6;
 
     private final Random random;
+    /** Follows the log, to learn which sessions and revisions there are. */
+    private final KvStateMachine machine = new KvStateMachine(new MemoryKeySpace());
+
+    private final List<Long> sessions = new ArrayList<>(List.of(1L));
     private long term = 1;
     private long index;
 
@@ -28,7 +35,14 @@ public final class RandomEntries {
         for (int i = 0; i < count; i++) {
             term += random.nextInt(20) == 0 ? 1 : 0;
             index += random.nextInt(10) == 0 ? 2 : 1;
-            entries.add(new KvStateMachine.Entry(new LogPosition(term, index), group()));
+            KvStateMachine.Entry entry = new KvStateMachine.Entry(new LogPosition(term, index), group());
+            entries.add(entry);
+            for (CommandResult result :
+                    machine.apply(entry.position(), entry.group()).results()) {
+                if (result instanceof CommandResult.SessionOpened opened) {
+                    sessions.add(opened.id());
+                }
+            }
         }
         return entries;
     }
@@ -36,12 +50,47 @@ public final class RandomEntries {
     private CommandGroup group() {
         List<Command> commands = new ArrayList<>();
         for (int i = random.nextInt(4); i >= 0; i--) {
-            commands.add(random.nextInt(25) == 0 ? new Command.OpenEpoch(1 + random.nextInt(3)) : write());
+            commands.add(command());
         }
-        return new CommandGroup(1000 + random.nextInt(500), commands);
+        ClockReading clock = new ClockReading(term - random.nextInt(2), index * 10 + random.nextInt(30));
+        return new CommandGroup(1000 + random.nextInt(500), CommandGroup.needClock(commands) ? clock : null, commands);
+    }
+
+    private Command command() {
+        return switch (random.nextInt(25)) {
+            case 0 -> new Command.OpenEpoch(1 + random.nextInt(3));
+            case 1, 2 -> new Command.OpenSession(1000, value(), value());
+            case 3 -> new Command.EndSession(session(), random.nextBoolean() ? 0 : term - random.nextInt(2));
+            case 4, 5 -> expire();
+            default -> write();
+        };
+    }
+
+    private Command expire() {
+        List<Condition.RevisionIs> keys = new ArrayList<>();
+        for (int i = random.nextInt(KEYS); i > 0; i--) {
+            Bytes key = key();
+            StoredValue present = machine.keySpace().get(Space.DATA, key);
+            keys.add(new Condition.RevisionIs(key, present == null ? 0 : present.revision()));
+        }
+        return new Command.Expire(keys);
+    }
+
+    /** One of the latest. */
+    private long session() {
+        return sessions.get(Math.max(0, sessions.size() - 1 - random.nextInt(2)));
+    }
+
+    private Lifetime lifetime() {
+        return switch (random.nextInt(3)) {
+            case 0 -> new Lifetime.Ttl(1 + random.nextInt(30));
+            case 1 -> new Lifetime.Session(session());
+            default -> null;
+        };
     }
 
     private Command write() {
+        Space space = random.nextInt(4) == 0 ? Space.SYSTEM : Space.DATA;
         List<Condition> conditions = new ArrayList<>();
         List<Mutation> mutations = new ArrayList<>();
         for (int i = random.nextInt(3); i > 0; i--) {
@@ -51,9 +100,12 @@ public final class RandomEntries {
                             : new Condition.RevisionIs(key(), random.nextInt(3) * (long) random.nextInt(30)));
         }
         for (int i = random.nextInt(3); i >= 0; i--) {
-            mutations.add(random.nextInt(3) == 0 ? new Mutation.Delete(key()) : new Mutation.Put(key(), value()));
+            mutations.add(
+                    random.nextInt(3) == 0
+                            ? new Mutation.Delete(key())
+                            : new Mutation.Put(key(), value(), space == Space.DATA ? lifetime() : null));
         }
-        return new Command.Write(random.nextInt(4) == 0 ? Space.SYSTEM : Space.DATA, conditions, mutations);
+        return new Command.Write(space, conditions, mutations);
     }
 
     private Bytes key() {

@@ -7,7 +7,9 @@ import io.raftkv.command.CommandResult;
 import io.raftkv.command.Space;
 import io.raftkv.store.KvStateMachine.Entry;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
@@ -69,6 +71,35 @@ class StateMachineLawsTest {
             assertThat(StateTotals.of(keySpace).matches(header))
                     .as("seed %s at %s", seed, entry.position())
                     .isTrue();
+        }
+    }
+
+    @RepeatedTest(20)
+    void shouldIndexExactlyTheKeysThatEndAndLeaveNoneWithoutItsSession() {
+        MemoryKeySpace keySpace = new MemoryKeySpace();
+        KvStateMachine machine = new KvStateMachine(keySpace);
+
+        for (Entry entry : new RandomEntries(seed).next(ENTRIES)) {
+            machine.apply(entry.position(), entry.group());
+
+            Map<Bytes, Long> expected = new HashMap<>();
+            keySpace.scan(Space.DATA, KeyRange.ALL, false, (key, value) -> {
+                KeyEnd end = value.end();
+                if (end != null) {
+                    expected.put(end.entry(key), value.revision());
+                    assertThat(end.kind() == KeyEnd.Kind.DEADLINE
+                                    || keySpace.get(Space.SYSTEM, SessionRecord.key(end.number())) != null)
+                            .as("seed %s", seed)
+                            .isTrue();
+                }
+                return true;
+            });
+            Map<Bytes, Long> indexed = new HashMap<>();
+            for (KeyEnd.Kind kind : KeyEnd.Kind.values()) {
+                keySpace.scan(
+                        Space.SYSTEM, kind.index(), false, (key, value) -> indexed.put(key, value.revision()) == null);
+            }
+            assertThat(indexed).as("seed %s at %s", seed, entry.position()).isEqualTo(expected);
         }
     }
 

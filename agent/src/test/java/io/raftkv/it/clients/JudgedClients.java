@@ -30,6 +30,7 @@ public final class JudgedClients implements AutoCloseable {
     private final KvClient client = new KvClient(history, false);
     private final Workload workload;
     private Optional<Followers> followers = Optional.empty();
+    private Optional<Holders> holders = Optional.empty();
 
     private JudgedClients(List<? extends Server> servers, int pauseMillisMax, long seed) {
         workload = Workload.start(servers, client, pauseMillisMax, seed);
@@ -43,6 +44,11 @@ public final class JudgedClients implements AutoCloseable {
     /** Adds clients that watch the keys, and are judged too. @param servers the members at the time of asking */
     public void watch(Supplier<List<? extends Server>> servers, long seed) {
         followers = Optional.of(new Followers(servers, seed));
+    }
+
+    /** Adds clients with sessions, locks and keys that expire, which are judged too. */
+    public void hold(Supplier<List<? extends Server>> servers, long seed) {
+        holders = Optional.of(new Holders(servers, seed));
     }
 
     /** Waits until that many operations are recorded. */
@@ -59,6 +65,7 @@ public final class JudgedClients implements AutoCloseable {
      */
     public String judge(Path directory) throws IOException {
         workload.close();
+        holders.ifPresent(holding -> System.out.println("locks: " + holding.judge()));
         workload.readEverything();
         List<Operation> operations = history.operations();
         Path file = directory.resolve("history.txt");
@@ -81,6 +88,7 @@ public final class JudgedClients implements AutoCloseable {
     @Override
     public void close() {
         followers.ifPresent(Followers::close);
+        holders.ifPresent(Holders::close);
         workload.close();
     }
 }

@@ -38,6 +38,7 @@ final class JudgedCluster {
             FaultCluster.start(cluster, network);
             try (JudgedClients clients = JudgedClients.start(cluster.nodes(), pauseMillisMax, seed)) {
                 clients.watch(cluster::nodes, seed);
+                clients.hold(cluster::nodes, seed);
                 String done = trouble.run(network);
                 clients.await(operations);
                 System.out.printf("seed %d, %d nodes: %s%n", seed, nodes, done);

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * What clients are told under kills, pauses, partitions, lost packets and operators' procedures is what one copy of the
- * data could have told them, watchers miss nothing, and afterwards every node answers and all replicas are equal.
+ * data could have told them, watchers miss nothing, nothing expires early, no lock has two holders, and afterwards every node answers and all replicas are equal.
  */
 class LinearizabilityIT {
     /** Together with those of {@link LinearizabilityOfFiveIT} every kind once. */
