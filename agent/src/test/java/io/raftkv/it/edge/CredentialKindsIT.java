@@ -196,13 +196,16 @@ final class CredentialKindsIT {
         valid(
                 "token for another prefix",
                 tokens.create(PRIVATE + "-other", new Grant(Role.WRITE, "other/")),
-                "/whoami");
+                "/whoami",
+                "/sessions");
         valid(
                 "token that only reads the prefix",
                 tokens.create(PRIVATE + "-part", new Grant(Role.READ, PRIVATE + "/")),
                 "/whoami",
                 "GET /keys/{key}",
-                "HEAD /keys/{key}");
+                "HEAD /keys/{key}",
+                "GET /sessions",
+                "HEAD /sessions");
         Await.that(
                 "the brief token has expired",
                 SOON,

@@ -156,6 +156,7 @@ final class RefusalsIT {
         malformed.putAll(Map.of(
                 "key", List.of("", "%", "%zz"),
                 "after", List.of("", "-1", "1.5", "%2212%22", "9".repeat(19)),
+                "session", List.of("", "0", "-1", "%2258%22", "null", "9".repeat(19)),
                 "initial", List.of("", "yes"),
                 "wait", List.of("", "30", "-1s", "11m", "soon", "999999999999d"),
                 "type", List.of("", "JSON", "html", "text/html")));
