@@ -85,7 +85,8 @@ final class KeyValueService implements KvService {
                 trace.markCacheHit();
                 return CompletableFuture.completedFuture(Optional.of(cached));
             }
-            return onReader(() -> Optional.ofNullable(cache.get(key, wanted -> keySpace.get(Space.DATA, wanted))));
+            return CompletableFuture.supplyAsync(
+                    () -> Optional.ofNullable(cache.get(key, wanted -> keySpace.get(Space.DATA, wanted))), readers);
         });
     }
 
@@ -105,7 +106,8 @@ final class KeyValueService implements KvService {
         if (refusal.isPresent()) {
             return CompletableFuture.failedFuture(refusal.get());
         }
-        return recentEnough(consistency, new RequestTrace()).thenCompose(ignored -> onReader(() -> page(query)));
+        return recentEnough(consistency, new RequestTrace())
+                .thenCompose(ignored -> CompletableFuture.supplyAsync(() -> page(query), readers));
     }
 
     private Page page(ListQuery query) {
@@ -145,15 +147,6 @@ final class KeyValueService implements KvService {
         return leadership.notLeader().or(grows ? shortage : Optional::empty);
     }
 
-    private <T> CompletableFuture<T> onReader(Supplier<T> read) {
-        try {
-            return CompletableFuture.supplyAsync(read, readers);
-        } catch (RejectedExecutionException e) {
-            return CompletableFuture.failedFuture(
-                    new ApiException(ErrorCode.OVERLOADED, "too many reads are waiting for the disk"));
-        }
-    }
-
     /**
      * Threads for reads that may wait for the disk. A full queue rejects, so that the client learns about the overload.
      */
@@ -171,7 +164,11 @@ final class KeyValueService implements KvService {
 
         @Override
         public void execute(Runnable task) {
-            pool.execute(task);
+            try {
+                pool.execute(task);
+            } catch (RejectedExecutionException full) {
+                throw new ApiException(ErrorCode.OVERLOADED, "too many reads are waiting for the disk");
+            }
         }
 
         @Override

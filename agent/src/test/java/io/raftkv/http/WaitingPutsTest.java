@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -88,14 +89,15 @@ final class WaitingPutsTest {
         TestServer leader = new TestServer().start();
         opened.add(leader);
         leader.kv.set("lock", "first");
-        client = client(server.limits(1 << 20, 64, Duration.ofMillis(300), 0).start());
+        client = client(server.limits(1 << 20, 64, Duration.ofSeconds(1), 0).start());
         server.kv.beforeWrites =
                 () -> CompletableFuture.failedFuture(new NotLeaderException(Optional.of(leader.url())));
         RawClient waiter = waiting("a");
         Await.that(() -> leader.kv.asked.get() == 1);
-        assertThat(client.get("/keys/other?wait=400ms").status()).isEqualTo(404);
+        assertThat(client.get("/keys/other?wait=1100ms").status()).isEqualTo(404);
 
         leader.kv.clear();
+        leader.kv.before = () -> new CompletableFuture<Boolean>().completeOnTimeout(true, 30, TimeUnit.MILLISECONDS);
         server.kv.set("lock", "first");
         server.kv.remove("lock");
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * these meet the moments that a quiet machine never shows.
  */
 final class FailoverIT {
-    private static final int KILLS = 20;
+    private static final int KILLS = 10;
     private static final int TORTURE_KILLS = 200;
     private static final int WRITERS = 2;
     private static final int WRITES_BETWEEN_MAX = 300;

@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  * that a session counts from the sending of its last confirmed renewal. All of them share this machine's clock, so they can
  * judge whether anything ended before that, and whether two held the lock at once.
  */
-final class Holders implements AutoCloseable {
+public final class Holders implements AutoCloseable {
     private static final int HOLDERS = 3;
     private static final String LOCK = "/keys/held/lock";
     private static final Duration ANSWER_WITHIN = Duration.ofMillis(1500);
@@ -46,7 +46,7 @@ final class Holders implements AutoCloseable {
     private record Tenure(long fence, long fromNanos, long untilNanos) {}
 
     /** @param servers the members at the time of asking */
-    Holders(Supplier<List<? extends Server>> servers, long seed) {
+    public Holders(Supplier<List<? extends Server>> servers, long seed) {
         this.servers = servers;
         for (int i = 0; i <= HOLDERS; i++) {
             Client client = new Client(new Random(seed * 31 + i));
@@ -62,7 +62,7 @@ final class Holders implements AutoCloseable {
     }
 
     /** Fails if a promise was broken, or if something never ends in a cluster that is well. @return what they did */
-    String judge() {
+    public String judge() {
         Await.that(
                 "the lock has had several holders, and keys have ended",
                 FINISHED_WITHIN,
@@ -119,7 +119,7 @@ final class Holders implements AutoCloseable {
             for (int writes = 1 + random.nextInt(6); writes > 0 && renew(); writes--) {
                 guarded(fence.get()).ifPresent(answer -> {
                     if (answer.status() != 200) {
-                        requireOver(safeUntil, "the lock with number " + answer);
+                        requireOver(safeUntil, "a holder that was told " + answer);
                     }
                 });
                 pause();
@@ -223,7 +223,7 @@ final class Holders implements AutoCloseable {
                 if (answer.code().equals("SESSION_LOST")) {
                     requireOver(safeUntil, "session " + session);
                 }
-                if (answer.status() < 500) {
+                if (answer.status() < 500 && !answer.code().equals("UNKNOWN_PATH")) { // of a version without sessions
                     return Optional.of(answer);
                 }
             } catch (IOException unanswered) {

@@ -10,6 +10,7 @@ import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.MortalProgram;
 import io.raftkv.ctl.testing.SilentPlaygroundAgents;
 import io.raftkv.ctl.testing.SteadyWriter;
+import io.raftkv.it.clients.Holders;
 import io.raftkv.it.clients.JudgedClients;
 import io.raftkv.it.cluster.Server;
 import io.raftkv.released.ReleasedAgent;
@@ -88,12 +89,13 @@ final class RollingUpgradeIT {
                 .toList();
     }
 
-    /** Whether it was upgraded, is being upgraded, or waits for its turn. */
+    /** Whether it was upgraded, is being upgraded, or waits for its turn. Programs take locks as soon as they can. */
     @Test
     void shouldGoOnOnceANodeIsBackThatDiedMeanwhile() throws Exception {
         Map<String, String> agents = program.agents();
         String victim = List.copyOf(agents.keySet()).get(random.nextInt(agents.size()));
-        try (SteadyWriter writer = SteadyWriter.start(List.copyOf(agents.values()))) {
+        try (SteadyWriter writer = SteadyWriter.start(List.copyOf(agents.values()));
+                Holders holders = new Holders(() -> servers(agents), random.nextLong())) {
             Process process = program.start(upgrade(MortalProgram.AGENT));
             String id = program.awaitOperation(process);
             int records = 1 + random.nextInt(RECORDS_OF_AN_UPGRADE);
@@ -110,6 +112,7 @@ final class RollingUpgradeIT {
             assertThat(writer.failures())
                     .as("writes that the dead node had not answered yet")
                     .isLessThanOrEqualTo(1);
+            System.out.println(holders.judge());
         }
     }
 
