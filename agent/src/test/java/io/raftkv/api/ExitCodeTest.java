@@ -34,6 +34,8 @@ final class ExitCodeTest {
             Map.entry(ErrorCode.NOT_READY, 1),
             Map.entry(ErrorCode.DRAINING, 1),
             Map.entry(ErrorCode.SUPERSEDED, 6),
+            Map.entry(ErrorCode.SESSION_LOST, 9),
+            Map.entry(ErrorCode.NOT_SUPPORTED, 6),
             Map.entry(ErrorCode.NO_LEADER, 7),
             Map.entry(ErrorCode.OUTCOME_UNKNOWN, 8),
             Map.entry(ErrorCode.TIMEOUT, 8),

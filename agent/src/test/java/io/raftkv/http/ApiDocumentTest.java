@@ -88,6 +88,7 @@ final class ApiDocumentTest {
                 new ListEndpoint(null),
                 new BatchEndpoint(null, 0),
                 new WatchEndpoint(null, null, null, 0)));
+        routes.addAll(Routes.sessions(new SessionEndpoints(null)));
         routes.addAll(Routes.cluster(new ClusterEndpoints(null)));
         routes.addAll(Routes.lease(new LeaseEndpoints(null)));
         routes.addAll(Routes.tokens(new TokenEndpoints(null)));
