@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.CoercionAction;
 import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.type.LogicalType;
 import io.raftkv.api.ClusterApi.JoinRequest;
@@ -97,7 +98,9 @@ final class JsonBody {
             String path = mapping.getPath().stream()
                     .map(step -> step.getFieldName() == null ? "[" + step.getIndex() + "]" : step.getFieldName())
                     .collect(Collectors.joining("."));
-            return "field '" + path + "' has the wrong type";
+            boolean text = mapping instanceof MismatchedInputException wrong && wrong.getTargetType() == String.class;
+            return "field '" + path + "' has the wrong type"
+                    + (text ? ": it must be a string, in quotation marks" : "");
         }
         if (failure instanceof JsonParseException parse) {
             boolean twice = parse.getOriginalMessage().startsWith("Duplicate field");

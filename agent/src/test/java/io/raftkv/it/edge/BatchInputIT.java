@@ -90,7 +90,8 @@ final class BatchInputIT {
         }) {
             bodies.put("{\"operations\":[" + PUT + "," + wrong + "]}", "operations");
         }
-        bodies.put("{\"operations\":[{\"op\":\"put\",\"key\":\"a\",\"value\":\"x\",\"ttl\":5}]}", "'ttl'");
+        bodies.put("{\"operations\":[{\"op\":\"put\",\"key\":\"a\",\"value\":\"x\",\"ttl\":5}]}", "must be a string");
+        bodies.put("{\"operations\":[{\"op\":\"put\",\"key\":\"a\",\"value\":\"x\",\"ttl\":\"5\"}]}", "such as 30s");
         bodies.put("{\"operations\":[{\"op\":\"put\",\"key\":\"a\",\"value\":\"x\",\"value\":\"y\"}]}", "given twice");
         bodies.put("{\"conditions\":[{\"key\":\"a\",\"key\":\"b\",\"revision\":0}]}", "given twice");
         bodies.put("{\"" + "p".repeat(20_000) + "\":1}", "ppp...");
