@@ -138,7 +138,7 @@ start_agent() { # NODE COUNT
     RAFTKV_SERVER__HTTP_ADDR=127.0.0.1:$(http_port "$1") RAFTKV_STORAGE__DATA_DIR=$work/$name \
         RAFTKV_RAFT__ENABLED=$([ "$2" -gt 1 ] && echo true || echo false) RAFTKV_RAFT__NODE_ID=node$1 \
         RAFTKV_RAFT__RAFT_ADDR=127.0.0.1:$(raft_port "$1") RAFTKV_RAFT__ADVERTISE_ADDR=127.0.0.1:$(raft_port "$1") \
-        RAFTKV_RAFT__BOOTSTRAP=$bootstrap RAFTKV_RAFT__JOIN_ADDR=$join RAFTKV_LIMITS__MEMORY=1GiB \
+        RAFTKV_RAFT__BOOTSTRAP=$bootstrap RAFTKV_RAFT__JOIN_ADDR=$join RAFTKV_LIMITS__MEMORY=${agent_memory:-1GiB} \
         RAFTKV_STORAGE__RESERVE=64MiB env "${closing[@]}" "$agent" "${options[@]}" >>"$work/$name.log" 2>&1 &
     pids[$name]=$!
 }
@@ -168,13 +168,31 @@ start_agent_cluster() { # COUNT
     [ -z "$side" ] || administer token create load --write k --out "$work/agent.token"
 }
 
+compile() { # PROGRAM [SOURCE...]: from PROGRAM.c beside this file, into $work
+    cc -O2 -std=gnu11 -Wall -Wextra -o "$work/$1" "$here/$1.c" "${@:2}"
+}
+
+target_of() { if [ "$1" = agent ]; then echo http; else echo etcd-grpc; fi; } # agent|etcd
+
+port_of() { # agent|etcd leader|follower COUNT
+    local node
+    node=$("${1}_leader" "$3") || { echo "$1 has no leader" >&2; exit 1; }
+    [ "$2" = leader ] || node=$((node % $3 + 1))
+    if [ "$1" = agent ]; then http_port "$node"; else etcd_port "$node"; fi
+}
+
+pids_of() { # agent|etcd
+    local name
+    for name in "${!pids[@]}"; do
+        case $name in "$side$1"*) echo "${pids[$name]}" ;; esac
+    done
+}
+
 load_member() { # TARGET NODE OPTIONS...: kv-load with what that cluster asks for, charging all its members; one line of JSON
-    local target=$1 system=etcd port name options=()
+    local target=$1 system=etcd port pid options=()
     if [ "$target" = http ]; then system=agent port=$(http_port "$2"); else port=$(etcd_port "$2"); fi
     shift 2
-    for name in "${!pids[@]}"; do
-        case $name in "$side$system"*) options+=(--pid "${pids[$name]}") ;; esac
-    done
+    for pid in $(pids_of $system); do options+=(--pid "$pid"); done
     [ -z "$side" ] || options+=(--ca "$ca")
     [ -z "$side" ] || [ ! -e "$work/$system.token" ] || options+=(--token-file "$work/$system.token")
     "$here/kv-load" --target "$target" --port "$port" "${options[@]}" "$@"
