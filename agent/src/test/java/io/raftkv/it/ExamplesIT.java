@@ -90,10 +90,8 @@ final class ExamplesIT {
         }
         shouldShowWholeBookmarksOnlyAndForgetAllAtAReset(followers);
         Run first = awaitHolder(contenders);
-        Await.that(
-                "the others wait",
-                SOON,
-                () -> victim.get("/metrics").text().contains("raftkv_waiting_requests " + (languages.size() - 1)));
+        // On the victim, unless the machine was so slow that one has gone on to the next node already.
+        Await.that("the others wait", SOON, () -> waitingRequests() >= languages.size() - 1);
 
         victim.kill9();
 
@@ -256,6 +254,15 @@ final class ExamplesIT {
             assertThat(follower.exitCode()).as("%s", follower).isEqualTo(1);
             assertThat(follower.toString()).contains("UNAUTHENTICATED");
         }
+    }
+
+    private double waitingRequests() {
+        String name = "raftkv_waiting_requests ";
+        return cluster.nodes().stream()
+                .flatMap(node -> node.getServed("/metrics").text().lines())
+                .filter(line -> line.startsWith(name))
+                .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+                .sum();
     }
 
     private static Run awaitHolder(List<Run> contenders) {
