@@ -25,6 +25,7 @@ import io.raftkv.api.NodeApi.SnapshotResponse;
 import io.raftkv.api.NodeApi.StatsResponse;
 import io.raftkv.api.NodeApi.VersionResponse;
 import io.raftkv.api.NodeApi.WalResponse;
+import io.raftkv.api.SessionApi;
 import io.raftkv.api.TokenApi.CreateRequest;
 import io.raftkv.api.TokenApi.RotateRequest;
 import io.raftkv.api.TokenApi.TokenChange;
@@ -47,6 +48,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -324,12 +326,24 @@ public final class AgentClient implements Closeable {
     /** @param stale answer from the agent's own state, also without a leader */
     public StoredEntry read(byte[] key, boolean stale) {
         HttpReply reply = requests.send(HttpCall.get(KeyPath.of(key) + (stale ? "?consistency=stale" : "")), timeout);
-        return new StoredEntry(reply.body(), revision(reply));
+        KeyLife life = reply.header(SessionApi.SESSION.toLowerCase(Locale.ROOT))
+                .<KeyLife>map(KeyLife.OfSession::new)
+                .or(() -> reply.header(SessionApi.EXPIRES_IN.toLowerCase(Locale.ROOT))
+                        .map(seconds -> new KeyLife.Timed(1000 * Long.parseLong(seconds))))
+                .orElse(KeyLife.PERMANENT);
+        return new StoredEntry(reply.body(), revision(reply), life);
     }
 
     /** @return the key's new revision */
     public long put(byte[] key, byte[] value, WriteCondition condition) {
-        return revision(requests.send(new HttpCall("PUT", KeyPath.of(key), condition.headers(), value), timeout));
+        return put(key, value, condition, Optional.empty());
+    }
+
+    /** @param ttl after which the key goes away; empty for one that stays */
+    public long put(byte[] key, byte[] value, WriteCondition condition, Optional<Duration> ttl) {
+        String target =
+                KeyPath.of(key) + ttl.map(time -> "?ttl=" + KeyLife.text(time)).orElse("");
+        return revision(requests.send(new HttpCall("PUT", target, condition.headers(), value), timeout));
     }
 
     /** Succeeds also when the key is absent, unless a condition says otherwise. */

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.client;
 
+import io.raftkv.api.ErrorCode;
 import io.raftkv.api.NodeApi.HealthResponse;
 import io.raftkv.api.Problem;
 import java.util.List;
@@ -13,6 +14,9 @@ import java.util.regex.Pattern;
  * sentences by heart. Later agents send {@link Problem}s, and nothing is guessed.
  */
 public final class EarlierAgents {
+    /** What a cluster writes from the first use of a ttl or a session on, and these agents cannot read. */
+    public static final Map<String, Integer> TIMED_FORMATS = Map.of("command", 2, "snapshot", 2);
+
     private static final Pattern REMEDY = Pattern.compile("(?s)(.*?)\\. (?:Remedy|To let it in again): (.*)");
     private static final Pattern DIFFER = Pattern.compile("replicas differ at index (\\d+): .*");
     private static final Pattern HASH = Pattern.compile("([^ =]+)=([0-9a-f]{32})");
@@ -36,7 +40,20 @@ public final class EarlierAgents {
     /** Of a sentence that nothing depends on. */
     private static final String OTHER = "OTHER";
 
+    private static final Pattern WITHOUT_TTL = Pattern.compile("unknown (?:query parameter|field) 'ttl'.*");
+
     private EarlierAgents() {}
+
+    /** They take a ttl for a mistake in the request, where later agents say that a member is too old. */
+    static AgentException refusal(Endpoint endpoint, ErrorCode code, String message) {
+        return code == ErrorCode.BAD_REQUEST
+                        && WITHOUT_TTL.matcher(String.valueOf(message)).matches()
+                ? new AgentException(
+                        ErrorCode.NOT_SUPPORTED,
+                        "the agent at " + endpoint + " is too old for keys with a ttl. Remedy: upgrade it (raftkvctl"
+                                + " runbook show upgrade)")
+                : new AgentException(code, message);
+    }
 
     /** The problems that an agent names, whatever its version. */
     public static List<Problem> problems(HealthResponse health) {

@@ -102,8 +102,8 @@ public record KeyQuery(
         }
     }
 
-    /** A key's value and the revision of its last change. */
-    public record StoredEntry(byte[] value, long revision) {}
+    /** A key's value, the revision of its last change, and its time left to the second. */
+    public record StoredEntry(byte[] value, long revision, KeyLife life) {}
 
     /** What must hold of a key for a write to happen. */
     public record WriteCondition(Map<String, String> headers) {

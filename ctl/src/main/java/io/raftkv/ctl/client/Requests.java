@@ -214,8 +214,10 @@ public final class Requests {
             return new UnansweredException(endpoint);
         }
         if (error.isPresent()) {
-            return new AgentException(
-                    codeOf(error.get().code(), codeOf(status)), error.get().error());
+            return EarlierAgents.refusal(
+                    endpoint,
+                    codeOf(error.get().code(), codeOf(status)),
+                    error.get().error());
         }
         Optional<HealthResponse> waiting = explanation(reply, HealthResponse.class)
                 .filter(told -> told.nodeId() != null && told.reasons() != null);

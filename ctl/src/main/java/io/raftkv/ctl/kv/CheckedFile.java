@@ -2,7 +2,7 @@ package io.raftkv.ctl.kv;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.command.Bytes;
-import io.raftkv.ctl.kv.ExportedRecords.Store;
+import io.raftkv.ctl.kv.ExportedRecords.Told;
 import io.raftkv.ctl.kv.RecordSource.TransferRecord;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.disk.TextFile.EncodingException;
@@ -30,8 +30,20 @@ final class CheckedFile implements RecordSource {
     private final long count;
     private final long totalBytes;
     private final List<String> losses;
+    private final TimedKeys timed;
 
-    private CheckedFile(FileChannel file, RecordReader records, long count, long totalBytes, List<String> losses) {
+    /** @param first of the keys with a ttl */
+    record TimedKeys(long count, Optional<byte[]> first) {
+        static final TimedKeys NONE = new TimedKeys(0, Optional.empty());
+
+        private TimedKeys with(TransferRecord next) {
+            return next.ttl().isEmpty() ? this : new TimedKeys(count + 1, first.or(() -> Optional.of(next.key())));
+        }
+    }
+
+    private CheckedFile(
+            FileChannel file, RecordReader records, long count, long totalBytes, List<String> losses, TimedKeys timed) {
+        this.timed = timed;
         this.file = file;
         this.records = records;
         this.count = count;
@@ -39,19 +51,16 @@ final class CheckedFile implements RecordSource {
         this.losses = losses;
     }
 
-    /**
-     * @param from whose export it is, if somebody said so
-     * @throws CtlException naming the first line that cannot be imported
-     */
-    static CheckedFile open(Path path, Optional<Store> from) throws IOException {
+    /** @throws CtlException naming the first line that cannot be imported */
+    static CheckedFile open(Path path, Told told) throws IOException {
         if (Files.isDirectory(path)) {
             throw new CtlException(ExitCode.USAGE, path + " is a directory", "--dir " + path);
         }
         if (Files.isRegularFile(path)) {
-            return check(path.toString(), FileChannel.open(path, StandardOpenOption.READ), from);
+            return check(path.toString(), FileChannel.open(path, StandardOpenOption.READ), told);
         }
         try (InputStream in = Files.newInputStream(path)) {
-            return keep(path.toString(), in, from);
+            return keep(path.toString(), in, told);
         }
     }
 
@@ -60,7 +69,7 @@ final class CheckedFile implements RecordSource {
      *
      * @param name for messages
      */
-    static CheckedFile keep(String name, InputStream in, Optional<Store> from) throws IOException {
+    static CheckedFile keep(String name, InputStream in, Told told) throws IOException {
         Path temporary = Files.createTempFile("raftkvctl-import", null);
         FileChannel file = FileChannel.open(
                 temporary, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
@@ -70,23 +79,25 @@ final class CheckedFile implements RecordSource {
             file.close();
             throw e;
         }
-        return check(name, file, from);
+        return check(name, file, told);
     }
 
-    private static CheckedFile check(String name, FileChannel file, Optional<Store> from) throws IOException {
+    private static CheckedFile check(String name, FileChannel file, Told told) throws IOException {
         try {
             long count = 0;
             long bytes = 0;
+            TimedKeys timed = TimedKeys.NONE;
             RepeatedKeys repeated = new RepeatedKeys();
-            RecordReader all = fromStart(name, file, from);
+            RecordReader all = fromStart(name, file, told);
             for (TransferRecord next = all.next(); next != null; next = all.next()) {
                 count++;
                 bytes += next.value().length;
                 repeated.look(next);
+                timed = timed.with(next);
             }
             List<String> losses = new ArrayList<>(all.losses());
             losses.addAll(repeated.words());
-            return new CheckedFile(file, fromStart(name, file, from), count, bytes, losses);
+            return new CheckedFile(file, fromStart(name, file, told), count, bytes, losses, timed);
         } catch (EncodingException e) {
             file.close();
             throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
@@ -96,8 +107,8 @@ final class CheckedFile implements RecordSource {
         }
     }
 
-    private static RecordReader fromStart(String name, FileChannel file, Optional<Store> from) throws IOException {
-        return RecordReader.of(name, Channels.newInputStream(file.position(0)), from);
+    private static RecordReader fromStart(String name, FileChannel file, Told told) throws IOException {
+        return RecordReader.of(name, Channels.newInputStream(file.position(0)), told);
     }
 
     /** Keys that a file has more than once: only one of the values stays. Looked for as long as the memory is worth it. */
@@ -134,6 +145,10 @@ final class CheckedFile implements RecordSource {
 
     long count() {
         return count;
+    }
+
+    TimedKeys timed() {
+        return timed;
     }
 
     /** What is in the file but cannot be imported. */

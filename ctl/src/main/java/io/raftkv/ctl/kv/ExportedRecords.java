@@ -1,8 +1,11 @@
 package io.raftkv.ctl.kv;
 
+import static io.raftkv.ctl.kv.LifeWords.keys;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.check.Check;
+import io.raftkv.ctl.client.KeyLife;
 import io.raftkv.ctl.output.CtlException;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -34,12 +37,12 @@ public final class ExportedRecords {
                 case RAFTKV -> KeyRecord.parse(record);
                 case ETCD -> {
                     Check.argument(record.has("mod_revision"), "not a record of etcd: it has no mod_revision");
-                    yield new KeyRecord(base64(record, "key"), base64(record, "value"), 0);
+                    yield new KeyRecord(base64(record, "key"), base64(record, "value"), 0, KeyLife.PERMANENT);
                 }
                 case CONSUL -> {
                     Check.argument(record.has("flags"), "not a record of Consul: it has no flags");
                     byte[] key = KeyRecord.Utf8.encode(record.path("key").asText(""));
-                    yield new KeyRecord(key, base64(record, "value"), 0);
+                    yield new KeyRecord(key, base64(record, "value"), 0, KeyLife.PERMANENT);
                 }
             };
         }
@@ -72,47 +75,72 @@ public final class ExportedRecords {
         }
     }
 
+    /**
+     * What a person said about a file.
+     *
+     * @param store whose export it is
+     * @param leased what becomes of keys with a lease of etcd or a session of Consul, whose time no export has
+     */
+    record Told(Optional<Store> store, KeyLife leased) {}
+
     /** What Consul exports in place of a byte that is not text. */
     private static final char REPLACED = '\uFFFD';
 
     private final String name;
-    private final Optional<Store> told;
+    private final Told told;
     private final Set<Store> doubts = EnumSet.of(Store.ETCD, Store.CONSUL);
     private boolean ofEtcd;
     private long withValue;
     private long withLease;
+    private long withForeignSession;
+    private long ofSessions;
+    private long withTextTtl;
     private long withFlags;
     private long withReplacedKey;
     private long elsewhere;
 
-    /**
-     * @param name of the file, for messages
-     * @param told what a person said about it
-     */
-    ExportedRecords(String name, Optional<Store> told) {
+    /** @param name of the file, for messages */
+    ExportedRecords(String name, Told told) {
         this.name = name;
         this.told = told;
     }
 
     /**
      * @param inAnswer whether it is in an answer of etcd
+     * @return empty for a record that is not imported
      * @throws IllegalArgumentException if it is no record
      */
-    KeyRecord read(JsonNode record, boolean inAnswer) {
+    Optional<KeyRecord> read(JsonNode record, boolean inAnswer) {
         // Only Consul's own answer has these two; its export has neither.
         boolean ofConsul = record.has("lockindex") && record.has("createindex");
-        Store store = told.orElse(inAnswer ? Store.ETCD : ofConsul ? Store.CONSUL : Store.RAFTKV);
+        Store store = told.store().orElse(inAnswer ? Store.ETCD : ofConsul ? Store.CONSUL : Store.RAFTKV);
         KeyRecord item = store.read(record);
         withValue += item.value().length > 0 ? 1 : 0;
         if (store == Store.ETCD) {
             ofEtcd = true;
-            withLease += record.path("lease").asLong(0) != 0 ? 1 : 0;
         } else if (store == Store.CONSUL) {
             withFlags += record.path("flags").asText("0").equals("0") ? 0 : 1;
             withReplacedKey += record.path("key").asText("").indexOf(REPLACED) >= 0 ? 1 : 0;
         }
         doubts.removeIf(other -> store != Store.RAFTKV || !other.mayHaveWritten(record));
-        return item;
+        if (item.isOfSession()) {
+            ofSessions++;
+            return Optional.empty();
+        }
+        return Optional.of(item.life().equals(KeyLife.PERMANENT) ? withForeignLife(item, record) : item);
+    }
+
+    /** Whatever the store is said to be: a file that was decoded since its export still has these fields. */
+    private KeyRecord withForeignLife(KeyRecord item, JsonNode record) {
+        if (record.path("lease").asLong(0) != 0) {
+            withLease++;
+        } else if (!record.path(KeyRecord.SESSION).asText("").isEmpty()) {
+            withForeignSession++;
+        } else {
+            withTextTtl += record.hasNonNull("ttl") ? 1 : 0;
+            return item;
+        }
+        return new KeyRecord(item.key(), item.value(), item.revision(), told.leased());
     }
 
     /** @param rest what an answer of etcd says beside its records */
@@ -126,7 +154,7 @@ public final class ExportedRecords {
      * @throws CtlException if the records can be read in two ways
      */
     void end() {
-        if (told.isPresent() || (withValue == 0 && !ofEtcd)) {
+        if (told.store().isPresent() || (withValue == 0 && !ofEtcd)) {
             return;
         }
         if (withValue == 0) {
@@ -146,8 +174,26 @@ public final class ExportedRecords {
     /** What the export has, or should have, and the cluster will not. Complete after the last record. */
     List<String> losses() {
         List<String> losses = new ArrayList<>();
-        if (withLease > 0) {
-            losses.add(keys(withLease, "has", "have") + " a lease: leases are not imported, so nothing will expire");
+        if (told.leased().equals(KeyLife.PERMANENT)) {
+            String remedy = " are not imported, so nothing will expire; --lease-ttl TIME gives such keys a ttl";
+            if (withLease > 0) {
+                losses.add(keys(withLease, "has", "have") + " a lease: leases" + remedy);
+            }
+            if (withForeignSession > 0) {
+                losses.add(keys(withForeignSession, "has", "have") + " a session of Consul: sessions" + remedy);
+            }
+        } else if (withLease + withForeignSession == 0) {
+            losses.add("--lease-ttl changes nothing: no key in " + name + " has a lease or a session of Consul"
+                    + (told.store().equals(Optional.of(Store.CONSUL))
+                            ? "; consul kv export does not tell them, GET /v1/kv/?recurse does"
+                            : ""));
+        }
+        if (ofSessions > 0) {
+            losses.add(keys(ofSessions, "belongs to a session, and is", "belong to sessions, and are") + " left out");
+        }
+        if (withTextTtl > 0) {
+            losses.add(
+                    keys(withTextTtl, "has", "have") + " a field ttl, which is not imported; write " + KeyRecord.TTL);
         }
         if (withFlags > 0) {
             losses.add(keys(withFlags, "has", "have") + " flags: flags are not imported");
@@ -161,9 +207,5 @@ public final class ExportedRecords {
             losses.add(keys(elsewhere, "is", "are") + " not in the export, which was made with --limit");
         }
         return losses;
-    }
-
-    private static String keys(long count, String one, String many) {
-        return count == 1 ? "1 key " + one : count + " keys " + many;
     }
 }

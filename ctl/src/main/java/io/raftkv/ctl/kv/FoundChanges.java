@@ -90,6 +90,7 @@ final class FoundChanges {
      * @param change {@code put} or {@code deleted}
      * @param replaced whether the key existed before
      * @param sizeBytes of the value, {@code null} for a deletion
+     * @param cause {@code expired} or {@code session} for a key that no client deleted, otherwise {@code null}
      */
     record KeyEvent(
             String time,
@@ -103,7 +104,8 @@ final class FoundChanges {
             String keyEncoding,
             Integer sizeBytes,
             String value,
-            String encoding)
+            String encoding,
+            String cause)
             implements Item {
         private static final String UTF8 = "utf8";
 
@@ -132,7 +134,8 @@ final class FoundChanges {
                     keyEncoding.equals(UTF8) ? null : keyEncoding,
                     node.has("size_bytes") ? node.path("size_bytes").asInt() : null,
                     node.at("/value/data").textValue(),
-                    node.at("/value/encoding").textValue());
+                    node.at("/value/encoding").textValue(),
+                    node.path("cause").textValue());
         }
 
         private static Long number(JsonNode node, String name) {

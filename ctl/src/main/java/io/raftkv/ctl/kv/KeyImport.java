@@ -9,6 +9,7 @@ import io.raftkv.check.ProblemWords;
 import io.raftkv.command.Bytes;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.AgentException;
+import io.raftkv.ctl.client.KeyLife;
 import io.raftkv.ctl.client.KeyQuery.WriteCondition;
 import io.raftkv.ctl.kv.KeyRecord.Utf8;
 import io.raftkv.ctl.kv.RecordSource.TransferRecord;
@@ -161,7 +162,8 @@ final class KeyImport implements Closeable {
 
     private void put(TransferRecord item) {
         try {
-            client.put(item.key(), item.value(), onlyAbsent ? WriteCondition.IF_ABSENT : WriteCondition.ALWAYS);
+            WriteCondition condition = onlyAbsent ? WriteCondition.IF_ABSENT : WriteCondition.ALWAYS;
+            client.put(item.key(), item.value(), condition, item.ttl());
             succeeded(List.of(item));
         } catch (AgentException e) {
             if (e.errorCode() == ErrorCode.CONDITION_FAILED) {
@@ -176,7 +178,7 @@ final class KeyImport implements Closeable {
         }
     }
 
-    private static boolean concernsOneKey(AgentException refusal) {
+    static boolean concernsOneKey(AgentException refusal) {
         return refusal.errorCode() == ErrorCode.TOO_LARGE || refusal.errorCode() == ErrorCode.BAD_REQUEST;
     }
 
@@ -257,6 +259,9 @@ final class KeyImport implements Closeable {
             json.writeStringField("op", "put");
             write("key", "key_encoding", item.key());
             write("value", "encoding", item.value());
+            if (item.ttl().isPresent()) {
+                json.writeStringField("ttl", KeyLife.text(item.ttl().get()));
+            }
             json.writeEndObject();
             records.add(item);
         }

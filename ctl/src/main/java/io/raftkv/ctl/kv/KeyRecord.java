@@ -4,18 +4,31 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.api.Json;
 import io.raftkv.check.Check;
+import io.raftkv.command.Lifetime;
+import io.raftkv.ctl.client.KeyLife;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * A key with its value as JSON has it: {@code {"key","value","encoding","revision"}}, the form of {@code GET /keys}
- * with values and of each exported line. {@code key_encoding} appears only when a key is not UTF-8.
+ * with values and of each exported line. {@code key_encoding} appears only when a key is not UTF-8. The time that a
+ * key has left is {@code expires_in_ms} in a list and {@code ttl_ms} in an export; a key of a session has {@code session}.
  */
-public record KeyRecord(byte[] key, byte[] value, long revision) {
+public record KeyRecord(byte[] key, byte[] value, long revision, KeyLife life) {
+    static final String TTL = "ttl_ms";
+    static final String SESSION = "session";
+    private static final String EXPIRES_IN = "expires_in_ms";
+    /** A follower's service clock lags, so it may show some seconds more than any ttl can have. */
+    private static final long LEFT_MILLIS_MAX = Lifetime.Ttl.MAX.plusMinutes(1).toMillis();
+
+    private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
 
     /** @throws IllegalArgumentException if it is not such an object */
     public static KeyRecord parse(JsonNode node) {
@@ -30,16 +43,48 @@ public record KeyRecord(byte[] key, byte[] value, long revision) {
         return new KeyRecord(
                 decode(node.path("key").textValue(), node.path("key_encoding").asText("utf8")),
                 decode(node.path("value").textValue(), node.path("encoding").asText("utf8")),
-                node.path("revision").asLong(0));
+                node.path("revision").asLong(0),
+                life(node));
+    }
+
+    private static KeyLife life(JsonNode node) {
+        List<KeyLife> lives = new ArrayList<>();
+        for (String field : List.of(TTL, EXPIRES_IN)) {
+            if (node.hasNonNull(field)) {
+                JsonNode left = node.get(field);
+                lives.add(timed(field, left.isTextual() ? left.textValue() : left.toString()));
+            }
+        }
+        // Consul's sessions have the same field, but no numbers.
+        String session = node.path(SESSION).asText("");
+        if (NUMBER.matcher(session).matches()) {
+            lives.add(new KeyLife.OfSession(session));
+        }
+        Check.argument(lives.size() < 2, "a key has only one of %s, %s and %s", TTL, EXPIRES_IN, SESSION);
+        return lives.isEmpty() ? KeyLife.PERMANENT : lives.get(0);
+    }
+
+    private static KeyLife timed(String field, String millis) {
+        Check.argument(
+                NUMBER.matcher(millis).matches() && Long.parseLong(millis) <= LEFT_MILLIS_MAX,
+                "%s is %s, but must be a whole number of milliseconds, at most 366 days; leave it out for a key that stays",
+                field,
+                millis);
+        return new KeyLife.Timed(Long.parseLong(millis));
     }
 
     /**
-     * The same from separate texts; an encoding may be empty for text.
+     * The same from separate texts; an encoding may be empty for text, and the ttl for a key that stays.
      *
      * @throws IllegalArgumentException if a text is not in its encoding
      */
-    static KeyRecord of(String key, String keyEncoding, String value, String encoding) {
-        return new KeyRecord(decode(key, keyEncoding), decode(value, encoding), 0);
+    static KeyRecord of(String key, String keyEncoding, String value, String encoding, String ttlMillis) {
+        KeyLife life = ttlMillis.isBlank() ? KeyLife.PERMANENT : timed(TTL, ttlMillis.strip());
+        return new KeyRecord(decode(key, keyEncoding), decode(value, encoding), 0, life);
+    }
+
+    public boolean isOfSession() {
+        return life instanceof KeyLife.OfSession;
     }
 
     private static byte[] decode(String text, String encoding) {
@@ -68,6 +113,11 @@ public record KeyRecord(byte[] key, byte[] value, long revision) {
                         () -> node.put("value", Base64.getEncoder().encodeToString(value))
                                 .put("encoding", "base64"));
         node.put("revision", revision);
+        if (life instanceof KeyLife.Timed timed) {
+            node.put(TTL, timed.leftMillis());
+        } else if (life instanceof KeyLife.OfSession session) {
+            node.put(SESSION, session.id());
+        }
         return node;
     }
 

@@ -9,6 +9,7 @@ import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
 import io.raftkv.ctl.cli.CtlCommand.Redacted;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.Plan;
+import io.raftkv.ctl.client.KeyLife;
 import io.raftkv.ctl.client.KeyQuery;
 import io.raftkv.ctl.client.KeyQuery.StoredEntry;
 import io.raftkv.ctl.client.KeyQuery.WriteCondition;
@@ -27,7 +28,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -58,8 +61,8 @@ public final class KvCommand extends GroupCommand {
             name = "get",
             description = {
                 "Write a key's value to stdout, byte for byte.",
-                "With -o wide, show its revision and size instead. With -o json or yaml, the value is base64. Exit 4 if the key"
-                        + " does not exist."
+                "With -o wide, show its revision, its size, and its time left or its session instead. With -o json or yaml, the"
+                        + " value is base64. Exit 4 if the key does not exist."
             })
     static final class KvGetCommand extends CtlCommand {
         @Mixin
@@ -73,7 +76,15 @@ public final class KvCommand extends GroupCommand {
         @Option(names = "--to", paramLabel = "FILE", description = "Write the value into this file.")
         private Path file;
 
-        private record Value(String key, String value, String encoding, long revision, int sizeBytes) {}
+        /** @param expiresInMs rounded up to a second */
+        private record Value(
+                String key,
+                String value,
+                String encoding,
+                long revision,
+                int sizeBytes,
+                Long expiresInMs,
+                String session) {}
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
@@ -90,9 +101,15 @@ public final class KvCommand extends GroupCommand {
                 return ExitCode.OK;
             }
             String base64 = Base64.getEncoder().encodeToString(entry.value());
-            invocation.print(Report.of("KeyValue", new Value(key.text(), base64, "base64", entry.revision(), size))
-                    .table(Table.withHeadings("KEY", "REVISION", "SIZE").row(key.text(), entry.revision(), size))
-                    .name(key.text()));
+            KeyLife life = entry.life();
+            Long left = life instanceof KeyLife.Timed timed ? timed.leftMillis() : null;
+            String session = life instanceof KeyLife.OfSession bound ? bound.id() : null;
+            Table table = life.equals(KeyLife.PERMANENT)
+                    ? Table.withHeadings("KEY", "REVISION", "SIZE").row(key.text(), entry.revision(), size)
+                    : Table.withHeadings("KEY", "REVISION", "SIZE", LifeWords.HEADING)
+                            .row(key.text(), entry.revision(), size, LifeWords.of(life));
+            Value value = new Value(key.text(), base64, "base64", entry.revision(), size, left, session);
+            invocation.print(Report.of("KeyValue", value).table(table).name(key.text()));
             return ExitCode.OK;
         }
 
@@ -111,7 +128,8 @@ public final class KvCommand extends GroupCommand {
             name = "put",
             description = {
                 "Set a key to a value: from an argument, a file or stdin.",
-                "Exit 6 if a condition does not hold, 8 if it is not known whether the write happened."
+                "Without --ttl the key stays, also if it had a ttl or a session before.",
+                "Exit 6 if a condition does not hold or an agent is too old for --ttl, 8 if it is not known whether the write happened."
             })
     static final class KvPutCommand extends CtlCommand {
         @Mixin
@@ -128,28 +146,42 @@ public final class KvCommand extends GroupCommand {
         @Option(names = "--file", paramLabel = "FILE", description = "Take the value from this file.")
         private Path file;
 
+        @Option(
+                names = "--ttl",
+                paramLabel = "TIME",
+                description =
+                        "Let the key expire after this time, from 1s to 366d. The first use in a cluster closes the"
+                                + " way back to version 1.1.")
+        private String ttl;
+
         @ArgGroup
         private ConditionOptions condition;
 
         @Mixin
         private ChangeOptions change;
 
-        private record Written(String key, long revision, int sizeBytes) {}
+        private record Written(String key, long revision, int sizeBytes, Long ttlMs) {}
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
+            KeyLife life = TimedWrites.option("--ttl", ttl);
             byte[] content = content(invocation);
+            String ends =
+                    life.ttl().map(time -> "  expires " + LifeWords.of(life)).orElse("");
+            TimedWrites timed = new TimedWrites(invocation, life.ttl().map(time -> key.bytes()));
             Plan plan = new Plan(
                     "Put " + key.text() + " in " + invocation.context().name(),
-                    List.of("write " + content.length + " bytes"),
-                    List.of());
+                    List.of("write " + content.length + " bytes" + ends),
+                    timed.consequences());
             if (!new Confirmation(invocation, change).permitsEveryday(plan)) {
                 return ExitCode.OK;
             }
             WriteCondition when = condition == null ? WriteCondition.ALWAYS : condition.toCondition();
-            long revision = invocation.client().put(key.bytes(), content, when);
-            invocation.print(Report.of("KeyWritten", new Written(key.text(), revision, content.length))
-                    .line(key.text(), "  revision ", revision)
+            timed.begin();
+            long revision = invocation.client().put(key.bytes(), content, when, life.ttl());
+            Long ttlMillis = life.ttl().map(Duration::toMillis).orElse(null);
+            invocation.print(Report.of("KeyWritten", new Written(key.text(), revision, content.length, ttlMillis))
+                    .line(key.text(), "  revision ", revision, ends)
                     .name(key.text()));
             return ExitCode.OK;
         }
@@ -235,7 +267,9 @@ public final class KvCommand extends GroupCommand {
         @Option(names = "--reverse", description = "From the last key to the first.")
         private boolean reverse;
 
-        @Option(names = "--values", description = "Also show revision and size; in JSON and YAML, also the value.")
+        @Option(
+                names = "--values",
+                description = "Also show revision, size, and time left or session; in JSON and YAML, also the value.")
         private boolean values;
 
         @Option(
@@ -283,11 +317,20 @@ public final class KvCommand extends GroupCommand {
         }
 
         private static Table table(List<JsonNode> keys) {
-            Table table = Table.of(Column.left("KEY"), Column.right("REVISION"), Column.right("SIZE"));
+            List<Object[]> rows = new ArrayList<>();
+            boolean anyEnds = false;
             for (JsonNode each : keys) {
                 KeyRecord item = KeyRecord.parse(each);
-                table.row(each.path("key").asText(), item.revision(), HumanSize.of(item.value().length));
+                String size = HumanSize.of(item.value().length);
+                rows.add(new Object[] {each.path("key").asText(), item.revision(), size, LifeWords.of(item.life())});
+                anyEnds |= !item.life().equals(KeyLife.PERMANENT);
             }
+            Column[] columns = {
+                Column.left("KEY"), Column.right("REVISION"), Column.right("SIZE"), Column.left(LifeWords.HEADING)
+            };
+            int shown = anyEnds ? columns.length : columns.length - 1;
+            Table table = Table.of(Arrays.copyOf(columns, shown));
+            rows.forEach(row -> table.row(Arrays.copyOf(row, shown)));
             return table;
         }
     }

@@ -41,6 +41,7 @@ import picocli.CommandLine.Parameters;
         name = "export",
         description = {
             "Export many keys: as NDJSON lines, or as files in a new directory tree.",
+            "A line has the time that its key has left as ttl_ms; a file cannot. Keys of sessions, such as locks, are left out.",
             "Keys are read in pages. Each page is consistent, but the export as a whole is not: for one consistent point in"
                     + " time, use raftkvctl backup. Exit 3 if a key cannot be written as a file."
         })
@@ -59,7 +60,11 @@ final class KvExportCommand extends CtlCommand {
 
     private record Refused(String key, String reason) {}
 
-    private record Summary(long exported, long bytes, List<Refused> refused) {}
+    /**
+     * @param withTtl how many of the exported keys have one
+     * @param ofSessions keys that were left out
+     */
+    private record Summary(long exported, long bytes, List<Refused> refused, long withTtl, long ofSessions) {}
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
@@ -76,7 +81,14 @@ final class KvExportCommand extends CtlCommand {
         for (Refused refused : summary.refused()) {
             invocation.warn(refused.key() + ": " + refused.reason());
         }
-        String words = "exported " + summary.exported() + " keys  " + HumanSize.of(summary.bytes());
+        if (directory != null && summary.withTtl() > 0) {
+            invocation.warn(
+                    LifeWords.keys(summary.withTtl(), "has", "have") + " a ttl, which files do not keep: imported"
+                            + " from there, nothing expires. An export without --dir keeps the times");
+        }
+        String words = "exported " + summary.exported() + " keys"
+                + (summary.ofSessions() > 0 ? ", " + summary.ofSessions() + " of sessions left out" : "")
+                + "  " + HumanSize.of(summary.bytes());
         if (toStdout) {
             invocation.say(words);
         } else {
@@ -98,38 +110,49 @@ final class KvExportCommand extends CtlCommand {
     }
 
     private static Summary toLines(KeyPages pages, NdjsonTarget target, Progress progress) throws IOException {
-        long count = 0;
-        long bytes = 0;
-        for (Optional<JsonNode> next = pages.next(); next.isPresent(); next = pages.next()) {
-            KeyRecord item = KeyRecord.parse(next.get());
+        Summary summary = copy(pages, progress, "keys", item -> {
             target.write(item);
-            count++;
-            bytes += item.value().length;
-            progress.note(count + " keys");
-            progress.advance(item.value().length);
-        }
+            return Optional.empty();
+        });
         target.flush();
-        return new Summary(count, bytes, List.of());
+        return summary;
     }
 
     private Summary toTree(KeyPages pages, Progress progress) throws IOException {
         DirectoryTarget target = new DirectoryTarget(directory, prefix == null ? "" : prefix);
+        return copy(pages, progress, "files", item -> target.write(item.key(), item.value()));
+    }
+
+    private interface Target {
+        /** @return why the key cannot be written there; empty when it was */
+        Optional<String> write(KeyRecord item) throws IOException;
+    }
+
+    /** @param unit what the progress counts */
+    private static Summary copy(KeyPages pages, Progress progress, String unit, Target target) throws IOException {
         List<Refused> refused = new ArrayList<>();
         long count = 0;
         long bytes = 0;
+        long withTtl = 0;
+        long ofSessions = 0;
         for (Optional<JsonNode> next = pages.next(); next.isPresent(); next = pages.next()) {
             KeyRecord item = KeyRecord.parse(next.get());
-            Optional<String> problem = target.write(item.key(), item.value());
+            if (item.isOfSession()) {
+                ofSessions++;
+                continue;
+            }
+            Optional<String> problem = target.write(item);
             if (problem.isPresent()) {
                 refused.add(new Refused(new String(item.key(), StandardCharsets.UTF_8), problem.get()));
                 continue;
             }
             count++;
             bytes += item.value().length;
-            progress.note(count + " files");
+            withTtl += item.life().ttl().isPresent() ? 1 : 0;
+            progress.note(count + " " + unit);
             progress.advance(item.value().length);
         }
-        return new Summary(count, bytes, List.copyOf(refused));
+        return new Summary(count, bytes, List.copyOf(refused), withTtl, ofSessions);
     }
 
     /**

@@ -45,7 +45,8 @@ import picocli.CommandLine.Parameters;
             "Show when keys were put and deleted, newest last: to find the time to which restore keys should bring them back.",
             "This reads the backups of the repository, and the log that the nodes still have. Times of which neither tells are"
                     + " shown as not known. It needs raftkv-agent on this machine, and room for all the data.",
-            "Who made a change is not recorded. Exit 3 if an archive could not be read, or no node answered."
+            "A key that expired or went with its session is marked so. Who made a change is not recorded.",
+            "Exit 3 if an archive could not be read, or no node answered."
         })
 final class KvHistoryCommand extends CtlCommand {
     private static final int LIMIT_MAX = 1_000_000;
@@ -219,7 +220,7 @@ final class KvHistoryCommand extends CtlCommand {
         cells.add(event.isEarlier() ? "earlier" : event.time() == null ? "in between" : event.time());
         cells.add(event.index());
         cells.add(event.revision());
-        cells.add(event.change());
+        cells.add(event.change() + (event.cause() == null ? "" : " " + LifeWords.ofCause(event.cause())));
         cells.add(event.sizeBytes() == null ? null : HumanSize.of(event.sizeBytes()));
         cells.add(event.isText() ? event.key() : "base64:" + event.key());
         if (values) {
@@ -243,18 +244,20 @@ final class KvHistoryCommand extends CtlCommand {
         return time.truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
-    /** How to bring back what the last change took away; empty if none did. */
+    /** How to bring back what the last change took away; empty if none did. A key that came to its end was not taken away. */
     private Optional<String> wayBack(Invocation invocation, List<Item> items, HistorySources sources) {
+        boolean anyEnded = items.stream().anyMatch(item -> item instanceof KeyEvent event && event.cause() != null);
+        String lost = "what the last change " + (anyEnded ? "by a client " : "") + "took away";
         for (int i = items.size() - 1; i >= 0; i--) {
-            if (items.get(i) instanceof KeyEvent event && event.replaced() && event.isText()) {
+            if (items.get(i) instanceof KeyEvent event && event.replaced() && event.isText() && event.cause() == null) {
                 Instant before = event.time() == null
                         ? Instant.parse(event.notBefore())
                         : Instant.parse(event.time()).minusMillis(1);
                 return Optional.of(notCovered(before, sources)
-                        .map(reason -> "restore keys cannot bring back what the last change took away: " + reason
+                        .map(reason -> "restore keys cannot bring back " + lost + ": " + reason
                                 + "\n  to write it again, see whole values with --values -o json")
-                        .orElseGet(() -> "to bring back what the last change took away:\n  "
-                                + restoreLine(invocation, event, before, sources)));
+                        .orElseGet(() ->
+                                "to bring back " + lost + ":\n  " + restoreLine(invocation, event, before, sources)));
             }
         }
         return Optional.empty();

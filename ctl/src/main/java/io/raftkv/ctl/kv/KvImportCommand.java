@@ -7,7 +7,9 @@ import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.context.HomePath;
+import io.raftkv.ctl.kv.CheckedFile.TimedKeys;
 import io.raftkv.ctl.kv.ExportedRecords.Store;
+import io.raftkv.ctl.kv.ExportedRecords.Told;
 import io.raftkv.ctl.kv.KeyImport.ImportSummary;
 import io.raftkv.ctl.kv.RecordSource.DirectorySource;
 import io.raftkv.ctl.output.CtlException;
@@ -19,6 +21,7 @@ import io.raftkv.ctl.output.StopRequest.Interruption;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -33,8 +36,11 @@ import picocli.CommandLine.Parameters;
             "Import many keys: from JSON objects {\"key\",\"value\",\"encoding\"}, from CSV with the heading key,value,"
                     + " from a directory tree, or from what etcdctl get \"\" --prefix --write-out=json or, with"
                     + " --from=consul, consul kv export printed.",
+            "A key with ttl_ms or expires_in_ms (in CSV: a column ttl_ms) expires that long after its import, after a second at"
+                    + " the earliest. Keys that belong to a session of RaftKV are left out.",
             "The whole input is checked before anything is written.",
-            "An import is safe to repeat: it sets each key to the same value again. Exit 3 if only part of it was done."
+            "An import is safe to repeat: it sets each key to the same value again. Exit 3 if only part of it was done, 6"
+                    + " if keys have a ttl and an agent is too old for that."
         })
 final class KvImportCommand extends CtlCommand {
     private static final int FAILURES_SHOWN_MAX = 10;
@@ -57,6 +63,14 @@ final class KvImportCommand extends CtlCommand {
             description = "Whose export the file is: raftkv, etcd or consul. Only needed where the file does not tell.")
     private Store from;
 
+    @Option(
+            names = "--lease-ttl",
+            paramLabel = "TIME",
+            description =
+                    "Give this ttl to keys that have a lease of etcd or a session of Consul: long enough for their owners"
+                            + " to write them again, after which the others go away (default: they stay).")
+    private String leaseTtl;
+
     @Option(names = "--skip-existing", description = "Skip keys that already exist, e.g. after an interruption.")
     private boolean skipExisting;
 
@@ -76,13 +90,22 @@ final class KvImportCommand extends CtlCommand {
                 invocation.warn(
                         include == null ? name() + " has no keys" : "no file in " + name() + " matches " + include);
             }
+            TimedKeys expiring = source instanceof CheckedFile checked ? checked.timed() : TimedKeys.NONE;
+            TimedWrites timed = new TimedWrites(invocation, expiring.first());
+            List<String> consequences = new ArrayList<>();
+            consequences.add("existing keys are " + (skipExisting ? "left alone" : "overwritten"));
+            if (expiring.count() > 0) {
+                consequences.add(LifeWords.keys(expiring.count(), "gets", "get") + " a ttl, counted from the import");
+            }
+            consequences.addAll(timed.consequences());
             Plan plan = new Plan(
                     "Import into " + invocation.context().name(),
                     List.of("write what is in " + name() + contents(source)),
-                    List.of("existing keys are " + (skipExisting ? "left alone" : "overwritten")));
+                    consequences);
             if (!new Confirmation(invocation, change).permitsEveryday(plan)) {
                 return ExitCode.OK;
             }
+            timed.begin();
             try (Progress progress = invocation.output().progress("import", source.totalBytes());
                     KeyImport copy = new KeyImport(invocation.client(), progress, skipExisting);
                     Interruption ignored = Interruption.tell(
@@ -101,21 +124,23 @@ final class KvImportCommand extends CtlCommand {
             if (file != null) {
                 throw new CtlException(ExitCode.USAGE, "give a file or --dir, not both");
             }
-            if (from != null) {
-                throw new CtlException(ExitCode.USAGE, "--from is for a file, not for --dir");
+            if (from != null || leaseTtl != null) {
+                String option = from != null ? "--from" : "--lease-ttl";
+                throw new CtlException(ExitCode.USAGE, option + " is for a file, not for --dir");
             }
             return new DirectorySource(directory, prefix, Optional.ofNullable(include));
         }
         if (include != null || !prefix.isEmpty()) {
             throw new CtlException(ExitCode.USAGE, "--prefix and --include need --dir");
         }
+        Told told = new Told(Optional.ofNullable(from), TimedWrites.option("--lease-ttl", leaseTtl));
         if (file == null || file.equals("-")) {
             if (file == null && invocation.output().console().inTerminal()) {
                 throw new CtlException(ExitCode.USAGE, "nothing to import", "name a file, --dir DIR, or - for stdin");
             }
-            return CheckedFile.keep("stdin", invocation.output().console().in(), Optional.ofNullable(from));
+            return CheckedFile.keep("stdin", invocation.output().console().in(), told);
         }
-        return CheckedFile.open(HomePath.of(file), Optional.ofNullable(from));
+        return CheckedFile.open(HomePath.of(file), told);
     }
 
     private String name() {

@@ -134,7 +134,8 @@ final class KvWatchCommand extends CtlCommand {
         }
         for (Change change : bookmark.changes()) {
             String key = change.keyEncoding() == null ? change.key() : "base64:" + change.key();
-            report.line(change.revision(), "  ", "%-6s".formatted(change.op()), "  ", key, value(change));
+            String cause = change.cause() == null ? "" : "  " + LifeWords.ofCause(change.cause());
+            report.line(change.revision(), "  ", "%-6s".formatted(change.op()), "  ", key, value(change), cause);
             report.name(change.key());
         }
         return report;

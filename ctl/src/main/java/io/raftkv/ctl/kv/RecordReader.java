@@ -11,7 +11,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.check.Check;
+import io.raftkv.ctl.client.KeyLife;
 import io.raftkv.ctl.kv.ExportedRecords.Store;
+import io.raftkv.ctl.kv.ExportedRecords.Told;
 import io.raftkv.ctl.kv.RecordSource.TransferRecord;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.disk.TextFile;
@@ -42,11 +44,8 @@ interface RecordReader {
         return List.of();
     }
 
-    /**
-     * @param name of the file, for messages
-     * @param from whose export it is, if somebody said so
-     */
-    static RecordReader of(String name, InputStream in, Optional<Store> from) throws IOException {
+    /** @param name of the file, for messages */
+    static RecordReader of(String name, InputStream in, Told told) throws IOException {
         BufferedReader text = new BufferedReader(TextFile.reader(name, in), 1 << 16);
         int linesBefore = 0;
         int first = ' ';
@@ -60,20 +59,27 @@ interface RecordReader {
         }
         text.reset();
         if (first == '{' || first == '[') {
-            return new JsonRecords(name, text, linesBefore, new ExportedRecords(name, from));
+            return new JsonRecords(name, text, linesBefore, new ExportedRecords(name, told));
         }
+        Optional<Store> from = told.store();
         if (from.isPresent() && from.get() != Store.RAFTKV) {
             throw new CtlException(
                     ExitCode.USAGE,
                     name + " is not JSON, so it is no export of " + from.get(),
                     "etcdctl get \"\" --prefix --write-out=json, or consul kv export");
         }
+        if (!told.leased().equals(KeyLife.PERMANENT)) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "--lease-ttl is for an export of etcd or Consul, and " + name + " is not JSON",
+                    "in CSV, a column " + KeyRecord.TTL + " gives keys a ttl");
+        }
         return new CsvRecords(name, text, linesBefore);
     }
 
     private static TransferRecord checked(KeyRecord item, String origin) {
         Check.argument(item.key().length > 0, "the key is empty");
-        return new TransferRecord(item.key(), item.value(), origin);
+        return new TransferRecord(item.key(), item.value(), item.life().ttl(), origin);
     }
 
     private static CtlException fault(String origin, String problem, Exception cause) {
@@ -110,8 +116,8 @@ interface RecordReader {
             int line = 0;
             String origin = name;
             try {
-                JsonNode node = null;
-                while (node == null) {
+                while (true) {
+                    JsonNode node = null;
                     line = 0;
                     JsonToken token = json.nextToken();
                     if (token == null) {
@@ -126,11 +132,17 @@ interface RecordReader {
                         line = linesBefore + json.currentTokenLocation().getLineNr();
                         node = token == JsonToken.START_OBJECT && !inAnswer ? recordOrAnswer() : TREE.readTree(json);
                     }
+                    if (node == null) {
+                        continue;
+                    }
+                    // An answer has all its records in one line.
+                    origin = inAnswer ? name + ": kvs[" + countInAnswer + "]" : name + ":" + line;
+                    countInAnswer++;
+                    Optional<KeyRecord> item = records.read(node, inAnswer);
+                    if (item.isPresent()) {
+                        return checked(item.get(), origin);
+                    }
                 }
-                // An answer has all its records in one line.
-                origin = inAnswer ? name + ": kvs[" + countInAnswer + "]" : name + ":" + line;
-                countInAnswer++;
-                return checked(records.read(node, inAnswer), origin);
             } catch (JsonProcessingException e) {
                 throw notJson(e, line);
             } catch (IllegalArgumentException e) {
@@ -196,7 +208,8 @@ interface RecordReader {
 
     /** Rows under a heading that names the columns {@code key} and {@code value}. */
     final class CsvRecords implements RecordReader {
-        private static final Set<String> COLUMNS = Set.of("key", "value", "encoding", "key_encoding", "revision");
+        private static final Set<String> COLUMNS =
+                Set.of("key", "value", "encoding", "key_encoding", "revision", KeyRecord.TTL);
 
         private final String name;
         private final CsvRows rows;
@@ -252,7 +265,11 @@ interface RecordReader {
                         row.size(),
                         heading.size());
                 KeyRecord item = KeyRecord.of(
-                        cell(row, "key"), cell(row, "key_encoding"), cell(row, "value"), cell(row, "encoding"));
+                        cell(row, "key"),
+                        cell(row, "key_encoding"),
+                        cell(row, "value"),
+                        cell(row, "encoding"),
+                        cell(row, KeyRecord.TTL));
                 return checked(item, origin);
             } catch (IllegalArgumentException e) {
                 throw fault(origin, e.getMessage(), e);

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.PathMatcher;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -119,6 +120,7 @@ interface RecordSource extends Closeable {
             return new TransferRecord(
                     found.key().getBytes(StandardCharsets.UTF_8),
                     Files.readAllBytes(found.file()),
+                    Optional.empty(),
                     found.file().toString());
         }
 
@@ -139,7 +141,8 @@ interface RecordSource extends Closeable {
     /**
      * A key and its value on the way in or out. The arrays are shared, not copied.
      *
+     * @param ttl empty for a key that stays
      * @param origin where it comes from, for messages: a file, a line
      */
-    public record TransferRecord(byte[] key, byte[] value, String origin) {}
+    public record TransferRecord(byte[] key, byte[] value, Optional<Duration> ttl, String origin) {}
 }

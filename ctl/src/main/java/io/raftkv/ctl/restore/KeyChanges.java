@@ -7,6 +7,7 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.AgentException;
+import io.raftkv.ctl.client.KeyLife;
 import io.raftkv.ctl.client.KeyQuery;
 import io.raftkv.ctl.client.KeyQuery.StoredEntry;
 import io.raftkv.ctl.client.KeyQuery.WriteCondition;
@@ -34,6 +35,9 @@ import java.util.function.Supplier;
  * What has to be written so that keys are again as they were. Both sides list their keys in the same order, so that
  * nothing is held in memory but what is shown; the changes lie in a file. Each names the revision that the key had when
  * both were compared: if it has another one by the time it is written, it is left alone.
+ *
+ * <p>A key that belongs to a session, then or now, is no change at all: brought back, it would speak for an owner who may
+ * be gone; overwritten or deleted, it would let a lock have two holders.
  */
 final class KeyChanges {
     /** How many of each kind are named. */
@@ -46,6 +50,8 @@ final class KeyChanges {
     private final Path file;
     private final Map<Kind, Found> found = new EnumMap<>(Kind.class);
     private final List<AbsentKey> absent = new ArrayList<>();
+    private Found ofSessions = Found.NONE;
+    private final Map<Kind, byte[]> firstTimed = new EnumMap<>(Kind.class);
 
     /** What has happened to a key since. */
     enum Kind {
@@ -119,7 +125,7 @@ final class KeyChanges {
     private static List<KeyRecord> read(AgentClient client, byte[] key) {
         try {
             StoredEntry entry = client.read(key, false);
-            return List.of(new KeyRecord(key, entry.value(), entry.revision()));
+            return List.of(new KeyRecord(key, entry.value(), entry.revision(), entry.life()));
         } catch (AgentException e) {
             if (e.errorCode() == ErrorCode.KEY_NOT_FOUND) {
                 return List.of();
@@ -145,11 +151,15 @@ final class KeyChanges {
                             ? -1
                             : Arrays.compareUnsigned(
                                     before.get().key(), after.get().key());
-            if (order < 0) {
+            if (order <= 0 && before.get().isOfSession()) {
+                ofSessions = ofSessions.with(text(before.get().key()));
+            } else if (order >= 0 && after.get().isOfSession()) {
+                ofSessions = ofSessions.with(text(after.get().key()));
+            } else if (order < 0) {
                 add(Kind.DELETED, before.get(), 0, writer);
             } else if (order > 0) {
                 add(Kind.CREATED, after.get(), after.get().revision(), writer);
-            } else if (!Arrays.equals(before.get().value(), after.get().value())) {
+            } else if (differ(before.get(), after.get())) {
                 add(Kind.CHANGED, before.get(), after.get().revision(), writer);
             }
             before = order <= 0 ? then.get() : before;
@@ -158,9 +168,19 @@ final class KeyChanges {
         return any;
     }
 
+    /** Time passing is no change; that a key has got a ttl, or has lost it, is one. */
+    private static boolean differ(KeyRecord then, KeyRecord now) {
+        return !Arrays.equals(then.value(), now.value())
+                || then.life().ttl().isPresent() != now.life().ttl().isPresent();
+    }
+
     /** @param revision that the key has now; 0 where there is none */
     private void add(Kind kind, KeyRecord record, long revision, BufferedWriter writer) throws IOException {
-        ObjectNode line = new KeyRecord(record.key(), record.value(), revision).toJson();
+        KeyLife life = kind == Kind.CREATED ? KeyLife.PERMANENT : record.life();
+        if (life.ttl().isPresent()) {
+            firstTimed.putIfAbsent(kind, record.key());
+        }
+        ObjectNode line = new KeyRecord(record.key(), record.value(), revision, life).toJson();
         writer.write(line.put("kind", kind.name()).toString());
         writer.write('\n');
         found.merge(
@@ -175,6 +195,16 @@ final class KeyChanges {
 
     Found found(Kind kind) {
         return found.getOrDefault(kind, Found.NONE);
+    }
+
+    /** Keys that belong to a session, then or now. */
+    Found ofSessions() {
+        return ofSessions;
+    }
+
+    /** One of the keys of these kinds that would come back with a ttl. */
+    Optional<byte[]> anyTimed(Predicate<Kind> wanted) {
+        return firstTimed.keySet().stream().filter(wanted).findFirst().map(firstTimed::get);
     }
 
     /** What was asked for, and was there neither then nor is now. */
@@ -211,19 +241,20 @@ final class KeyChanges {
         return new Written(writing.count, writing.leftAlone);
     }
 
-    /** @param record the key with its value of then, and its revision of now */
+    /** @param record the key with its value and its time left of then, and its revision of now */
     private record Change(Kind kind, KeyRecord record) {
         WriteCondition condition() {
             return record.revision() == 0 ? WriteCondition.IF_ABSENT : WriteCondition.ifRevision(record.revision());
         }
 
         void add(ArrayNode operations, ArrayNode conditions) {
-            ObjectNode condition = record.toJson();
+            ObjectNode condition = record.toJson().retain("key", "key_encoding", "value", "encoding", "revision");
             ObjectNode operation = condition.deepCopy();
             operation.remove("revision");
             if (kind == Kind.CREATED) {
                 operation.remove(List.of("value", "encoding"));
             }
+            record.life().ttl().ifPresent(ttl -> operation.put("ttl", KeyLife.text(ttl)));
             operations.add(operation.put("op", kind == Kind.CREATED ? "delete" : "put"));
             condition.remove(List.of("value", "encoding"));
             conditions.add(condition);
@@ -259,7 +290,11 @@ final class KeyChanges {
                     if (change.kind() == Kind.CREATED) {
                         cluster.delete(record.key(), change.condition());
                     } else {
-                        cluster.put(record.key(), record.value(), change.condition());
+                        cluster.put(
+                                record.key(),
+                                record.value(),
+                                change.condition(),
+                                record.life().ttl());
                     }
                 });
                 if (written) {

@@ -11,6 +11,7 @@ import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.Plan;
+import io.raftkv.ctl.kv.TimedWrites;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.repository.BackupChains.PointNotCoveredException;
@@ -37,6 +38,8 @@ import picocli.CommandLine.Parameters;
             "Bring some keys back into the living cluster, as they were at an earlier time. Nothing else changes there.",
             "Keys that were deleted since then come back. Keys that have another value now stay as they are, unless you give"
                     + " --overwrite; keys that are new stay, unless you give --delete-new. --dry-run names them all.",
+            "A key with a ttl comes back with the time that it had left. Keys that belong to a session, then or now, are never"
+                    + " touched: a lock of a session stays with its holder.",
             "The backup is restored into a temporary agent on this machine, which needs raftkv-agent and room for all its data."
                     + " If the time is after the last backup, the log since then is backed up first.",
             "If it is interrupted, run it again: what is back already is left out. Give the printed index then, not an age.",
@@ -81,6 +84,7 @@ final class RestoreKeysCommand extends CtlCommand {
 
     /**
      * @param leftAlone changed by somebody else in the meantime
+     * @param ofSessions left alone because they belong to a session, then or now
      * @param absent names that were given, and mean no key
      */
     private record KeysRestored(
@@ -92,6 +96,7 @@ final class RestoreKeysCommand extends CtlCommand {
             Found changed,
             Found created,
             Found leftAlone,
+            Found ofSessions,
             List<AbsentKey> absent) {}
 
     @Override
@@ -108,7 +113,8 @@ final class RestoreKeysCommand extends CtlCommand {
         try (PastKeys then = PastKeys.open(invocation, selection(invocation, living), directory)) {
             KeyChanges changes =
                     KeyChanges.compare(then.client(), invocation.client(), prefixes, keys, then.file("changes"));
-            Plan plan = plan(invocation.context().name(), living, then.point(), changes);
+            TimedWrites timed = new TimedWrites(invocation, changes.anyTimed(this::isWanted));
+            Plan plan = plan(invocation.context().name(), living, then.point(), changes, timed);
             if (count(changes) == 0) {
                 invocation.print(report(invocation, then.point(), changes, new Written(0, Found.NONE)));
                 return changes.absent().isEmpty() ? ExitCode.OK : ExitCode.NOT_FOUND;
@@ -116,6 +122,7 @@ final class RestoreKeysCommand extends CtlCommand {
             if (!new Confirmation(invocation, change).aloud().permits(plan)) {
                 return ExitCode.OK;
             }
+            timed.begin();
             Written written = changes.write(invocation.client(), this::isWanted, then::requireUninterrupted);
             invocation.print(report(invocation, then.point(), changes, written));
             return written.leftAlone().count() == 0 && changes.absent().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
@@ -171,7 +178,8 @@ final class RestoreKeysCommand extends CtlCommand {
         }
     }
 
-    private Plan plan(String cluster, Optional<String> living, RestorePoint then, KeyChanges changes) {
+    private Plan plan(
+            String cluster, Optional<String> living, RestorePoint then, KeyChanges changes, TimedWrites timed) {
         List<String> steps = new ArrayList<>();
         for (Kind kind : Kind.values()) {
             Found found = changes.found(kind);
@@ -181,6 +189,10 @@ final class RestoreKeysCommand extends CtlCommand {
         }
         List<String> remarks = leftAsTheyAre(changes);
         remarks.addAll(absent(changes));
+        if (changes.anyTimed(this::isWanted).isPresent()) {
+            remarks.add("keys with a ttl come back with the time that they had left then");
+        }
+        remarks.addAll(timed.consequences());
         String origin = then.clusterId().toString();
         if (living.filter(origin::equals).isEmpty()) {
             remarks.add("the backup is of ANOTHER CLUSTER, " + origin);
@@ -196,6 +208,12 @@ final class RestoreKeysCommand extends CtlCommand {
                 String option = kind == Kind.CREATED ? "--delete-new" : "--overwrite";
                 left.add("without " + option + " these stay as they are: " + words(kind, found));
             }
+        }
+        Found bound = changes.ofSessions();
+        if (bound.count() > 0) {
+            left.add(bound.count()
+                    + (bound.count() == 1 ? " key of a session is" : " keys of sessions are")
+                    + " left alone: " + names(bound));
         }
         return left;
     }
@@ -242,6 +260,7 @@ final class RestoreKeysCommand extends CtlCommand {
                         changes.found(Kind.CHANGED),
                         changes.found(Kind.CREATED),
                         written.leftAlone(),
+                        changes.ofSessions(),
                         changes.absent()));
         String moment = "as they were at " + words(then);
         if (written.count() == 0) {

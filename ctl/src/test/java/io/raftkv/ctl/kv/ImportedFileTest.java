@@ -118,7 +118,9 @@ final class ImportedFileTest {
         assertThat(run.code()).isEqualTo(ExitCode.OK);
         assertThat(run.out()).contains("imported 4 keys");
         assertThat(run.err())
-                .isEqualTo("warning: 1 key has a lease: leases are not imported, so nothing will expire\n");
+                .isEqualTo(
+                        "warning: 1 key has a lease: leases are not imported, so nothing will expire; --lease-ttl TIME"
+                                + " gives such keys a ttl\n");
         assertThat(cluster.value("/a/b/")).isEqualTo("hello");
         assertThat(cluster.value("empty")).isEmpty();
         CtlRun binary = run("kv", "get", "--key-base64", "a/4=", "-o", "json");

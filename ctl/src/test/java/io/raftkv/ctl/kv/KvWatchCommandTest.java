@@ -57,6 +57,16 @@ final class KvWatchCommandTest {
     }
 
     @Test
+    void shouldSayWhyAKeyWentThatNobodyDeleted() throws IOException {
+        node(
+                "200 {'revision':10}\n{'revision':12,'changes':[{'op':'delete','key':'a/a','revision':11,'cause':'expired'},"
+                        + "{'op':'delete','key':'a/b','revision':12,'cause':'session'}]}\n");
+
+        assertThat(watch("a/").outLines())
+                .containsExactly("11  delete  a/a  (expired)", "12  delete  a/b  (session ended)");
+    }
+
+    @Test
     void shouldWaitWhileNoNodeServes() throws IOException {
         String noLeader = "503 {'code':'NO_LEADER','error':'no leader'}";
         node(

@@ -3,8 +3,10 @@ package io.raftkv.ctl.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.campaign.Campaign;
+import io.raftkv.command.Bytes;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.AgentException;
+import io.raftkv.ctl.client.KeyLife;
 import io.raftkv.ctl.client.KeyQuery.WriteCondition;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.restore.KeyChanges.Kind;
@@ -72,6 +74,66 @@ final class KeyChangesTest {
         }
     }
 
+    @Test
+    void shouldNeverTouchAKeyThatBelongsToASessionThenOrNow() throws Exception {
+        KeyLife bound = new KeyLife.OfSession("58");
+        try (FakeCluster past = FakeCluster.of(1);
+                FakeCluster present = FakeCluster.of(1);
+                AgentClient then = client(past);
+                AgentClient now = client(present)) {
+            put(past, "l/released", "then", bound);
+            put(present, "l/taken", "now", bound);
+            put(past, "l/was-plain", "then", KeyLife.PERMANENT);
+            put(present, "l/was-plain", "now", bound);
+            put(past, "l/is-plain", "then", bound);
+            put(present, "l/is-plain", "now", KeyLife.PERMANENT);
+            put(past, "l/plain", "then", KeyLife.PERMANENT);
+            put(present, "named", "now", bound);
+
+            KeyChanges changes =
+                    KeyChanges.compare(then, now, List.of("l/"), List.of("named"), directory.resolve("changes"));
+            Written written = changes.write(now, kind -> true, () -> {});
+
+            assertThat(written.count()).isEqualTo(1);
+            assertThat(present.value("l/plain")).isEqualTo("then");
+            assertThat(present.value("l/released")).isNull();
+            assertThat(List.of("l/taken", "l/was-plain", "l/is-plain", "named"))
+                    .allSatisfy(key -> assertThat(present.value(key)).isEqualTo("now"));
+            assertThat(changes.ofSessions().count()).isEqualTo(5);
+            assertThat(changes.absent()).isEmpty();
+        }
+    }
+
+    /** Several keys travel in a batch, a single one as a put. */
+    @ParameterizedTest
+    @CsvSource({"t/, 4", "t/gone, 1"})
+    void shouldBringKeysBackWithTheTimeThatTheyHadLeft(String prefix, int count) throws Exception {
+        try (FakeCluster past = FakeCluster.of(1);
+                FakeCluster present = FakeCluster.of(1);
+                AgentClient then = client(past);
+                AgentClient now = client(present)) {
+            put(past, "t/gone", "v", new KeyLife.Timed(90_500));
+            put(past, "t/due", "v", new KeyLife.Timed(0));
+            put(past, "t/older", "v", new KeyLife.Timed(9_000));
+            put(present, "t/older", "v", new KeyLife.Timed(4_000));
+            put(past, "t/got-ttl", "v", KeyLife.PERMANENT);
+            put(present, "t/got-ttl", "v", new KeyLife.Timed(4_000));
+            put(present, "t/new", "v", new KeyLife.Timed(4_000));
+
+            KeyChanges changes =
+                    KeyChanges.compare(then, now, List.of(prefix), List.of(), directory.resolve("changes"));
+
+            assertThat(changes.write(now, kind -> true, () -> {}).count()).isEqualTo(count);
+            assertThat(present.life("t/gone")).isEqualTo(new KeyLife.Timed(90_500));
+            assertThat(present.life("t/older")).isEqualTo(new KeyLife.Timed(4_000));
+            if (count > 1) {
+                assertThat(present.life("t/due")).isEqualTo(new KeyLife.Timed(1_000));
+                assertThat(present.life("t/got-ttl")).isEqualTo(KeyLife.PERMANENT);
+                assertThat(present.value("t/new")).isNull();
+            }
+        }
+    }
+
     private void run(long seed) throws Exception {
         Random random = new Random(seed);
         try (FakeCluster past = FakeCluster.of(1);
@@ -122,6 +184,10 @@ final class KeyChangesTest {
 
     private static String key(int number) {
         return PREFIX + number;
+    }
+
+    private static void put(FakeCluster cluster, String key, String value, KeyLife life) {
+        cluster.put(Bytes.utf8(key), value.getBytes(StandardCharsets.UTF_8), life);
     }
 
     /** @param value 0 for none */

@@ -9,6 +9,10 @@ import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.MortalProgram;
 import io.raftkv.ctl.testing.SilentPlaygroundAgents;
 import io.raftkv.ctl.testing.SteadyWriter;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -26,6 +30,8 @@ final class RestoreKeysIT {
     @TempDir
     private Path home;
 
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private MortalProgram program;
 
     @AfterEach
@@ -94,6 +100,7 @@ final class RestoreKeysIT {
             assertThat(writer.failures()).isZero();
         }
         shouldFindTheTimeToGoBackTo();
+        shouldLeaveEveryLockWithItsHolder();
         assertThat(program.ctl("restore", "keys", "--prefix", "app/", "--to-time", "365d ago", "--yes")
                         .code())
                 .isEqualTo(ExitCode.NOT_COVERED);
@@ -130,6 +137,58 @@ final class RestoreKeysIT {
         assertThat(gap.path("to")).isEqualTo(told.path("until"));
         assertThat(gap.path("reason").asText()).contains("no node answers");
         program.succeed("playground", "start", "node1");
+    }
+
+    /** One lock is held all the time, one is given up after the backup, and one is taken after it. */
+    private void shouldLeaveEveryLockWithItsHolder() throws Exception {
+        String holder = openSession();
+        String leaving = openSession();
+        call("PUT", "/keys/run/held?session=" + holder);
+        call("PUT", "/keys/run/released?session=" + leaving);
+        program.succeed("kv", "put", "run/cached", "v", "--ttl", "1h");
+        program.succeed("backup", "create", "--repo", "main");
+        call("DELETE", "/sessions?session=" + leaving);
+        call("PUT", "/keys/run/taken?session=" + holder);
+        program.succeed("kv", "delete", "run/cached");
+        program.succeed("kv", "put", "run/new", "v");
+        List<JsonNode> locks = List.of(described("run/held"), described("run/taken"));
+
+        program.succeed("backup", "drill", "--repo", "main");
+        CtlRun restored = program.succeed(
+                "restore", "keys", "--prefix", "run/", "--backup", "latest", "--overwrite", "--delete-new", "--yes");
+
+        assertThat(restored.out()).contains("3 keys of sessions are left alone: run/held, run/released, run/taken");
+        assertThat(program.succeed("kv", "list", "run/", "-o", "name").outLines())
+                .containsExactly("run/cached", "run/held", "run/taken");
+        assertThat(List.of(described("run/held"), described("run/taken")))
+                .isEqualTo(locks)
+                .allSatisfy(lock -> assertThat(lock.path("session").asText()).isEqualTo(holder));
+        assertThat(described("run/cached").path("expires_in_ms").asLong()).isBetween(3_000_000L, 3_610_000L);
+        CtlRun history = program.succeed("kv", "history", "run/released");
+        assertThat(history.out()).contains("deleted (session ended)");
+        assertThat(history.err()).doesNotContain("restore keys");
+    }
+
+    private String openSession() throws Exception {
+        return Json.mapper()
+                .readTree(call("POST", "/sessions?ttl=10m"))
+                .path("session")
+                .asText();
+    }
+
+    private String call(String method, String target) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(program.agents().get("node1") + target))
+                .method(method, HttpRequest.BodyPublishers.noBody())
+                .timeout(MortalProgram.STEP_MAX)
+                .build();
+        HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
+        assertThat(answer.statusCode()).as(answer.body()).isBetween(200, 204);
+        return answer.body();
+    }
+
+    private JsonNode described(String key) throws Exception {
+        return Json.mapper()
+                .readTree(program.succeed("kv", "get", key, "-o", "json").out());
     }
 
     private String value(String key) {

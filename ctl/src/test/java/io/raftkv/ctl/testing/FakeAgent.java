@@ -246,7 +246,15 @@ public final class FakeAgent {
             case "/stats" -> stats();
             case "/version" ->
                 new VersionResponse(
-                        "1.0.0", "abc", "sofajraft/1.4.1", "17", id, cluster.clusterId, epoch, Map.of("wal", 1), null);
+                        "1.0.0",
+                        "abc",
+                        "sofajraft/1.4.1",
+                        "17",
+                        id,
+                        cluster.clusterId,
+                        epoch,
+                        Map.of("wal", 1, "command", cluster.commandFormat),
+                        null);
             case "/cluster/leader" ->
                 new LeaderResponse(cluster.leader, state(), cluster.leader + ":7000", null, cluster.term);
             case "/cluster/nodes" -> nodes();

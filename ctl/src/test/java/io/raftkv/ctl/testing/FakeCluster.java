@@ -2,6 +2,7 @@ package io.raftkv.ctl.testing;
 
 import io.raftkv.api.ClusterApi.JoinRequest;
 import io.raftkv.command.Bytes;
+import io.raftkv.ctl.client.KeyLife;
 import io.raftkv.ctl.client.KeyQuery.StoredEntry;
 import java.io.Closeable;
 import java.io.IOException;
@@ -23,6 +24,8 @@ public final class FakeCluster implements Closeable {
     final List<FakeAgent> all = new ArrayList<>();
     volatile String leader;
     volatile long term = 42;
+    volatile boolean knowsTtl = true;
+    volatile int commandFormat = 1;
     long revision;
     private volatile FakeAgent joining;
     private boolean joinsWithoutVote;
@@ -105,9 +108,23 @@ public final class FakeCluster implements Closeable {
         return data.size();
     }
 
-    public synchronized long put(Bytes key, byte[] value) {
+    public KeyLife life(String key) {
+        return data.get(Bytes.utf8(key)).life();
+    }
+
+    /** As version 1.1, which knows no ttl. */
+    public void withoutTtl() {
+        knowsTtl = false;
+    }
+
+    public long put(Bytes key, byte[] value) {
+        return put(key, value, KeyLife.PERMANENT);
+    }
+
+    /** Time stands still here. */
+    public synchronized long put(Bytes key, byte[] value, KeyLife life) {
         revision++;
-        data.put(key, new StoredEntry(value, revision));
+        data.put(key, new StoredEntry(value, revision, life));
         return revision;
     }
 

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.testing;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.sun.net.httpserver.HttpExchange;
 import io.raftkv.api.ErrorCode;
@@ -8,7 +9,10 @@ import io.raftkv.api.Json;
 import io.raftkv.api.KeysApi.BatchRequest;
 import io.raftkv.api.KeysApi.BatchResponse;
 import io.raftkv.api.KeysApi.KeysResponse;
+import io.raftkv.api.SessionApi;
 import io.raftkv.command.Bytes;
+import io.raftkv.config.Values;
+import io.raftkv.ctl.client.KeyLife;
 import io.raftkv.ctl.client.KeyQuery.StoredEntry;
 import io.raftkv.ctl.kv.KeyRecord;
 import io.raftkv.ctl.testing.FakeAgent.FakeFailure;
@@ -56,12 +60,19 @@ final class FakeKeys {
                     throw new FakeFailure(ErrorCode.KEY_NOT_FOUND, "no such key", null);
                 }
                 exchange.getResponseHeaders().set("ETag", "\"" + entry.revision() + "\"");
+                if (entry.life() instanceof KeyLife.Timed timed) {
+                    exchange.getResponseHeaders().set(SessionApi.EXPIRES_IN, "" + (timed.leftMillis() + 999) / 1000);
+                } else if (entry.life() instanceof KeyLife.OfSession session) {
+                    exchange.getResponseHeaders().set(SessionApi.SESSION, session.id());
+                }
                 exchange.sendResponseHeaders(200, entry.value().length == 0 ? -1 : entry.value().length);
                 exchange.getResponseBody().write(entry.value());
             }
             case "PUT" -> {
+                String query = exchange.getRequestURI().getQuery();
+                KeyLife life = life(query == null ? null : query.substring("ttl=".length()), "query parameter");
                 checkConditions(exchange, entry);
-                exchange.getResponseHeaders().set("ETag", "\"" + cluster.put(key, body) + "\"");
+                exchange.getResponseHeaders().set("ETag", "\"" + cluster.put(key, body, life) + "\"");
                 exchange.sendResponseHeaders(201, -1);
             }
             case "DELETE" -> {
@@ -71,6 +82,17 @@ final class FakeKeys {
             }
             default -> throw new FakeFailure(ErrorCode.METHOD_NOT_ALLOWED, "method", null);
         }
+    }
+
+    private KeyLife life(String ttl, String place) {
+        if (ttl == null) {
+            return KeyLife.PERMANENT;
+        }
+        if (!cluster.knowsTtl) {
+            throw new FakeFailure(ErrorCode.BAD_REQUEST, "unknown " + place + " 'ttl': this route accepts none", null);
+        }
+        cluster.commandFormat = 2;
+        return new KeyLife.Timed(Values.duration(ttl).toMillis());
     }
 
     private static void checkConditions(HttpExchange exchange, StoredEntry entry) {
@@ -102,7 +124,8 @@ final class FakeKeys {
                 results.add(new BatchResponse.Result("delete", 0, existed));
                 continue;
             }
-            long revision = cluster.put(Bytes.wrap(key), decode(operation.value(), operation.encoding()));
+            long revision = cluster.put(
+                    Bytes.wrap(key), decode(operation.value(), operation.encoding()), life(operation.ttl(), "field"));
             results.add(new BatchResponse.Result("put", revision, false));
         }
         return new BatchResponse(cluster.revision, results);
@@ -134,11 +157,14 @@ final class FakeKeys {
                 return new KeysResponse(keys, keys.size(), true, last);
             }
             byte[] key = each.getKey().unsafeArray();
-            KeyRecord item =
-                    new KeyRecord(key, each.getValue().value(), each.getValue().revision());
+            StoredEntry entry = each.getValue();
+            ObjectNode item = new KeyRecord(key, entry.value(), entry.revision(), entry.life()).toJson();
+            if (item.has("ttl_ms")) {
+                item.set("expires_in_ms", item.remove("ttl_ms"));
+            }
             keys.add(
                     "true".equals(parameters.get("values"))
-                            ? item.toJson()
+                            ? item
                             : TextNode.valueOf(new String(key, StandardCharsets.UTF_8)));
         }
         return new KeysResponse(keys, keys.size(), false, null);
