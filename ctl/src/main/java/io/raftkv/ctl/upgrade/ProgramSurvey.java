@@ -5,10 +5,12 @@ import io.raftkv.api.NodeApi.ProgramFormats;
 import io.raftkv.api.NodeApi.VersionResponse;
 import io.raftkv.api.TokenApi;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.client.EarlierAgents;
 import io.raftkv.ctl.cluster.AtOnce;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.hosts.AgentPackage;
+import io.raftkv.ctl.hosts.HostException;
 import io.raftkv.ctl.hosts.Software;
 import io.raftkv.ctl.hosts.Software.ProgramReport;
 import io.raftkv.ctl.output.CtlException;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 
 /**
@@ -53,10 +56,17 @@ final class ProgramSurvey {
     /**
      * @param oneWay in words, what the programs that are there now could not read any more; empty when the way back is
      *     open
+     * @param onRequest formats that the new programs write once a client uses what needs them, and that those which are
+     *     there now do not read
      * @param exceptions to the rules of the hosts, each with the nodes that it concerns
      */
-    record Findings(List<Exchange> exchanges, Optional<String> oneWay, List<String> exceptions) {
+    record Findings(
+            List<Exchange> exchanges,
+            Optional<String> oneWay,
+            Map<String, Integer> onRequest,
+            List<String> exceptions) {
         Findings {
+            onRequest = Map.copyOf(onRequest);
             exceptions = List.copyOf(exceptions);
             exchanges = List.copyOf(exchanges);
         }
@@ -80,9 +90,10 @@ final class ProgramSurvey {
     private Findings look(List<String> nodes, String what, Function<Software, String> target) {
         List<Exchange> exchanges;
         Map<String, String> unreadable = new ConcurrentSkipListMap<>();
+        Map<String, Integer> onRequest = new ConcurrentSkipListMap<>();
         try (Progress progress = invocation.output().waiting(what)) {
             exchanges = AtOnce.each(nodes, node -> {
-                Exchange exchange = look(node, target, unreadable);
+                Exchange exchange = look(node, target, unreadable, onRequest);
                 progress.note(node + " is ready");
                 return exchange;
             });
@@ -92,7 +103,7 @@ final class ProgramSurvey {
                 : Optional.of(
                         "NO WAY BACK: once a node has written with the new program, the one of before cannot read its "
                                 + String.join(", ", unreadable.values()));
-        return new Findings(exchanges, oneWay, exceptions(exchanges));
+        return new Findings(exchanges, oneWay, onRequest, exceptions(exchanges));
     }
 
     private List<String> exceptions(List<Exchange> exchanges) {
@@ -114,7 +125,11 @@ final class ProgramSurvey {
         return invocation.hosts().service(UpgradeKind.entry(invocation, node)).software();
     }
 
-    private Exchange look(String node, Function<Software, String> target, Map<String, String> unreadable) {
+    private Exchange look(
+            String node,
+            Function<Software, String> target,
+            Map<String, String> unreadable,
+            Map<String, Integer> onRequest) {
         Software software = software(node);
         String from = software.installed()
                 .orElseThrow(() -> new CtlException(
@@ -143,6 +158,9 @@ final class ProgramSurvey {
         Optional<VersionResponse> running =
                 seen.map(each -> invocation.client().at(each.http()).version());
         running.ifPresent(now -> compare(node, now, program, unreadable));
+        if (!from.equals(to) && !program.onRequest().isEmpty()) {
+            onRequest.putAll(unreadBy(software, from, program.onRequest()));
+        }
         return new Exchange(
                 node,
                 from,
@@ -152,7 +170,40 @@ final class ProgramSurvey {
                 program.revision());
     }
 
-    private static void compare(String node, VersionResponse now, ProgramFormats next, Map<String, String> unreadable) {
+    /** A running agent tells only what it writes, so its program is asked what it reads. */
+    private static Map<String, Integer> unreadBy(Software software, String mark, Map<String, Integer> formats) {
+        Map<String, Integer> unread = new TreeMap<>(formats);
+        try {
+            ProgramFormats earlier = software.examine(mark).program();
+            unread.entrySet().removeIf(format -> earlier.reads(format.getKey(), format.getValue()));
+        } catch (HostException broken) {
+            // An upgrade may be what mends it; nobody can count on going back to it.
+        }
+        return unread;
+    }
+
+    /**
+     * Refuses a program that cannot read what a node has written since clients began to use ttl or sessions.
+     *
+     * @param isRead by that program: a format and its version
+     * @param program for people
+     */
+    static void requireUnused(String node, VersionResponse now, BiPredicate<String, Integer> isRead, String program) {
+        EarlierAgents.TIMED_FORMATS.forEach((format, timed) -> {
+            if (now.formats().getOrDefault(format, 0) >= timed && !isRead.test(format, timed)) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        "a ttl or a session has been used in this cluster, so " + program + " cannot read what " + node
+                                + " has written; deleting those keys does not change that",
+                        "stay with this version, or make a new cluster of the earlier one and fill it with kv export and"
+                                + " kv import, or from a backup made before the first use (runbook page upgrade)");
+            }
+        });
+    }
+
+    static void compare(String node, VersionResponse now, ProgramFormats next, Map<String, String> unreadable) {
+        // First, so that nobody revokes all tokens for a way back that is closed anyway.
+        requireUnused(node, now, next::reads, "raftkv-agent " + next.version());
         now.formats().forEach((format, written) -> {
             if (!next.reads(format, written)) {
                 throw new CtlException(

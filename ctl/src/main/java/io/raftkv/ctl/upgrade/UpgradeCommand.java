@@ -138,7 +138,8 @@ public final class UpgradeCommand extends GroupCommand {
             description = {
                 "Give the nodes back the version that they had before their last upgrade, one after another.",
                 "An upgrade that is not finished is rolled back as a whole, like with raftkvctl op abort.",
-                "Exit 6 if the earlier version could not read what the nodes have written since."
+                "Exit 6 if the earlier version could not read what the nodes have written since: for version 1.1, from the first use"
+                        + " of a ttl or a session on."
             })
     static final class UpgradeRollbackCommand extends CtlCommand {
         @Parameters(arity = "0..*", paramLabel = "NODE", description = "Only these nodes (default: all members).")
@@ -184,6 +185,7 @@ public final class UpgradeCommand extends GroupCommand {
             }
             UpgradeKind kind = new UpgradeKind(invocation);
             try (OpenOperation open = operations.store().open(id, invocation::warn)) {
+                kind.requireWayBack(open.operation());
                 Plan plan = new Plan(
                         "Roll back " + id + ": " + open.operation().begun().title(),
                         List.of("give each node that was changed its earlier program back, the last one first"),

@@ -8,6 +8,7 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.OperationKind;
 import io.raftkv.ctl.cli.OperationKind.LeaseCover;
+import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.Software;
 import io.raftkv.ctl.journal.Operation;
@@ -23,6 +24,7 @@ import io.raftkv.ctl.upgrade.ProgramSurvey.Findings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** {@code upgrade run} and {@code upgrade rollback}: other programs for the agents, one node after another. */
@@ -31,6 +33,9 @@ public final class UpgradeKind implements OperationKind {
     private static final Duration INSTALL_MAX = Duration.ofMinutes(10);
     /** An unattended update of the whole host takes minutes. */
     private static final Duration PACKAGES_MAX = Duration.ofMinutes(5);
+
+    private static final String CLOSING = "the way back closes when a program first uses a ttl or a session; update"
+            + " raftkvctl on the hosts that make backups before that, because version 1.1 cannot read backups from then on";
 
     private final Invocation invocation;
 
@@ -44,13 +49,18 @@ public final class UpgradeKind implements OperationKind {
     }
 
     /** As stored in the journal. */
-    private record Parameters(JsonNode nodes, List<Exchange> exchanges, String oneWay) {
+    private record Parameters(JsonNode nodes, List<Exchange> exchanges, String oneWay, Map<String, Integer> onRequest) {
         Parameters {
+            onRequest = onRequest == null ? Map.of() : Map.copyOf(onRequest); // version 1.1 stored none
             exchanges = List.copyOf(exchanges);
         }
 
         static Parameters of(JsonNode json) {
             return Procedure.readParameters(json, Parameters.class);
+        }
+
+        Optional<String> closing() {
+            return onRequest.isEmpty() ? Optional.empty() : Optional.of(CLOSING);
         }
 
         RollingChange rolling() {
@@ -65,11 +75,13 @@ public final class UpgradeKind implements OperationKind {
         }
     }
 
-    private record Upgraded(String cluster, List<String> nodes, String version, String revision, long durationMs) {}
+    /** @param wayBack what will close it; {@code null} if no client can */
+    private record Upgraded(
+            String cluster, List<String> nodes, String version, String revision, long durationMs, String wayBack) {}
 
     Procedure procedure(RollingChange rolling, Findings findings) {
         Parameters parameters = new Parameters(
-                rolling.toJson(), findings.exchanges(), findings.oneWay().orElse(null));
+                rolling.toJson(), findings.exchanges(), findings.oneWay().orElse(null), findings.onRequest());
         return procedure(parameters, findings.exceptions());
     }
 
@@ -84,6 +96,7 @@ public final class UpgradeKind implements OperationKind {
         } else {
             consequences.add(parameters.oneWay());
         }
+        parameters.closing().ifPresent(consequences::add);
         return new Procedure(
                 NAME,
                 title(rolling, parameters.exchanges().get(0)),
@@ -109,6 +122,25 @@ public final class UpgradeKind implements OperationKind {
         return Parameters.of(parameters).rolling().lease();
     }
 
+    /** Once all nodes have the new program and the lease has run out, a client can close the way of an unfinished upgrade. */
+    @Override
+    public void requireWayBack(Operation operation) {
+        Parameters parameters = Parameters.of(operation.begun().parameters());
+        if (parameters.onRequest().isEmpty()) {
+            return;
+        }
+        for (NodeStatus node : invocation.survey().take().nodes()) {
+            if (node.isUp()) {
+                ProgramSurvey.requireUnused(
+                        node.id(),
+                        invocation.client().at(node.http()).version(),
+                        (format, version) ->
+                                !version.equals(parameters.onRequest().get(format)),
+                        "the program of before");
+            }
+        }
+    }
+
     @Override
     public void tidy(Operation ended) {
         Parameters.of(ended.begun().parameters())
@@ -122,9 +154,15 @@ public final class UpgradeKind implements OperationKind {
         RollingChange rolling = parameters.rolling();
         Exchange first = parameters.exchanges().get(0);
         long millis = Math.max(0, done.lastMillis() - done.begun().atMillis());
-        return Report.of(
+        Report report = Report.of(
                         "Upgraded",
-                        new Upgraded(rolling.cluster(), rolling.ids(), first.version(), first.revision(), millis))
+                        new Upgraded(
+                                rolling.cluster(),
+                                rolling.ids(),
+                                first.version(),
+                                first.revision(),
+                                millis,
+                                parameters.closing().orElse(null)))
                 .line(
                         String.join(", ", rolling.ids()),
                         " of ",
@@ -132,6 +170,8 @@ public final class UpgradeKind implements OperationKind {
                         " run raftkv-agent " + first.version() + " (" + first.revision() + ")  ",
                         HumanDuration.of(Duration.ofMillis(millis)))
                 .names(rolling.ids());
+        parameters.closing().ifPresent(words -> report.sentence(0, words));
+        return report;
     }
 
     private Software software(String node) {
