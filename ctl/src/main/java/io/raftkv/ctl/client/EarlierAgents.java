@@ -2,6 +2,7 @@ package io.raftkv.ctl.client;
 
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.NodeApi.HealthResponse;
+import io.raftkv.api.NodeApi.VersionResponse;
 import io.raftkv.api.Problem;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,12 @@ public final class EarlierAgents {
     private static final Pattern WITHOUT_TTL = Pattern.compile("unknown (?:query parameter|field) 'ttl'.*");
 
     private EarlierAgents() {}
+
+    /** Whether a client has ever used a ttl or a session in the cluster of this agent. */
+    public static boolean hasUsedTimes(VersionResponse agent) {
+        return TIMED_FORMATS.entrySet().stream()
+                .anyMatch(format -> agent.formats().getOrDefault(format.getKey(), 0) >= format.getValue());
+    }
 
     /** They take a ttl for a mistake in the request, where later agents say that a member is too old. */
     static AgentException refusal(Endpoint endpoint, ErrorCode code, String message) {

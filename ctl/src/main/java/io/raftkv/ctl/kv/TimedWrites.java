@@ -18,8 +18,6 @@ import java.util.Optional;
 
 /** What a command has to know and to say before it writes keys with a ttl. */
 public final class TimedWrites {
-    private static final String COMMAND = "command";
-
     private final Invocation invocation;
     private final Optional<byte[]> key;
     private final boolean isFirstUse;
@@ -29,8 +27,7 @@ public final class TimedWrites {
         this.invocation = invocation;
         this.key = key;
         this.isFirstUse = key.isPresent()
-                && invocation.client().version().formats().getOrDefault(COMMAND, 1)
-                        < EarlierAgents.TIMED_FORMATS.get(COMMAND);
+                && !EarlierAgents.hasUsedTimes(invocation.client().version());
     }
 
     /**

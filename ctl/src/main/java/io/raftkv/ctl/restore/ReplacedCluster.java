@@ -5,9 +5,11 @@ import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandCodec.CommandFormatException;
 import io.raftkv.command.Space;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.client.EarlierAgents;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.restore.RestoreParameters.Point;
 import io.raftkv.ctl.restore.RestoreSelection.RestoreSubject;
 import io.raftkv.disk.LocalDisk;
@@ -55,6 +57,11 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
                 .orElse(List.of(
                         "LOST: everything written after that. Nobody can tell how much: no node answers, and no log can"
                                 + " be read here")));
+        if (mayHaveLocks(invocation, now)) {
+            notes.add(
+                    "a lock that was taken after that point may get a second holder before the first one notices; keys"
+                            + " with a ttl get back the time that they had left");
+        }
         Optional<String> other = there.flatMap(state -> other(state, point));
         if (other.isEmpty()) {
             other = invocation.pinnedCluster().filter(id -> !id.equals(point.clusterId()));
@@ -62,6 +69,19 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
                     + "; according to the" + " context, this one is " + id));
         }
         return withOther(notes, other);
+    }
+
+    private static boolean mayHaveLocks(Invocation invocation, ClusterStatus now) {
+        try {
+            return now.nodes().stream()
+                    .filter(NodeStatus::isUp)
+                    .findFirst()
+                    .map(node -> invocation.client().at(node.http()).version())
+                    .filter(EarlierAgents::hasUsedTimes)
+                    .isPresent();
+        } catch (CtlException goneMeanwhile) {
+            return false; // a remark must not prevent the restore
+        }
     }
 
     /** One data directory: what is in it, whatever else of its cluster lives. */

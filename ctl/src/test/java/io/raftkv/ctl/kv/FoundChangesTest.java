@@ -30,6 +30,15 @@ final class FoundChangesTest {
     }
 
     @Test
+    void shouldKeepWhyAKeyWentThatNobodyDeleted() {
+        FoundChanges found = new FoundChanges(3);
+        found.add(line(1), GAP);
+        found.add(line(2).replace("\"put\"", "\"deleted\",\"cause\":\"expired\""), GAP);
+
+        assertThat(found.items()).extracting(item -> ((KeyEvent) item).cause()).containsExactly(null, "expired");
+    }
+
+    @Test
     void shouldSayWhenAChangeHappenedOfWhichOnlyTheResultIsKnown() {
         FoundChanges found = new FoundChanges(3);
         found.add(line(1), new Gap(null, GAP.from(), null));

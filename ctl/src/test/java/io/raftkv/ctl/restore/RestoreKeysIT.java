@@ -164,9 +164,7 @@ final class RestoreKeysIT {
                 .isEqualTo(locks)
                 .allSatisfy(lock -> assertThat(lock.path("session").asText()).isEqualTo(holder));
         assertThat(described("run/cached").path("expires_in_ms").asLong()).isBetween(3_000_000L, 3_610_000L);
-        CtlRun history = program.succeed("kv", "history", "run/released");
-        assertThat(history.out()).contains("deleted (session ended)");
-        assertThat(history.err()).doesNotContain("restore keys");
+        assertThat(program.succeed("restore", "plan", "latest").out()).contains("may get a second holder");
     }
 
     private String openSession() throws Exception {

@@ -132,6 +132,10 @@ final class RollingUpgradeIT {
 
     @Test
     void shouldGiveANodeItsProgramBackThatDoesNotDoWellWithTheNewOne() throws Exception {
+        CtlRun plan = program.succeed(
+                "upgrade", "plan", "--package", MortalProgram.AGENT.toString(), "--context", "playground", "node2");
+        assertThat(plan.out()).contains("the way back closes when a program first uses a ttl or a session");
+
         CtlRun ended = program.ctl(upgrade(build("exit 1"), "node2"));
         assertThat(ended.code()).as(ended.err()).isEqualTo(ExitCode.ROLLED_BACK);
         assertThat(ended.err()).contains("node2 did not do well", "has what it had before again");
