@@ -34,8 +34,9 @@ public final class UpgradeKind implements OperationKind {
     /** An unattended update of the whole host takes minutes. */
     private static final Duration PACKAGES_MAX = Duration.ofMinutes(5);
 
-    private static final String CLOSING = "the way back closes when a program first uses a ttl or a session; update"
-            + " raftkvctl on the hosts that make backups before that, because version 1.1 cannot read backups from then on";
+    private static final String CLOSING =
+            "the way back closes when a program first uses a ttl or a session. Before that,"
+                    + " on the hosts that make backups, update raftkvctl: its version 1.1 cannot read the backups from then on";
 
     private final Invocation invocation;
 
