@@ -14,7 +14,7 @@ public enum ExitCode {
     REFUSED(6, "refused by a precondition or the quorum rule; nothing was changed"),
     NO_LEADER(7, "the cluster has no leader; nothing was changed"),
     TIMEOUT(8, "not done in time; unless the error is TIMEOUT, a change may have happened"),
-    LOCKED(9, "another operation is running, or the data directory is in use"),
+    LOCKED(9, "an operation, a lock or the data directory is in other hands"),
     UNHEALTHY(10, "the cluster or a node is not healthy"),
     DAMAGED(11, "an integrity check failed"),
     ROLLED_BACK(12, "failed half way, and was rolled back"),

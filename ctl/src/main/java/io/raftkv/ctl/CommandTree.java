@@ -21,6 +21,7 @@ import io.raftkv.ctl.data.SnapshotCommand;
 import io.raftkv.ctl.doctor.DoctorCommand;
 import io.raftkv.ctl.kv.ExportedRecords.Store;
 import io.raftkv.ctl.kv.KvCommand;
+import io.raftkv.ctl.lock.LockCommand;
 import io.raftkv.ctl.member.ClusterCommand;
 import io.raftkv.ctl.member.ClusterKind;
 import io.raftkv.ctl.member.JoinCommand;
@@ -102,6 +103,7 @@ final class CommandTree {
                             new Entry("lease", LeaseCommand::new),
                             new Entry("audit", AuditCommand::new),
                             new Entry("kv", KvCommand::new),
+                            new Entry("lock", LockCommand::new),
                             new Entry("leader", LeaderCommand::new),
                             new Entry("node", NodeCommand::new),
                             new Entry("data", DataCommand::new),

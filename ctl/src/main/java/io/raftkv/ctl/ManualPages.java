@@ -48,6 +48,9 @@ final class ManualPages {
         variables.put("RAFTKVCTL_REVISION", "Set by kv watch for its command: a revision that its reads include.");
         variables.put("RAFTKVCTL_DEBUG", "If set, unexpected failures are printed with their stack trace.");
         variables.put("RAFTKV_AGENT", "The raftkv-agent program on this machine, where it is not on the PATH.");
+        variables.put("RAFTKV_LOCK_KEY", "Set by lock for its command: the key of the lock.");
+        variables.put("RAFTKV_LOCK_FENCE", "Set by lock for its command: a number that rises with each holder.");
+        variables.put("RAFTKV_LOCK_RUN", "Set by lock for its command: marks the processes that end with the lock.");
         variables.put("NO_COLOR", "If set, there are no colours.");
         return variables;
     }

@@ -7,6 +7,7 @@ import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.check.ProblemWords;
 import io.raftkv.check.UnreadableText;
 import io.raftkv.config.NearestName;
+import io.raftkv.ctl.cli.ChildCommand;
 import io.raftkv.ctl.cli.RootCommand;
 import io.raftkv.ctl.cli.RootCommand.ProgramVersion;
 import io.raftkv.ctl.context.HomeOwner;
@@ -55,33 +56,37 @@ public final class RaftkvCtl {
     }
 
     public static void main(String[] arguments) {
-        System.exit(run(List.of(arguments), System.getenv(), Console.system()).value());
+        System.exit(run(List.of(arguments), System.getenv(), Console.system()));
     }
 
-    /** One command, without a process around it. */
-    public static ExitCode run(List<String> arguments, Map<String, String> environment, Console console) {
+    /**
+     * One command, without a process around it.
+     *
+     * @return the exit status, from 0 to 255
+     */
+    public static int run(List<String> arguments, Map<String, String> environment, Console console) {
         if (arguments.equals(List.of("--version"))) {
             console.out().println("raftkvctl " + ProgramVersion.text()); // before Picocli is even loaded
             console.out().flush();
-            return ExitCode.OK;
+            return ExitCode.OK.value();
         }
         if (!arguments.isEmpty() && arguments.get(0).equals(Completion.WORD)) {
             List<String> words = Completion.words(arguments);
             Completion.candidates(words, environment, console).forEach(console.out()::println);
             console.out().flush();
-            return ExitCode.OK;
+            return ExitCode.OK.value();
         }
-        RaftkvCtl program = new RaftkvCtl(arguments, environment, console);
+        RaftkvCtl program = new RaftkvCtl(ChildCommand.before(arguments), environment, console);
         try {
-            ExitCode code = program.execute(arguments);
+            int status = program.execute(arguments);
             console.out().flush();
-            return code;
+            return status;
         } catch (OutputLostException lost) {
             return program.failure(lost);
         }
     }
 
-    private ExitCode execute(List<String> arguments) {
+    private int execute(List<String> arguments) {
         Optional<String> unreadable = UnreadableText.describe(arguments);
         if (unreadable.isPresent()) {
             return failure(new CtlException(
@@ -99,12 +104,7 @@ public final class RaftkvCtl {
         int value = line.execute(arguments.toArray(new String[0]));
         ((RootCommand) line.getCommandSpec().userObject()).ended(value);
         HomeOwner.settle(environment);
-        for (ExitCode code : ExitCode.values()) {
-            if (code.value() == value) {
-                return code;
-            }
-        }
-        return ExitCode.FAILURE;
+        return value;
     }
 
     /** What Picocli calls. No lambda, because that would keep Picocli's interfaces out of the class archive. */
@@ -116,7 +116,7 @@ public final class RaftkvCtl {
 
         @Override
         public int handleExecutionException(Exception problem, CommandLine command, ParseResult parsed) {
-            return program.failure(problem).value();
+            return program.failure(problem);
         }
     }
 
@@ -138,7 +138,7 @@ public final class RaftkvCtl {
                 remedy += "; a value that begins with - needs -- before it: raftkvctl kv put KEY -- VALUE";
             }
         }
-        errors.print(ExitCode.USAGE, ExitCode.USAGE.name(), message, Optional.of(remedy));
+        errors.print(ExitCode.USAGE.value(), ExitCode.USAGE.name(), message, Optional.of(remedy));
         return ExitCode.USAGE;
     }
 
@@ -150,34 +150,34 @@ public final class RaftkvCtl {
                 + unmatched.getUnmatched().get(0) + "'";
     }
 
-    private ExitCode failure(Exception problem) {
+    private int failure(Exception problem) {
         if (problem instanceof CtlException known) {
-            errors.print(known.exitCode(), known.code(), known.getMessage(), known.remedy());
-            return known.exitCode();
+            errors.print(known.exitStatus(), known.code(), known.getMessage(), known.remedy());
+            return known.exitStatus();
         }
         if (problem instanceof OutputLostException lost) {
             if (!lost.isReaderGone()) {
-                errors.print(ExitCode.FAILURE, "IO", lost.getMessage(), Optional.empty());
+                errors.print(ExitCode.FAILURE.value(), "IO", lost.getMessage(), Optional.empty());
             }
-            return ExitCode.FAILURE;
+            return ExitCode.FAILURE.value();
         }
         if (problem instanceof UncheckedIOException unchecked) {
             return failure(unchecked.getCause());
         }
         if (problem instanceof IOException io) {
             ExitCode code = CtlException.exitCodeOf(io);
-            errors.print(code, code == ExitCode.FAILURE ? "IO" : code.name(), ProblemWords.of(io), remedy(io));
-            return code;
+            errors.print(code.value(), code == ExitCode.FAILURE ? "IO" : code.name(), ProblemWords.of(io), remedy(io));
+            return code.value();
         }
         errors.print(
-                ExitCode.FAILURE,
+                ExitCode.FAILURE.value(),
                 "INTERNAL",
                 "this is a bug in raftkvctl: " + problem,
                 Optional.of("run it again with RAFTKVCTL_DEBUG=1, and report the stack trace"));
         if (!environment.getOrDefault("RAFTKVCTL_DEBUG", "").isEmpty()) {
             problem.printStackTrace(console.err());
         }
-        return ExitCode.FAILURE;
+        return ExitCode.FAILURE.value();
     }
 
     private static Optional<String> remedy(IOException problem) {
@@ -225,9 +225,9 @@ public final class RaftkvCtl {
             this.quiet = quiet;
         }
 
-        void print(ExitCode exitCode, String code, String message, Optional<String> remedy) {
+        void print(int exitStatus, String code, String message, Optional<String> remedy) {
             if (structured) {
-                err.println(VisibleText.ofMessage(json(exitCode, code, message, remedy)));
+                err.println(VisibleText.ofMessage(json(exitStatus, code, message, remedy)));
                 return;
             }
             if (quiet) {
@@ -243,13 +243,13 @@ public final class RaftkvCtl {
             err.println(label + " " + VisibleText.ofMessage(text));
         }
 
-        private static String json(ExitCode exitCode, String code, String message, Optional<String> remedy) {
+        private static String json(int exitStatus, String code, String message, Optional<String> remedy) {
             ObjectNode error = Json.mapper().createObjectNode();
             error.put("apiVersion", "raftkvctl/v1");
             error.put("kind", "Error");
             error.put("error", message);
             error.put("code", code);
-            error.put("exit_code", exitCode.value());
+            error.put("exit_code", exitStatus);
             remedy.ifPresent(text -> error.put("remedy", text));
             return Json.text(error);
         }

@@ -108,6 +108,7 @@ final class ArrowsTest {
                         "status",
                         "bench",
                         "kv",
+                        "lock",
                         "data",
                         "setup",
                         "op",

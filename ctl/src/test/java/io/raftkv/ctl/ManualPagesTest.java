@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class ManualPagesTest {
     private static final Path RUNBOOKS = Path.of("../runbooks");
-    private static final Pattern VARIABLE = Pattern.compile("\"(RAFTKVCTL_[A-Z_]+|RAFTKV_AGENT)\"");
+    private static final Pattern VARIABLE = Pattern.compile("\"(RAFTKVCTL_[A-Z_]+|RAFTKV_LOCK_[A-Z]+|RAFTKV_AGENT)\"");
 
     @TempDir
     private Path directory;

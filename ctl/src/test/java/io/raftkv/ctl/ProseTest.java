@@ -2,7 +2,7 @@ package io.raftkv.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.LeafCommand;
 import io.raftkv.ctl.output.Console;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,7 +51,7 @@ final class ProseTest {
         }
         assertThat(result.commandSpec().userObject())
                 .as("%s does something", command)
-                .isInstanceOf(CtlCommand.class);
+                .isInstanceOf(LeafCommand.class);
     }
 
     /** A remedy that names a command which does not exist is worst of all. */

@@ -1,7 +1,6 @@
 package io.raftkv.ctl.cli;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.context.HomePath;
 import io.raftkv.ctl.hosts.Host.Redaction;
 import java.io.IOException;
 import java.lang.annotation.ElementType;
@@ -12,7 +11,6 @@ import java.lang.reflect.AnnotatedElement;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -20,24 +18,11 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
-/** A command that does something, as opposed to one that only groups others. */
-public abstract class CtlCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+/** A command whose outcomes are those of {@link ExitCode}. */
+public abstract class CtlCommand extends LeafCommand {
     @Override
-    public final Integer call() throws IOException {
-        RootCommand root = (RootCommand) spec.root().userObject();
-        try (Invocation invocation = root.invocation()) {
-            if (CommandWords.change(spec)) {
-                root.audit(invocation.audit(CommandWords.of(spec)), invocation);
-            }
-            try {
-                return run(invocation).value();
-            } finally {
-                HomePath.warn(invocation::warn);
-            }
-        }
+    protected final int exitStatus(Invocation invocation) throws IOException {
+        return run(invocation).value();
     }
 
     /** @throws io.raftkv.ctl.output.CtlException whenever the command ends without a result */

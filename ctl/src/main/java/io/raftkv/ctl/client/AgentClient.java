@@ -373,4 +373,9 @@ public final class AgentClient implements Closeable {
     public void close() {
         transport.close();
     }
+
+    /** To one agent only, which must be of the same cluster and epoch as all that answered before. */
+    Requests requestsTo(Endpoint endpoint) {
+        return new Requests(List.of(endpoint), transport, guard, token);
+    }
 }

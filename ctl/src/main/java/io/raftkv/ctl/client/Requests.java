@@ -121,6 +121,11 @@ public final class Requests {
         }
     }
 
+    /** Asks the first endpoint, once. @return a 2xx answer */
+    HttpReply once(HttpCall call, Duration timeout) {
+        return ask(endpoints.get(0), authorize(call), Deadline.in(timeout));
+    }
+
     /** Asks the first endpoint, once. @return a 2xx answer with its body to come */
     StreamedReply stream(HttpCall call, Duration timeout, Duration stall) {
         Endpoint endpoint = endpoints.get(0);

@@ -2,6 +2,7 @@ package io.raftkv.ctl.kv;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.WatchLine.Change;
+import io.raftkv.ctl.cli.ChildCommand;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.WatchStream.Bookmark;
@@ -30,8 +31,6 @@ import picocli.CommandLine.Spec;
                     + " one more run, and a run that fails is repeated. It reads the keys itself, for example with kv get."
         })
 final class KvWatchCommand extends CtlCommand {
-    private static final String DELIMITER = "--";
-
     @Spec
     private CommandSpec spec;
 
@@ -89,7 +88,7 @@ final class KvWatchCommand extends CtlCommand {
     }
 
     private void react(Invocation invocation, List<String> program) throws IOException {
-        try (Reaction reaction = new Reaction(invocation, program);
+        try (Reaction reaction = new Reaction(invocation, new ChildCommand(program, invocation));
                 KeyWatch watch = new KeyWatch(invocation, new Query(prefix, OptionalLong.empty(), false, false))) {
             long first = watch.nextAcrossGaps().revision();
             announce(invocation);
@@ -108,20 +107,15 @@ final class KvWatchCommand extends CtlCommand {
         invocation.say("watching " + (prefix.isEmpty() ? "all keys" : prefix) + "; Ctrl-C ends it");
     }
 
-    /** Only what stands behind the delimiter is run: a second prefix must not be taken for a program. */
     private List<String> program() {
         if (after != null || initial || once) {
             throw new CtlException(ExitCode.USAGE, "--after, --initial and --once do not go with a command");
         }
-        List<String> program = command.get(0).equals(DELIMITER) ? command.subList(1, command.size()) : command;
-        List<String> typed = spec.root().commandLine().getParseResult().originalArgs();
-        if (program.isEmpty() || !typed.get(typed.size() - program.size() - 1).equals(DELIMITER)) {
-            throw new CtlException(
-                    ExitCode.USAGE,
-                    "kv watch takes one prefix, and a command only after --",
-                    "raftkvctl kv watch PREFIX -- COMMAND");
-        }
-        return program;
+        return ChildCommand.behindDelimiter(spec, command)
+                .orElseThrow(() -> new CtlException(
+                        ExitCode.USAGE,
+                        "kv watch takes one prefix, and a command only after --",
+                        "raftkvctl kv watch PREFIX -- COMMAND"));
     }
 
     private static Report report(Bookmark bookmark) {

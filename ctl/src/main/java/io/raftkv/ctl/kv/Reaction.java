@@ -1,7 +1,7 @@
 package io.raftkv.ctl.kv;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.check.Daemon;
+import io.raftkv.ctl.cli.ChildCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
@@ -12,13 +12,11 @@ import java.lang.ProcessBuilder.Redirect;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 
 /** The command of {@code kv watch}: one run at a time, on a thread of its own, so that a slow one does not hold up the watch. */
 final class Reaction implements AutoCloseable {
@@ -26,13 +24,9 @@ final class Reaction implements AutoCloseable {
 
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
     private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
-    /** The system's words, as Java 17 and later versions wrap them. */
-    private static final Pattern SYSTEM_ERROR =
-            Pattern.compile("(?s)^(?:error=\\d+, |Exec failed, error: \\d+ \\()([^)]*).*");
 
     private final Invocation invocation;
-    private final List<String> program;
-    private final Map<String, String> variables;
+    private final ChildCommand command;
     /** The latest revision that no run has begun with. */
     private final BlockingQueue<Long> due = new LinkedBlockingQueue<>(1);
 
@@ -41,10 +35,9 @@ final class Reaction implements AutoCloseable {
     private Process running;
     private boolean stopped;
 
-    Reaction(Invocation invocation, List<String> program) {
+    Reaction(Invocation invocation, ChildCommand command) {
         this.invocation = invocation;
-        this.program = program;
-        this.variables = invocation.givenOptions().variablesForChildren(invocation.context(), invocation.environment());
+        this.command = command;
         this.interruption = Interruption.run(this::stop);
     }
 
@@ -53,8 +46,7 @@ final class Reaction implements AutoCloseable {
         try {
             start(revision);
         } catch (IOException e) {
-            throw new CtlException(
-                    ExitCode.USAGE, cannotStart(e), "no shell is involved; for one, use: -- sh -c 'COMMAND'", e);
+            throw command.refusal(e);
         }
         thread = Daemon.start("reaction", () -> follow(revision));
     }
@@ -93,15 +85,13 @@ final class Reaction implements AutoCloseable {
             start(revision);
             return awaitEnd();
         } catch (IOException e) { // the program may be in the middle of an update
-            return Optional.of(cannotStart(e));
+            return Optional.of(command.cannotStart(e));
         }
     }
 
     private synchronized void start(long revision) throws IOException {
         if (!stopped) {
-            ProcessBuilder builder =
-                    new ProcessBuilder(program).inheritIO().redirectInput(Redirect.from(new File("/dev/null")));
-            builder.environment().putAll(variables);
+            ProcessBuilder builder = command.builder().redirectInput(Redirect.from(new File("/dev/null")));
             builder.environment().put(REVISION, Long.toString(revision));
             running = builder.start();
         }
@@ -109,19 +99,13 @@ final class Reaction implements AutoCloseable {
 
     private Optional<String> awaitEnd() throws InterruptedException {
         int code = running.waitFor();
-        return code == 0 ? Optional.empty() : Optional.of(program.get(0) + " ended with exit code " + code);
+        return code == 0 ? Optional.empty() : Optional.of(command.name() + " ended with exit code " + code);
     }
 
     private synchronized void warn(String line) {
         if (!stopped) {
             invocation.warn(line);
         }
-    }
-
-    private String cannotStart(IOException problem) {
-        Throwable cause = problem.getCause() == null ? problem : problem.getCause();
-        return "cannot run " + program.get(0) + ": "
-                + SYSTEM_ERROR.matcher(String.valueOf(cause.getMessage())).replaceFirst("$1");
     }
 
     /** A run does not outlive the watch. */

@@ -39,6 +39,11 @@ public class CtlException extends RuntimeException {
         return exitCode;
     }
 
+    /** What the process ends with: the number of {@link #exitCode}, unless the user has chosen another one for this failure. */
+    public int exitStatus() {
+        return exitCode.value();
+    }
+
     public Optional<String> remedy() {
         return Optional.ofNullable(remedy);
     }

@@ -12,9 +12,17 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** One run of {@code raftkvctl} inside the test: its exit code, its stdout, its stderr. */
-public record CtlRun(ExitCode code, byte[] outBytes, String err) {
+public record CtlRun(int status, byte[] outBytes, String err) {
+
+    public ExitCode code() {
+        return Stream.of(ExitCode.values())
+                .filter(code -> code.value() == status)
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("exit status " + status + ": " + err));
+    }
 
     public String out() {
         return new String(outBytes, StandardCharsets.UTF_8);
@@ -75,8 +83,8 @@ public record CtlRun(ExitCode code, byte[] outBytes, String err) {
                     terminal,
                     terminal,
                     terminal);
-            ExitCode code = RaftkvCtl.run(new ArrayList<>(List.of(arguments)), environment, console);
-            return new CtlRun(code, out.toByteArray(), err.toString(StandardCharsets.UTF_8));
+            int status = RaftkvCtl.run(new ArrayList<>(List.of(arguments)), environment, console);
+            return new CtlRun(status, out.toByteArray(), err.toString(StandardCharsets.UTF_8));
         }
     }
 }

@@ -1,0 +1,136 @@
+package io.raftkv.ctl.cli;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.output.CtlException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** A program of the user's with its arguments, given after {@code --}. It gets the caller's environment, and the same cluster. */
+public final class ChildCommand {
+    private static final String DELIMITER = "--";
+    /** The launcher overwrites these for Java. */
+    private static final List<String> LOCALE = List.of("LC_ALL", "LANGUAGE");
+    /** With a name of {@link #LOCALE}, a property from the launcher: "=" and the caller's value, or empty if there was none. */
+    private static final String CALLERS = "raftkvctl.caller.";
+    /** As {@code execvp}(3) has it. */
+    private static final String DEFAULT_PATH = "/bin:/usr/bin";
+    /** The system's words, as Java 17 and later versions wrap them. */
+    private static final Pattern SYSTEM_ERROR =
+            Pattern.compile("(?s)^(?:error=\\d+, |Exec failed, error: \\d+ \\()([^)]*).*");
+
+    private final List<String> words;
+    private final Map<String, String> variables;
+
+    public ChildCommand(List<String> words, Invocation invocation) {
+        this.words = List.copyOf(words);
+        this.variables = invocation.givenOptions().variablesForChildren(invocation.context(), invocation.environment());
+    }
+
+    /**
+     * Only what stands behind the delimiter is run: an argument too many must not be taken for a program.
+     *
+     * @param parsed the last parameters of {@code spec}
+     * @return empty if they are none, or not exactly what follows the delimiter
+     */
+    public static Optional<List<String>> behindDelimiter(CommandSpec spec, List<String> parsed) {
+        List<String> program = parsed.indexOf(DELIMITER) == 0 ? parsed.subList(1, parsed.size()) : parsed;
+        List<String> typed = spec.root().commandLine().getParseResult().originalArgs();
+        boolean behind = !program.isEmpty()
+                && typed.get(typed.size() - program.size() - 1).equals(DELIMITER);
+        return behind ? Optional.of(program) : Optional.empty();
+    }
+
+    /** The arguments that may be options of raftkvctl itself. */
+    public static List<String> before(List<String> arguments) {
+        int delimiter = arguments.indexOf(DELIMITER);
+        return delimiter < 0 ? arguments : arguments.subList(0, delimiter);
+    }
+
+    /** Of the program, as it was given. */
+    public String name() {
+        return words.get(0);
+    }
+
+    public List<String> arguments() {
+        return words.subList(1, words.size());
+    }
+
+    /** With the three streams of this process. */
+    public ProcessBuilder builder() {
+        ProcessBuilder builder = new ProcessBuilder(words).inheritIO();
+        Map<String, String> environment = builder.environment();
+        environment.putAll(variables);
+        for (String name : LOCALE) {
+            String callers = System.getProperty(CALLERS + name);
+            if (callers != null) {
+                environment.compute(name, (same, ours) -> callers.isEmpty() ? null : callers.substring(1));
+            }
+        }
+        return builder;
+    }
+
+    /**
+     * The file that would be run, for who must know before the time has come.
+     *
+     * @throws CtlException if there is none
+     */
+    public Path program() {
+        List<Path> places = name().contains("/") ? List.of(Path.of(name())) : places(name(), searchPath());
+        return executable(places).orElseThrow(() -> {
+            boolean exists = !name().isEmpty() && places.stream().anyMatch(Files::exists);
+            IOException problem = new IOException(exists ? "Permission denied" : "No such file or directory");
+            if (exists) {
+                return refusal(problem, "it must be a file that you may execute: chmod +x");
+            }
+            return name().contains("/") || name().contains(" ")
+                    ? refusal(problem)
+                    : refusal(problem, "give its whole path; PATH is " + searchPath());
+        });
+    }
+
+    /** Where programs are looked for. */
+    public static String searchPath() {
+        return System.getenv().getOrDefault("PATH", DEFAULT_PATH);
+    }
+
+    /** A program in one of these directories, which are written as in {@code PATH}. */
+    public static Optional<Path> find(String name, String directories) {
+        return executable(places(name, directories));
+    }
+
+    private static List<Path> places(String name, String directories) {
+        return Stream.of(directories.split(":", -1))
+                .map(directory -> Path.of(directory, name))
+                .toList();
+    }
+
+    private static Optional<Path> executable(List<Path> places) {
+        return places.stream()
+                .filter(place -> Files.isRegularFile(place) && Files.isExecutable(place))
+                .map(Path::toAbsolutePath)
+                .findFirst();
+    }
+
+    /** Why it did not start, in one line. */
+    public String cannotStart(IOException problem) {
+        Throwable cause = problem.getCause() == null ? problem : problem.getCause();
+        return "cannot run " + name() + ": "
+                + SYSTEM_ERROR.matcher(String.valueOf(cause.getMessage())).replaceFirst("$1");
+    }
+
+    /** The same, as the end of raftkvctl. */
+    public CtlException refusal(IOException problem) {
+        return refusal(problem, "no shell is involved; for one, use: -- sh -c 'COMMAND'");
+    }
+
+    private CtlException refusal(IOException problem, String remedy) {
+        return new CtlException(ExitCode.USAGE, cannotStart(problem), remedy, problem);
+    }
+}

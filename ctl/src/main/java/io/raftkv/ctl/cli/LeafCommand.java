@@ -1,0 +1,37 @@
+package io.raftkv.ctl.cli;
+
+import io.raftkv.ctl.cli.CtlCommand.CommandWords;
+import io.raftkv.ctl.context.HomePath;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** A command that does something, as opposed to one that only groups others. Most are a {@link CtlCommand}. */
+public abstract class LeafCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public final Integer call() throws IOException {
+        RootCommand root = (RootCommand) spec.root().userObject();
+        try (Invocation invocation = root.invocation()) {
+            if (CommandWords.change(spec)) {
+                root.audit(invocation.audit(CommandWords.of(spec)), invocation);
+            }
+            try {
+                return exitStatus(invocation);
+            } finally {
+                HomePath.warn(invocation::warn);
+            }
+        }
+    }
+
+    /**
+     * Does the work.
+     *
+     * @return what the process ends with, from 0 to 255
+     * @throws io.raftkv.ctl.output.CtlException whenever the command ends without a result
+     */
+    protected abstract int exitStatus(Invocation invocation) throws IOException;
+}
