@@ -1,7 +1,9 @@
 package io.raftkv.ctl.lock;
 
+import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.check.Daemon;
+import io.raftkv.ctl.client.AgentException;
 import io.raftkv.ctl.client.Deadline;
 import io.raftkv.ctl.client.LockCalls;
 import io.raftkv.ctl.client.LockCalls.LockEntry;
@@ -64,12 +66,29 @@ final class Acquisition {
 
     /** Until it has a session it gives up like any other request. From then on it outlasts outages while it has patience. */
     HeldLock acquire(Deadline patience) throws ConflictException, InterruptedException {
-        session = open();
+        try {
+            session = open();
+            return compete(patience);
+        } catch (AgentException e) {
+            if (e.errorCode() != ErrorCode.OUTCOME_UNKNOWN) {
+                throw e;
+            }
+            // The usual advice, to look what has happened, would mislead: whatever it was ends with the session.
+            throw new CtlException(
+                    ExitCode.TIMEOUT,
+                    "no agent confirmed " + claim.key() + " in time; nothing was run",
+                    "raftkvctl status",
+                    e);
+        }
+    }
+
+    private HeldLock compete(Deadline patience) throws ConflictException, InterruptedException {
         boolean seemsFree = true;
         for (int lateTries = 0; lateTries <= LATE_TRIES_MAX; lateTries += patience.isOver() ? 1 : 0) {
             try {
                 if (session.hasEnded()) {
                     session = open();
+                    restamped = false;
                 }
                 OptionalLong fence = seemsFree ? create() : OptionalLong.empty();
                 if (fence.isEmpty()) {

@@ -16,12 +16,12 @@ record Family(Shell shell, long leader, String mark) {
     /** The variable with the marks, one for each lock that a process runs under. */
     static final String MARKS = "RAFTKV_LOCK_RUN";
 
-    /** Need {@code $leader} and {@code $mark}. A zombie is no member. Killing is repeated, because members may fork meanwhile. */
+    /** Need {@code $leader} and {@code $mark}. A zombie is no member. Killing is repeated, because members may fork meanwhile. With -F, the grep of BusyBox would read no further than the first variable. */
     static final String FUNCTIONS = """
             find_members() {
                 members=
                 for file in $(grep -lsE "[)] [^ZX] [0-9]+ [0-9]+ $leader [^)]*\\$" /proc/[0-9]*/stat
-                        grep -lsF -e "$mark" /proc/[0-9]*/environ); do
+                        grep -ls -e "$mark" /proc/[0-9]*/environ); do
                     file=${file#/proc/}
                     case "$members " in
                         *" ${file%/*} "*) ;;
