@@ -80,12 +80,19 @@ final class Session {
                     try {
                         node.renew(id);
                     } catch (CtlException e) {
-                        obstacle = e.getMessage();
+                        noteObstacle(e);
                         throw e;
                     }
                     return sent;
                 },
                 limit));
+    }
+
+    /** What a node has answered tells more than that another one is down. */
+    private synchronized void noteObstacle(CtlException problem) {
+        if (problem instanceof AgentException || obstacle.equals(NO_ANSWER)) {
+            obstacle = problem.getMessage();
+        }
     }
 
     private synchronized void confirm(long sentNanos) {
