@@ -51,6 +51,10 @@ final class Answer {
         response.getHeaders().put(field);
     }
 
+    String header(HttpHeader header) {
+        return response.getHeaders().get(header);
+    }
+
     /** How much an answer of this size counts: its bytes if it is large, otherwise nothing. */
     static int weight(byte[] content) {
         return content.length < LARGE_BYTES ? 0 : content.length;

@@ -309,6 +309,11 @@ final class Exchange implements Callback {
         }
     }
 
+    /** Of the answer that was sent. */
+    String responseHeader(HttpHeader header) {
+        return answer.header(header);
+    }
+
     /** Ends with a line feed, so that after curl the next answer or the prompt starts on a new line. */
     void answerJson(int status, Object value) {
         try {

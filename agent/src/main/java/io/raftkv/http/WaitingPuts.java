@@ -11,7 +11,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
+import org.eclipse.jetty.http.HttpHeader;
 
 /**
  * {@code PUT /keys/{key}?wait=} with {@code If-None-Match: *}: a lock. The requests for one key stand in a line on the node that
@@ -53,7 +55,7 @@ final class WaitingPuts {
         if (line.isEmpty()) {
             lines.remove(waiter.key);
         } else if (wasFirst) {
-            line.iterator().next().then(() -> {});
+            line.iterator().next().follow(waiter.granted());
         }
     }
 
@@ -90,6 +92,24 @@ final class WaitingPuts {
                     next(this::look);
                 }
             });
+        }
+
+        /** It is the first now. @param granted the revision with which the one before it got the key, if it did */
+        void follow(OptionalLong granted) {
+            onItsThread(() -> {
+                if (!busy) {
+                    // A follower may not have that revision yet, and a look would find the key free.
+                    granted.ifPresent(revision -> seen = revision);
+                    next(granted.isPresent() ? this::watchKey : this::look);
+                }
+            });
+        }
+
+        OptionalLong granted() {
+            return exchange.status() == 201
+                    ? OptionalLong.of(Long.parseLong(
+                            exchange.responseHeader(HttpHeader.ETAG).replace("\"", "")))
+                    : OptionalLong.empty();
         }
 
         private void onItsThread(Runnable task) {

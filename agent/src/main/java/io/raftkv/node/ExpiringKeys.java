@@ -20,7 +20,7 @@ record ExpiringKeys(
         RaftEngine engine,
         ServingGate gate,
         Leadership leadership,
-        ReadBarrier barrier,
+        PacedRounds rounds,
         CommandWriter writer,
         TimedFormats formats,
         Supplier<Optional<ApiException>> room)
@@ -39,7 +39,7 @@ record ExpiringKeys(
     /** A round succeeds on a follower too. It was this leader's if the node leads in the same term afterwards. */
     @Override
     public CompletableFuture<?> confirm(long term) {
-        return barrier.pass().handle((index, failure) -> {
+        return rounds.join().handle((index, failure) -> {
             if (!engine.leadsIn(term)) {
                 throw new NotLeaderException(Optional.empty());
             }

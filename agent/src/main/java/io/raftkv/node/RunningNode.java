@@ -308,8 +308,8 @@ public final class RunningNode implements AutoCloseable {
                 engine, writer, parts.state(), cache, gate, this::shortage, leadership, readers, timeout);
         watched.started(engine, leadership, keyValues, timeout);
         TimedFormats formats = new TimedFormats(deadlines::isInUse, directory, changes, leases, duties, gate);
-        ExpiringKeys expiring = new ExpiringKeys(
-                engine, gate, leadership, new ReadBarrier(engine, timeout), writer, formats, this::shortage);
+        PacedRounds rounds = new PacedRounds(new ReadBarrier(engine, timeout)::pass, PacedRounds.APART_NANOS);
+        ExpiringKeys expiring = new ExpiringKeys(engine, gate, leadership, rounds, writer, formats, this::shortage);
         expiry = new Expiry(deadlines, expiring, System::nanoTime);
         sessions = new Sessions(deadlines, expiring, expiry, parts.state(), readers);
         membership = new MembershipService(
