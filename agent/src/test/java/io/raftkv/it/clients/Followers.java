@@ -96,7 +96,7 @@ final class Followers implements AutoCloseable {
             String url = node.url("/watch?prefix=group&initial=true" + (after == null ? "" : "&after=" + after));
             try (WatchClient watch = WatchClient.open(SocketFactory.getDefault(), stay, url)) {
                 current = watch;
-                if (watch.status() == 503 || watch.status() == 504) {
+                if (List.of(404, 503, 504).contains(watch.status())) { // versions before 1.2 have no such route
                     return false;
                 }
                 connections.add(connection);

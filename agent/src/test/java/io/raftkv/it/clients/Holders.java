@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  * that a session counts from the sending of its last confirmed renewal. All of them share this machine's clock, so they can
  * judge whether anything ended before that, and whether two held the lock at once.
  */
-public final class Holders implements AutoCloseable {
+final class Holders implements AutoCloseable {
     private static final int HOLDERS = 3;
     private static final String LOCK = "/keys/held/lock";
     private static final Duration ANSWER_WITHIN = Duration.ofMillis(1500);
@@ -46,7 +46,7 @@ public final class Holders implements AutoCloseable {
     private record Tenure(long fence, long fromNanos, long untilNanos) {}
 
     /** @param servers the members at the time of asking */
-    public Holders(Supplier<List<? extends Server>> servers, long seed) {
+    Holders(Supplier<List<? extends Server>> servers, long seed) {
         this.servers = servers;
         for (int i = 0; i <= HOLDERS; i++) {
             Client client = new Client(new Random(seed * 31 + i));
@@ -62,7 +62,7 @@ public final class Holders implements AutoCloseable {
     }
 
     /** Fails if a promise was broken, or if something never ends in a cluster that is well. @return what they did */
-    public String judge() {
+    String judge() {
         Await.that(
                 "the lock has had several holders, and keys have ended",
                 FINISHED_WITHIN,

@@ -127,7 +127,11 @@ final class Tour {
                 answer.addAll(answer(station, line));
             }
         }
-        answer.add(station + ": exit " + code.getClass().getMethod("value").invoke(code));
+        // Versions 1.0 and 1.1 return a constant of their own.
+        Object status = code instanceof Integer
+                ? code
+                : code.getClass().getMethod("value").invoke(code);
+        answer.add(station + ": exit " + status);
         return answer;
     }
 

@@ -10,7 +10,6 @@ import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.MortalProgram;
 import io.raftkv.ctl.testing.SilentPlaygroundAgents;
 import io.raftkv.ctl.testing.SteadyWriter;
-import io.raftkv.it.clients.Holders;
 import io.raftkv.it.clients.JudgedClients;
 import io.raftkv.it.cluster.Server;
 import io.raftkv.released.ReleasedAgent;
@@ -89,16 +88,19 @@ final class RollingUpgradeIT {
                 .toList();
     }
 
-    /** Whether it was upgraded, is being upgraded, or waits for its turn. Programs take locks as soon as they can. */
+    /** Whether it was upgraded, is being upgraded, or waits for its turn. Programs watch and lock as soon as they can. */
     @Test
     void shouldGoOnOnceANodeIsBackThatDiedMeanwhile() throws Exception {
         Map<String, String> agents = program.agents();
         String victim = List.copyOf(agents.keySet()).get(random.nextInt(agents.size()));
+        // Not before the first step: an upgrade that has changed nothing ends, and cannot be resumed.
+        int records = Math.max(2, 1 + random.nextInt(RECORDS_OF_AN_UPGRADE));
         try (SteadyWriter writer = SteadyWriter.start(List.copyOf(agents.values()));
-                Holders holders = new Holders(() -> servers(agents), random.nextLong())) {
+                JudgedClients clients = JudgedClients.start(servers(agents), JudgedClients.QUIET, random.nextLong())) {
+            clients.watch(() -> servers(agents), random.nextLong());
+            clients.hold(() -> servers(agents), random.nextLong());
             Process process = program.start(upgrade(MortalProgram.AGENT));
             String id = program.awaitOperation(process);
-            int records = 1 + random.nextInt(RECORDS_OF_AN_UPGRADE);
             program.awaitRecords(process, id, records);
             System.out.println(victim + " dies after record " + records);
             program.succeed("playground", "kill", victim);
@@ -112,7 +114,7 @@ final class RollingUpgradeIT {
             assertThat(writer.failures())
                     .as("writes that the dead node had not answered yet")
                     .isLessThanOrEqualTo(1);
-            System.out.println(holders.judge());
+            System.out.println(clients.judge(home));
         }
     }
 
