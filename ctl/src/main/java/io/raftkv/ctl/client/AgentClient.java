@@ -80,6 +80,7 @@ public final class AgentClient implements Closeable {
     private final Duration timeout;
     private final Map<String, String> marks;
     private final ClusterGuard guard;
+    private final ClusterGuard guardOfLocks;
     private final Requests requests;
 
     private AgentClient(
@@ -96,6 +97,7 @@ public final class AgentClient implements Closeable {
         this.timeout = timeout;
         this.marks = Map.copyOf(marks);
         this.guard = new ClusterGuard(expectedClusterId);
+        this.guardOfLocks = ClusterGuard.followingEpochs(expectedClusterId);
         this.requests = new Requests(endpoints, transport, guard, token);
     }
 
@@ -388,8 +390,8 @@ public final class AgentClient implements Closeable {
         transport.close();
     }
 
-    /** To one agent only, which must be of the same cluster and epoch as all that answered before. */
+    /** To one agent only, of the same cluster as all that answered before. A restore keeps sessions, so the epoch may rise. */
     Requests requestsTo(Endpoint endpoint) {
-        return new Requests(List.of(endpoint), transport, guard, token);
+        return new Requests(List.of(endpoint), transport, guardOfLocks, token);
     }
 }

@@ -286,11 +286,22 @@ public final class Requests {
     /** Checks the cluster tag of every answer, so that no command mixes two clusters, or two epochs of one. */
     static final class ClusterGuard {
         private final Optional<String> expectedClusterId;
+        private final boolean followsEpochs;
         private ClusterTag seen;
         private Endpoint seenAt;
 
         ClusterGuard(Optional<String> expectedClusterId) {
+            this(expectedClusterId, false);
+        }
+
+        private ClusterGuard(Optional<String> expectedClusterId, boolean followsEpochs) {
             this.expectedClusterId = expectedClusterId;
+            this.followsEpochs = followsEpochs;
+        }
+
+        /** For what outlasts a restore: it goes on to a later epoch of its cluster, and never back. */
+        static ClusterGuard followingEpochs(Optional<String> expectedClusterId) {
+            return new ClusterGuard(expectedClusterId, true);
         }
 
         synchronized Optional<ClusterTag> seen() {
@@ -312,16 +323,16 @@ public final class Requests {
                         "check --context; if you founded the cluster anew on purpose, change cluster_id in the"
                                 + " context");
             }
-            if (seen != null && !seen.equals(tag.get())) {
+            if (seen == null || (followsEpochs && tag.get().follows(seen))) {
+                seen = tag.get();
+                seenAt = endpoint;
+            }
+            if (!seen.equals(tag.get())) {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         "the endpoints belong to different clusters or epochs: " + seenAt + " says " + seen + ", "
                                 + endpoint + " says " + tag.get() + " (cluster id/epoch)",
                         "choose one of them with --endpoints");
-            }
-            if (seen == null) {
-                seen = tag.get();
-                seenAt = endpoint;
             }
         }
     }
@@ -341,6 +352,10 @@ public final class Requests {
             } catch (NumberFormatException e) {
                 return Optional.empty();
             }
+        }
+
+        private boolean follows(ClusterTag earlier) {
+            return clusterId.equals(earlier.clusterId) && epoch > earlier.epoch;
         }
 
         /** The beginning of the id, enough for people to tell clusters apart. */

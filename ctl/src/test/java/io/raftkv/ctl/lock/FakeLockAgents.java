@@ -30,6 +30,7 @@ final class FakeLockAgents implements AutoCloseable {
     private final Set<String> answersToLose = new HashSet<>();
     private final Map<String, ErrorCode> refusals = new HashMap<>();
     private boolean firstHangs;
+    private long epoch = 1;
     private long revision = 10;
     private Key key;
     private String lastValue = "";
@@ -80,6 +81,11 @@ final class FakeLockAgents implements AutoCloseable {
         key = new Key(value, Collections.max(sessions), ++revision);
     }
 
+    /** From a backup that has all there is. */
+    synchronized void restore() {
+        epoch++;
+    }
+
     synchronized void deleteKey() {
         key = null;
     }
@@ -117,6 +123,7 @@ final class FakeLockAgents implements AutoCloseable {
             requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI());
             Answer answer = refusals.containsKey(kind) ? Answer.of(refusals.get(kind)) : answer(kind, exchange);
             if (!answersToLose.remove(kind)) {
+                exchange.getResponseHeaders().set("X-Raftkv-Cluster", "c1/" + epoch);
                 byte[] body = answer.body().getBytes(StandardCharsets.UTF_8);
                 exchange.sendResponseHeaders(answer.status(), body.length == 0 ? -1 : body.length);
                 exchange.getResponseBody().write(body);

@@ -166,6 +166,18 @@ final class LockCommandTest {
     }
 
     @Test
+    void shouldKeepALockThatARestoreKeepsAndStillHearOfItsEnd() throws Exception {
+        Future<CtlRun> run = hold("4s", "");
+        agents.restore();
+        long before = agents.count(RENEW);
+        Await.until(() -> agents.count(RENEW) > before);
+
+        agents.endSessions();
+
+        assertThat(run.get().err()).contains("its session has ended");
+    }
+
+    @Test
     void shouldSayThatOlderAgentsHaveNoLocks() {
         agents.refuse(OPEN, ErrorCode.UNKNOWN_PATH);
 
