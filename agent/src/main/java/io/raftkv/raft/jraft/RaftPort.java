@@ -7,7 +7,6 @@ import com.alipay.sofa.jraft.rpc.ProtobufMsgFactory;
 import com.alipay.sofa.jraft.rpc.impl.BoltRpcServer;
 import com.alipay.sofa.jraft.rpc.impl.PingRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.GetFileRequestProcessor;
-import com.alipay.sofa.jraft.rpc.impl.core.InstallSnapshotRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.ReadIndexRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
@@ -59,7 +58,7 @@ final class RaftPort {
         BoltRpcServer server = new BoltRpcServer(transport);
         server.registerProcessor(new AppendEntriesProcessor(threads.entries()));
         server.registerProcessor(new GetFileRequestProcessor(executor));
-        server.registerProcessor(new InstallSnapshotRequestProcessor(threads.installs()));
+        server.registerProcessor(new InstallSnapshotProcessor(threads.installs()));
         server.registerProcessor(new VoteRequestProcessor(executor, lastEntry, grantedNanos));
         server.registerProcessor(new PingRequestProcessor(executor));
         server.registerProcessor(new TimeoutNowRequestProcessor(executor));

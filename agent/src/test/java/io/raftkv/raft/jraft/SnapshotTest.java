@@ -2,6 +2,13 @@ package io.raftkv.raft.jraft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import com.alipay.sofa.jraft.rpc.RaftServerService;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotResponse;
+import com.google.protobuf.Message;
 import io.raftkv.raft.Await;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.snapshot.SnapshotManifest.Member;
@@ -41,6 +48,38 @@ final class SnapshotTest {
             assertThat(snapshot.members()).extracting(Member::suffrage).containsOnly("Voter");
             assertThat(leader.dataDirectory().resolve("snapshots/snapshot-" + snapshot.index()))
                     .isDirectory();
+        }
+    }
+
+    @Test
+    void shouldTellALeaderThatItHasAllOfASnapshotThatItHasPassed() throws Exception {
+        try (TestCluster cluster = TestCluster.of(3, directory)) {
+            TestMember leader = cluster.awaitLeader();
+            TestMember follower = cluster.follower();
+            leader.putNow("a", "1");
+            long passed = leader.applied();
+            leader.putNow("b", "2");
+            Node engine = NodeManager.getInstance().getAllNodes().stream()
+                    .filter(node -> node.getNodeId().getPeerId().equals(Peers.toEngine(follower.address())))
+                    .findFirst()
+                    .orElseThrow();
+            Await.until("the follower is further", () -> engine.getLastAppliedLogIndex() > passed);
+            InstallSnapshotRequest late = InstallSnapshotRequest.newBuilder()
+                    .setGroupId(engine.getGroupId())
+                    .setServerId(leader.address().toString())
+                    .setPeerId(follower.address().toString())
+                    .setTerm(leader.leadingTerm())
+                    .setMeta(SnapshotMeta.newBuilder()
+                            .setLastIncludedIndex(passed)
+                            .setLastIncludedTerm(leader.leadingTerm()))
+                    .setUri("nowhere")
+                    .build();
+
+            Message answer =
+                    new InstallSnapshotProcessor(Runnable::run).processRequest0((RaftServerService) engine, late, null);
+
+            assertThat(((InstallSnapshotResponse) answer).getSuccess()).isTrue();
+            assertThat(follower.read("b")).isEqualTo("2");
         }
     }
 
