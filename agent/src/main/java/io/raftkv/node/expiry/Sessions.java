@@ -30,7 +30,7 @@ import java.util.function.Supplier;
  * covers all that were confirmed.
  */
 public final class Sessions implements SessionService {
-    /** Every node keeps all of them in memory, at about 250 bytes each. */
+    /** Every node keeps all of them in memory. */
     static final int SESSIONS_MAX = 100_000;
 
     private final Deadlines deadlines;

@@ -1,12 +1,11 @@
 package io.raftkv.ctl.kv;
 
-import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.AgentClient;
-import io.raftkv.ctl.client.AgentException;
 import io.raftkv.ctl.client.Deadline;
 import io.raftkv.ctl.client.Endpoint;
+import io.raftkv.ctl.client.Obstacle;
 import io.raftkv.ctl.client.WatchStream;
 import io.raftkv.ctl.client.WatchStream.Bookmark;
 import io.raftkv.ctl.client.WatchStream.Query;
@@ -113,7 +112,7 @@ final class KeyWatch implements Closeable {
             throw new GapException(query.after().orElseThrow());
         }
         if (!begun && (obstacle != Obstacle.PASSING || firstBookmark.isOver())) {
-            throw obstacle == Obstacle.NO_WATCHES ? withoutWatches(best) : best;
+            throw obstacle == Obstacle.NO_ROUTE ? withoutWatches(best) : best;
         }
         if (round == 1 && begun && obstacle != Obstacle.GAP) { // the first round includes the node that has just gone
             invocation.warn("no node serves the watch (" + best.getMessage() + "); it goes on when one does");
@@ -127,31 +126,6 @@ final class KeyWatch implements Closeable {
                 "no node that answers can watch keys: they run version 1.1 or older, or have watch.history: 0",
                 "raftkvctl version; raftkvctl runbook show upgrade",
                 answer);
-    }
-
-    /** Why a node does not serve the watch. A later one tells more of the cluster than an earlier one. */
-    private enum Obstacle {
-        UNREACHABLE,
-        NO_WATCHES,
-        /** It may serve in a moment. */
-        PASSING,
-        GAP,
-        /** All nodes would say the same. */
-        FINAL;
-
-        static Obstacle of(CtlException problem) {
-            if (!(problem instanceof AgentException answer)) {
-                boolean lost = problem.exitCode() == ExitCode.FAILURE || problem.exitCode() == ExitCode.TIMEOUT;
-                return lost ? UNREACHABLE : FINAL;
-            }
-            if (answer.errorCode() == ErrorCode.UNKNOWN_PATH) {
-                return NO_WATCHES;
-            }
-            if (answer.errorCode() == ErrorCode.COMPACTED) {
-                return GAP;
-            }
-            return answer.isWorthRepeating() ? PASSING : FINAL;
-        }
     }
 
     @Override

@@ -7,7 +7,7 @@ import io.raftkv.ctl.client.AgentException;
 import io.raftkv.ctl.client.Deadline;
 import io.raftkv.ctl.client.LockCalls;
 import io.raftkv.ctl.client.LockCalls.LockEntry;
-import io.raftkv.ctl.lock.AnyNode.Obstacle;
+import io.raftkv.ctl.client.Obstacle;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Output;
 import java.time.Duration;
@@ -112,7 +112,7 @@ final class Acquisition {
         try {
             return Session.open(nodes, timing, claim.sessionName(Instant.now()), timeout);
         } catch (CtlException e) {
-            if (Obstacle.of(e) != Obstacle.TOO_OLD) {
+            if (Obstacle.ofRepeatable(e) != Obstacle.NO_ROUTE) {
                 throw e;
             }
             throw new CtlException(
@@ -193,7 +193,7 @@ final class Acquisition {
             session.noteEnd();
             return;
         }
-        if (patience.isOver() || Obstacle.of(problem) == Obstacle.FINAL) {
+        if (patience.isOver() || Obstacle.ofRepeatable(problem) == Obstacle.FINAL) {
             throw problem;
         }
         announce("still waiting for " + claim.key() + ": " + problem.getMessage());

@@ -1,12 +1,11 @@
 package io.raftkv.ctl.lock;
 
-import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.check.Daemon;
 import io.raftkv.ctl.client.AgentClient;
-import io.raftkv.ctl.client.AgentException;
 import io.raftkv.ctl.client.Deadline;
 import io.raftkv.ctl.client.LockCalls;
+import io.raftkv.ctl.client.Obstacle;
 import io.raftkv.ctl.output.CtlException;
 import java.time.Duration;
 import java.util.Collections;
@@ -65,7 +64,7 @@ final class AnyNode {
                     preferred = attempt.node();
                     return attempt.answer();
                 }
-                Obstacle obstacle = Obstacle.of(attempt.problem());
+                Obstacle obstacle = Obstacle.ofRepeatable(attempt.problem());
                 if (obstacle == Obstacle.FINAL) {
                     preferred = (attempt.node() + 1) % nodes.size(); // for who tries again all the same
                     throw attempt.problem();
@@ -73,7 +72,7 @@ final class AnyNode {
                 if (obstacle != Obstacle.PASSING) {
                     hopeless.add(attempt.node());
                 }
-                best = best == null || obstacle.compareTo(Obstacle.of(best)) >= 0 ? attempt.problem() : best;
+                best = best == null || obstacle.compareTo(Obstacle.ofRepeatable(best)) >= 0 ? attempt.problem() : best;
             }
             if (hopeless.size() == nodes.size()) {
                 break;
@@ -95,27 +94,4 @@ final class AnyNode {
 
     /** @param problem {@code null} if there is an answer */
     private record Attempt<T>(int node, T answer, CtlException problem) {}
-
-    /** Why a node gave no answer. A later one tells more of the cluster than an earlier one. */
-    enum Obstacle {
-        UNREACHABLE,
-        TOO_OLD,
-        PASSING,
-        /** All nodes would say the same. */
-        FINAL;
-
-        static Obstacle of(CtlException problem) {
-            if (!(problem instanceof AgentException answer)) {
-                boolean lost = problem.exitCode() == ExitCode.FAILURE || problem.exitCode() == ExitCode.TIMEOUT;
-                return lost ? UNREACHABLE : FINAL;
-            }
-            ErrorCode code = answer.errorCode();
-            if (code == ErrorCode.UNKNOWN_PATH) {
-                return TOO_OLD;
-            }
-            return answer.isWorthRepeating() || code == ErrorCode.OUTCOME_UNKNOWN || code == ErrorCode.INTERNAL
-                    ? PASSING
-                    : FINAL;
-        }
-    }
 }
