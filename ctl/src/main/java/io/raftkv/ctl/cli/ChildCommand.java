@@ -3,6 +3,8 @@ package io.raftkv.ctl.cli;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.output.CtlException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,6 +26,10 @@ public final class ChildCommand {
     /** The system's words, as Java 17 and later versions wrap them. */
     private static final Pattern SYSTEM_ERROR =
             Pattern.compile("(?s)^(?:error=\\d+, |Exec failed, error: \\d+ \\()([^)]*).*");
+
+    private static final Pattern FIRST_LINE_WITH_CR = Pattern.compile("#![^\\n]*\\r\\n");
+    /** As much as Linux reads of it. */
+    private static final int FIRST_LINE_BYTES_MAX = 256;
 
     private final List<String> words;
     private final Map<String, String> variables;
@@ -83,7 +89,7 @@ public final class ChildCommand {
      */
     public Path program() {
         List<Path> places = name().contains("/") ? List.of(Path.of(name())) : places(name(), searchPath());
-        return executable(places).orElseThrow(() -> {
+        Path program = executable(places).orElseThrow(() -> {
             boolean exists = !name().isEmpty() && places.stream().anyMatch(Files::exists);
             IOException problem = new IOException(exists ? "Permission denied" : "No such file or directory");
             if (exists) {
@@ -93,6 +99,23 @@ public final class ChildCommand {
                     ? refusal(problem)
                     : refusal(problem, "give its whole path; PATH is " + searchPath());
         });
+        if (isScriptWithCrLf(program)) {
+            throw refusal(
+                    new IOException("its first line ends with CR LF, as on Windows"),
+                    "remove the carriage returns: sed -i 's/\\r$//' FILE");
+        }
+        return program;
+    }
+
+    /** The system would look for an interpreter whose name ends with CR, and say only "not found". */
+    private static boolean isScriptWithCrLf(Path program) {
+        try (InputStream in = Files.newInputStream(program)) {
+            return FIRST_LINE_WITH_CR
+                    .matcher(new String(in.readNBytes(FIRST_LINE_BYTES_MAX), StandardCharsets.ISO_8859_1))
+                    .lookingAt();
+        } catch (IOException mayOnlyBeExecuted) {
+            return false;
+        }
     }
 
     /** Where programs are looked for. */

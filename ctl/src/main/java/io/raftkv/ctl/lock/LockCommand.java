@@ -146,6 +146,10 @@ public final class LockCommand extends LeafCommand {
 
     private void checkTheRest() {
         require(!name.isBlank(), "the name of the lock is empty");
+        // It would look like the name that others use, and exclude none of them.
+        require(
+                name.equals(name.strip()) && name.chars().noneMatch(Character::isISOControl),
+                "the name of the lock begins or ends with a space, or has a control character such as a carriage return");
         require(conflictStatus >= 0 && conflictStatus <= STATUS_MAX, "--conflict-exit-code must be from 0 to 255");
         require(
                 value == null || value.getBytes(StandardCharsets.UTF_8).length <= SessionApi.WAITING_VALUE_BYTES_MAX,

@@ -214,6 +214,16 @@ final class LockCommandTest {
         assertThat(agents.count("/")).isZero();
     }
 
+    @Test
+    void shouldNameTheCarriageReturnsOfAFileFromWindows() throws IOException {
+        Path script = Files.writeString(home.resolve("job.sh"), "#!/bin/sh\r\ntrue\r\n");
+        assertThat(script.toFile().setExecutable(true)).isTrue();
+
+        assertThat(lock("job\r", "--", "true").err()).contains("carriage return");
+        assertThat(lock("job", "--", script.toString()).err()).contains("ends with CR LF");
+        assertThat(agents.count("/")).isZero();
+    }
+
     private Future<CtlRun> hold(String ttl, String first) throws Exception {
         List<String> arguments = new ArrayList<>(List.of("job", "--ttl", ttl, "--", "sh"));
         arguments.addAll(brood.arguments(first));
