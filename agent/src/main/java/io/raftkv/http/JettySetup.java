@@ -73,14 +73,15 @@ final class JettySetup {
                 .orElse((int) Math.min(STREAMS_DEFAULT, Math.min(heapBytes / HEAP_BYTES_PER_STREAM, files / 2)));
     }
 
-    static ServerConnector connector(Server server, AgentConfig config, Optional<TlsSetup> tls) {
+    /** @param acceptors threads that wait for connections; with none, those that read take them too */
+    static ServerConnector connector(Server server, AgentConfig config, Optional<TlsSetup> tls, int acceptors) {
         server.setStopTimeout(STOP_TIMEOUT.toMillis());
         RawTargetConnection.Factory http =
                 new RawTargetConnection.Factory(configuration(config.limits().maxKeySizeBytes()));
         ConnectionFactory[] factories = tls.isEmpty()
                 ? new ConnectionFactory[] {http}
                 : withTls(tls.get(), config.tls().takesPlain(), http);
-        ServerConnector connector = new ServerConnector(server, 1, selectors(), factories) {
+        ServerConnector connector = new ServerConnector(server, acceptors, selectors(), factories) {
             @Override
             protected SocketChannelEndPoint newEndPoint(
                     SocketChannel channel, ManagedSelector selector, SelectionKey key) {

@@ -135,7 +135,7 @@ final class ServerAssembly {
                 JettySetup.answerBudget(bodyBytesMax),
                 forwarder);
 
-        ServerConnector connector = JettySetup.connector(server, config, certificates.http());
+        ServerConnector connector = JettySetup.connector(server, config, certificates.http(), 1);
         ConnectionCount connections = new ConnectionCount(limits.maxConnections());
         connector.addBean(connections);
         connector.addBean(unprotected);

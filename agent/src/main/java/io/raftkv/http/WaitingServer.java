@@ -9,14 +9,20 @@ import io.raftkv.config.AgentConfig;
 import io.raftkv.http.ServerContext.RequestIds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.SelectableChannel;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.io.SelectorManager;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.IO;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +38,7 @@ public final class WaitingServer implements AutoCloseable {
     private final AgentConfig config;
     private final Optional<TlsSetup> tls;
     private final RequestIds requestIds = new RequestIds();
+    private final Accepted accepted = new Accepted();
     private volatile HealthResponse saying;
     private Server server;
 
@@ -60,7 +67,11 @@ public final class WaitingServer implements AutoCloseable {
         QueuedThreadPool pool = JettySetup.threadPool();
         Server created = new Server(pool);
         try {
-            created.addConnector(JettySetup.connector(created, config, tls));
+            // Jetty ends an acceptor by interrupting it. The JDK then forgets a connection that it has just accepted,
+            // which stays open and unanswered for as long as the process lives.
+            ServerConnector connector = JettySetup.connector(created, config, tls, 0);
+            connector.addBean(accepted);
+            created.addConnector(connector);
             created.setHandler(new Answers());
             created.setStopTimeout(0);
             created.start();
@@ -82,11 +93,32 @@ public final class WaitingServer implements AutoCloseable {
         }
     }
 
-    private static void stop(Server server) {
+    private void stop(Server server) {
         try {
             server.stop();
         } catch (Exception e) {
             LOG.warn("http of a waiting node did not stop cleanly cause={}", e.toString());
+        }
+        accepted.channels.forEach(IO::close);
+    }
+
+    /** Jetty closes the connections that it has set up, but not one that came while it was stopping. */
+    private static final class Accepted implements SelectorManager.AcceptListener {
+        private final Set<SelectableChannel> channels = ConcurrentHashMap.newKeySet();
+
+        @Override
+        public void onAccepting(SelectableChannel channel) {
+            channels.add(channel);
+        }
+
+        @Override
+        public void onAcceptFailed(SelectableChannel channel, Throwable cause) {
+            channels.remove(channel);
+        }
+
+        @Override
+        public void onClosed(SelectableChannel channel) {
+            channels.remove(channel);
         }
     }
 

@@ -32,7 +32,7 @@ final class ClientSocketTasksTest {
     @BeforeEach
     void connect() throws Exception {
         ServerConnector connector =
-                JettySetup.connector(server, new TestServer().loaded().config(), Optional.empty());
+                JettySetup.connector(server, new TestServer().loaded().config(), Optional.empty(), 1);
         server.addConnector(connector);
         server.setHandler(new Handler.Abstract.NonBlocking() {
             @Override

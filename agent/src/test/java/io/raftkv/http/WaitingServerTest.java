@@ -3,6 +3,7 @@ package io.raftkv.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkv.check.Daemon;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ConfigLoader;
 import io.raftkv.config.ConfigLoader.ConfigSources;
@@ -11,14 +12,21 @@ import io.raftkv.raft.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that waits says so on its HTTP port. */
 final class WaitingServerTest {
+    /** Fewer than the server's queue holds. */
+    private static final int CALLERS_MAX = 900;
+
     @TempDir
     private Path directory;
 
@@ -44,6 +52,50 @@ final class WaitingServerTest {
         }
         try (ServerSocket free = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             assertThat(free.isBound()).as("the real server finds the port free").isTrue();
+        }
+    }
+
+    /** A script that waits for /ready with a plain curl would wait for ever. */
+    @Test
+    void shouldLeaveNobodyWaitingWhoConnectsWhileItEnds() throws Exception {
+        int port = FreePorts.next();
+        AgentConfig config = config(port);
+        for (int round = 0; round < 40; round++) {
+            List<Socket> callers = new CopyOnWriteArrayList<>();
+            Thread calling;
+            try (WaitingServer server = new WaitingServer(config, Optional.empty())) {
+                server.say("joining", "asks node1");
+                calling = Daemon.start("calling", () -> connectUntilRefused(port, callers));
+                Await.until("some have connected", () -> !callers.isEmpty());
+            }
+            calling.join();
+            for (Socket caller : callers) {
+                assertThat(hasEnded(caller))
+                        .as("a connection of round %s", round)
+                        .isTrue();
+            }
+        }
+    }
+
+    private static void connectUntilRefused(int port, List<Socket> callers) {
+        try {
+            while (callers.size() < CALLERS_MAX) {
+                callers.add(new Socket(InetAddress.getLoopbackAddress(), port));
+            }
+        } catch (IOException refused) {
+            // The server has ended.
+        }
+    }
+
+    private static boolean hasEnded(Socket caller) {
+        try (caller) {
+            caller.setSoTimeout(20_000);
+            caller.getOutputStream().write('G');
+            return caller.getInputStream().read() < 0;
+        } catch (SocketTimeoutException silent) {
+            return false;
+        } catch (IOException reset) {
+            return true;
         }
     }
 

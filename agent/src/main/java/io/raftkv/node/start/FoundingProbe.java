@@ -66,9 +66,15 @@ final class FoundingProbe {
      */
     static PeerAnswers ask(AgentConfig config, ClusterContacts contacts, String version, Inspection found)
             throws IOException, InterruptedException {
-        FoundingProbe probe = new FoundingProbe(config, contacts, version, found);
-        boolean listens = config.raft().enabled();
-        return listens || !probe.targets.isEmpty() ? probe.run(listens) : PeerAnswers.nothing();
+        return takesTime(config, found)
+                ? new FoundingProbe(config, contacts, version, found)
+                        .run(config.raft().enabled())
+                : PeerAnswers.nothing();
+    }
+
+    /** Whether there is a port to listen on, or somebody to ask. */
+    static boolean takesTime(AgentConfig config, Inspection found) {
+        return config.raft().enabled() || !targets(config, found).isEmpty();
     }
 
     private PeerAnswers run(boolean listens) throws IOException, InterruptedException {

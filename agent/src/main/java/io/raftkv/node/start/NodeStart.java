@@ -110,7 +110,10 @@ public final class NodeStart {
         if (!(alone instanceof StartDecision.Found) && !(wantsToFound && mayJoin)) {
             return alone;
         }
-        given.waiting().on(Waiting.State.FOUNDING, "checking that no other cluster still counts this node as a member");
+        if (FoundingProbe.takesTime(given.config(), found)) {
+            given.waiting()
+                    .on(Waiting.State.FOUNDING, "checking that no other cluster still counts this node as a member");
+        }
         PeerAnswers answers =
                 given.environment().askBeforeFounding(given.config(), given.contacts(), given.version(), found);
         return StartRules.decide(found.files(), settings, answers, raft.nodeId());
