@@ -173,9 +173,15 @@ restore, join, remove, restart, health and recovery.</ctl.description>
           <packager>RaftKV maintainers</packager>
           <requires>
             <require>
-              <name>(java-17-headless or java-21-headless or java-25-headless)</name>
+              <name>(java-25-headless or java-21-headless or java-17-headless)</name>
             </require>
           </requires>
+          <!-- dnf chooses among alternatives by this hint, not by their order. -->
+          <suggests>
+            <suggest>
+              <name>java-25-headless</name>
+            </suggest>
+          </suggests>
           <evalHostname>false</evalHostname>
         </configuration>
         <executions>

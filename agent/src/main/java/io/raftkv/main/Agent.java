@@ -165,6 +165,10 @@ final class Agent {
         return new Agent(certificates, client, prepared, node, http);
     }
 
+    int port() {
+        return http.port();
+    }
+
     /**
      * Transfers leadership, refuses new requests, ends watches, finishes those in progress, makes a snapshot if it is worth it, and
      * closes the log last.

@@ -9,6 +9,7 @@ import io.raftkv.config.ConfigLoader.LoadedConfig;
 import io.raftkv.config.EnvironmentFile;
 import io.raftkv.config.InvalidConfigException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -85,6 +86,10 @@ final class AgentCommand implements Callable<Integer> {
             })
     private boolean throwaway;
 
+    /** Only {@code class-archive} uses it. */
+    @Option(names = "--rehearse", paramLabel = "EXTENT", hidden = true)
+    private Rehearsal.Extent rehearsed;
+
     boolean isThrowaway() {
         return throwaway;
     }
@@ -116,12 +121,21 @@ final class AgentCommand implements Callable<Integer> {
             spec.commandLine().getOut().println(Json.mapper().writeValueAsString(loaded.response()));
             return AgentExitCode.OK.value();
         }
+        if (rehearsed != null
+                && (loaded.config().raft().enabled()
+                        || Files.exists(loaded.config().storage().dataDir()))) {
+            err.println(
+                    "raftkv-agent: --rehearse writes keys, so it needs raft.enabled: false and a new data directory");
+            return AgentExitCode.FAILURE.value();
+        }
         if (throwaway && loaded.config().raft().enabled()) {
             err.println(
                     "raftkv-agent: --throwaway needs raft.enabled: false, because members of a cluster contact each other");
             return AgentExitCode.FAILURE.value();
         }
-        return new AgentProcess(loaded, throwaway, BuildInfo.load()).run(err);
+        AgentProcess process = new AgentProcess(loaded, throwaway, BuildInfo.load());
+        int outcome = process.run(err);
+        return outcome == RUNNING && rehearsed != null ? process.rehearse(rehearsed, err) : outcome;
     }
 
     /** What the command line, the environment and the file say. */

@@ -4,6 +4,7 @@ import io.raftkv.api.AgentExitCode;
 import io.raftkv.check.Daemon;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ConfigLoader.LoadedConfig;
+import io.raftkv.config.InvalidConfigException;
 import io.raftkv.node.start.StartRefusedException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -74,8 +75,19 @@ final class AgentProcess {
             end(agent);
         } else {
             thread("raftkv-ready", supervisor::ready);
+            thread("raftkv-next-start", () -> NextStart.prepare(config.limits().memoryBytes()));
         }
         return AgentCommand.RUNNING;
+    }
+
+    /** After {@link #run}. @return the exit code */
+    int rehearse(Rehearsal.Extent extent, PrintWriter err) {
+        try {
+            new Rehearsal(config.storage().dataDir().resolve("cluster"), build, fatal).play(agent, extent);
+            return AgentExitCode.OK.value();
+        } catch (IOException | InterruptedException | InvalidConfigException | StartRefusedException e) {
+            return ended(err, "raftkv-agent: the rehearsal failed: " + reason(e), AgentExitCode.FAILURE);
+        }
     }
 
     /** Of some exceptions of the JDK, the message is only a path. */
