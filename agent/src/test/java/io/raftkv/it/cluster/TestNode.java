@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
 /** One real agent process, its directory, its configuration and its log. */
@@ -167,6 +168,31 @@ public final class TestNode implements Server {
             return get("/health").status() == 200;
         });
         return this;
+    }
+
+    /**
+     * Waits for something of a node that has to keep running, and fails at once when it has ended. The failure has the node's
+     * health and the end of its log, because it may be all that is kept of a run.
+     */
+    public void await(String what, Duration limit, Callable<Boolean> look) {
+        try {
+            Await.that(id + " " + what, limit, () -> {
+                if (!isAlive()) {
+                    throw new AssertionError("ended with " + process.exitValue() + " before: " + id + " " + what);
+                }
+                return look.call();
+            });
+        } catch (AssertionError failed) {
+            throw new AssertionError(failed.getMessage() + "\nhealth: " + health() + "\nlog: " + logTail(), failed);
+        }
+    }
+
+    private String health() {
+        try {
+            return isAlive() ? get("/health").text() : "none";
+        } catch (IOException unanswered) {
+            return unanswered.toString();
+        }
     }
 
     public long pid() {

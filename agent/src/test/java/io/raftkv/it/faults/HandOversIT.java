@@ -2,7 +2,6 @@ package io.raftkv.it.faults;
 
 import io.raftkv.campaign.Campaign;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
 import java.io.IOException;
@@ -33,33 +32,48 @@ class HandOversIT {
                     operator.replace(full);
                     operator.awaitAnswers(cluster.nodes(), Operator.STARTED_AND_ANSWERS_WITHIN);
 
-                    operator.replace(loseFiles(cluster.awaitLeader()));
+                    operator.replace(loseFiles(cluster.awaitLeader(), seed % 2 == 0));
                     operator.awaitAnswers(cluster.nodes(), Operator.STARTED_AND_ANSWERS_WITHIN);
                     return "one leader without room, one without files";
                 }));
     }
 
     private void leadWithoutRoom(TestNode full) {
-        Await.that(full.id() + " hands over", SOON, () -> {
+        full.await("hands over", SOON, () -> {
             full.post("/cluster/transfer", "{\"node_id\":\"" + full.id() + "\"}");
             return full.logText().contains("leadership handed over, because");
         });
     }
 
-    /** It stands still meanwhile: it wakes up without files, and may have a successor that it knows nothing of. */
-    private static TestNode loseFiles(TestNode leader) throws IOException {
+    /**
+     * It stands still meanwhile: it wakes up without files, and may have a successor that it knows nothing of.
+     *
+     * @param untilDeposed whether it surely has one, for whom it must drop the end of a log that has no name any more
+     */
+    private TestNode loseFiles(TestNode leader, boolean untilDeposed) throws IOException {
         leader.pause();
         try {
             for (Path path : new LocalDisk().list(leader.data())) {
                 new LocalDisk().deleteTree(path);
             }
+            if (untilDeposed) {
+                awaitSuccessorOf(leader);
+            }
         } finally {
             leader.resume();
         }
-        Await.that(
-                leader.id() + " has left",
-                SOON,
-                () -> leader.get("/health").text().contains("FILES_DELETED"));
+        leader.await("has left", SOON, () -> leader.get("/health").text().contains("FILES_DELETED"));
         return leader;
+    }
+
+    private void awaitSuccessorOf(TestNode paused) {
+        TestNode other = cluster.nodes().stream()
+                .filter(node -> node != paused)
+                .findFirst()
+                .orElseThrow();
+        other.await("knows a successor", SOON, () -> {
+            String leader = other.json("/cluster/leader").path("leader").asText();
+            return !leader.isEmpty() && !leader.equals(paused.id());
+        });
     }
 }
