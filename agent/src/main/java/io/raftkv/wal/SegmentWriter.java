@@ -37,12 +37,13 @@ final class SegmentWriter implements Closeable {
     /**
      * Makes a segment durable under its final name, header included; before that it exists for no reader.
      *
-     * @param spare a file of zeros to use, if there is one
+     * @param spare a file of zeros to use, if there is one and nobody has deleted it
      */
     static SegmentWriter create(Disk disk, Path directory, SegmentHeader header, Optional<Path> spare)
             throws IOException {
-        Path unnamed = spare.orElse(directory.resolve(UNNAMED));
-        try (DiskFile file = spare.isPresent() ? disk.openForWriting(unnamed) : disk.create(unnamed)) {
+        boolean prepared = spare.isPresent() && disk.exists(spare.get());
+        Path unnamed = prepared ? spare.get() : directory.resolve(UNNAMED);
+        try (DiskFile file = prepared ? disk.openForWriting(unnamed) : disk.create(unnamed)) {
             file.write(header.encode(), 0);
             file.force();
         }

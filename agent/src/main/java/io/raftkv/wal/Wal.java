@@ -53,6 +53,9 @@ public final class Wal implements Closeable {
 
     private volatile WalClosedException closed;
 
+    /** The log went on behind a segment that somebody had deleted. */
+    private volatile boolean lostSegment;
+
     /** @param background runs the preparation of a spare segment, one at a time */
     Wal(Disk disk, Path directory, WalOptions options, WalListener listener, LogIndex index, Executor background)
             throws IOException {
@@ -138,9 +141,13 @@ public final class Wal implements Closeable {
         long nextIndex = index.lastIndex() + 1;
         SegmentHeader header = header(false, nextIndex, index.lastTerm());
         SegmentWriter next = SegmentWriter.create(disk, directory, header, spare.take());
-        ByteBuffer seal = RecordHeader.encodeSeal(last.seed(), last.endOffset(), index.lastTerm(), nextIndex);
-        writer.write(seal, last.endOffset(), 0);
-        writer.force();
+        if (disk.exists(last.file())) {
+            ByteBuffer seal = RecordHeader.encodeSeal(last.seed(), last.endOffset(), index.lastTerm(), nextIndex);
+            writer.write(seal, last.endOffset(), 0);
+            writer.force();
+        } else {
+            lostSegment = true;
+        }
         writer.close();
         index.resized(last, writer.allocatedBytes());
         index.addSegment(segment(next, header));
@@ -254,8 +261,10 @@ public final class Wal implements Closeable {
     private void delete(List<Segment> dropped) throws IOException {
         for (Segment segment : dropped) {
             segment.closeReader();
-            disk.delete(segment.file());
-            disk.syncDirectory(directory);
+            if (disk.exists(segment.file())) {
+                disk.delete(segment.file());
+                disk.syncDirectory(directory);
+            }
         }
     }
 
@@ -285,22 +294,23 @@ public final class Wal implements Closeable {
      */
     private void dropSuffix(long lastIndexKept) throws IOException {
         List<Segment> dropped = index.dropSuffix(lastIndexKept);
-        writer.close();
         for (int at = 0; at < dropped.size(); at++) {
-            truncateToEntries(at + 1 < dropped.size() ? dropped.get(at + 1) : index.active())
-                    .close();
+            truncateToEntries(at + 1 < dropped.size() ? dropped.get(at + 1) : index.active());
             delete(List.of(dropped.get(at)));
         }
         index.cutActive();
-        writer = truncateToEntries(index.active());
+        truncateToEntries(index.active());
         rollBeforeAppend = true;
     }
 
-    private SegmentWriter truncateToEntries(Segment segment) throws IOException {
-        SegmentWriter truncated = SegmentWriter.open(disk, segment.file());
-        truncated.truncate(segment.endOffset());
-        index.resized(segment, truncated.allocatedBytes());
-        return truncated;
+    /** Leaves the writer in that segment. One that has no name needs neither cut nor seal: no start will read it. */
+    private void truncateToEntries(Segment segment) throws IOException {
+        writer.close();
+        if (disk.exists(segment.file())) {
+            writer = SegmentWriter.open(disk, segment.file());
+            writer.truncate(segment.endOffset());
+            index.resized(segment, writer.allocatedBytes());
+        }
     }
 
     /**
@@ -357,6 +367,15 @@ public final class Wal implements Closeable {
         } finally {
             changing.unlock();
         }
+    }
+
+    /**
+     * Whether a start would find the end of this log. If somebody deletes the segments, the log goes on with the files that it
+     * has open, because they may be the last copy.
+     */
+    public boolean isAtItsNames() throws IOException {
+        List<SegmentInfo> infos = segments();
+        return !lostSegment && disk.exists(infos.get(infos.size() - 1).file());
     }
 
     public List<SegmentInfo> segments() {

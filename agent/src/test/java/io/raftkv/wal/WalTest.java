@@ -26,6 +26,8 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** On the real disk; after each change the log is opened again before anything is believed. */
 class WalTest {
@@ -303,6 +305,31 @@ class WalTest {
         assertThatThrownBy(() -> wal.append(entries(1, 2, 2, 10))).isInstanceOf(WalClosedException.class);
         assertThatThrownBy(() -> wal.read(1)).isInstanceOf(WalClosedException.class);
         wal.close();
+    }
+
+    /** What it has open may be the last copy. A new leader cuts its end, writes go on, and a snapshot makes its start superfluous. */
+    @ParameterizedTest
+    @ValueSource(longs = {34, 33, 15})
+    void shouldGoOnAndSaySoWhenItsFilesAreDeleted(long kept) throws IOException {
+        try (Wal wal = fixture().open().wal()) {
+            appendOneByOne(wal, entries(1, 1, 34, 500));
+            assertThat(wal.isAtItsNames()).isTrue();
+            assertThat(disk.list(directory)).contains(directory.resolve("next.spare"));
+            for (Path file : disk.list(directory)) {
+                disk.delete(file);
+            }
+            assertThat(wal.isAtItsNames()).isFalse();
+
+            wal.truncateSuffix(kept);
+            appendOneByOne(wal, entries(2, kept + 1, 50, 500));
+
+            List<WalEntry> expected = new ArrayList<>(entries(1, 1, kept, 500));
+            expected.addAll(entries(2, kept + 1, 50, 500));
+            assertThat(described(readAll(wal))).isEqualTo(described(expected));
+            assertThat(wal.isAtItsNames()).as("new segments do not hide it").isFalse();
+            wal.truncatePrefix(20);
+            assertThat(wal.firstIndex()).isGreaterThan(1);
+        }
     }
 
     private static void appendOneByOne(Wal wal, List<WalEntry> entries) throws IOException {
