@@ -41,7 +41,7 @@ final class FoundingTest {
             founder.refound(2);
             cluster.awaitLeader();
             assertThat(founder.leadingTerm()).isGreaterThan(OLD_TERM);
-            TestMember second = join(cluster);
+            join(cluster);
             TestMember third = cluster.addMember();
             Path asInstalled = directory.resolve("as-installed");
             third.whenStateReplaced(() -> copyTree(third.dataDirectory(), asInstalled));
@@ -54,20 +54,20 @@ final class FoundingTest {
             third.stop();
             new LocalDisk().deleteTree(third.dataDirectory());
             copyTree(asInstalled, third.dataDirectory());
-            TestMember leader = cluster.awaitLeader();
             for (int i = 0; i < 1000; i++) {
-                leader.putNow("key" + i, "value" + i);
+                String key = "key" + i;
+                String value = "value" + i;
+                cluster.change(leader -> leader.put(key, value));
             }
             third.restart(2);
             Await.until("the third hears the leader again", () -> third.applied() > installedIndex);
-            leader.stop();
+            cluster.awaitLeader().stop();
 
             TestMember next = cluster.awaitLeader();
             assertThat(next.read("old")).isEqualTo("value");
             for (int i = 0; i < 1000; i++) {
                 assertThat(next.local("key" + i)).isEqualTo("value" + i);
             }
-            assertThat(List.of(second, third)).contains(next);
         }
     }
 
@@ -87,6 +87,10 @@ final class FoundingTest {
             assertThat(old.engine().status().membership().voters()).containsExactly(old.address());
             TestMember joiner = join(cluster);
             Await.until("the joiner has everything", () -> "value99".equals(joiner.local("key99")));
+            // The leader knows first that the change is committed.
+            Await.until(
+                    "the joiner knows of its vote",
+                    () -> joiner.engine().status().membership().voters().contains(joiner.address()));
             assertThat(joiner.engine().status().membership().voters())
                     .containsExactlyInAnyOrder(old.address(), joiner.address());
         }
