@@ -1,6 +1,8 @@
 package io.raftkv.node;
 
 import io.raftkv.api.Problem;
+import io.raftkv.disk.Disk.ForceFailedException;
+import io.raftkv.raft.EngineHangsException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -32,6 +34,7 @@ final class DeletedFiles {
     private int looksWithout;
     private boolean left;
     private volatile boolean proven;
+    private volatile boolean engineStopped;
 
     /** What is found under the names of this node's files. */
     @FunctionalInterface
@@ -66,7 +69,7 @@ final class DeletedFiles {
             return;
         }
         try {
-            looksWithout = names.leadToOwnFiles() ? 0 : looksWithout + 1;
+            looksWithout = !engineStopped && names.leadToOwnFiles() ? 0 : looksWithout + 1;
         } catch (IOException unknown) {
             log.debug("cannot look at the node's own files reason={}", unknown.toString());
             return;
@@ -75,6 +78,38 @@ final class DeletedFiles {
             looksWithout = 0;
             proven = true;
             log.error("files deleted while the node runs directory={}", directory);
+        }
+    }
+
+    /**
+     * What to do with failures of the engine. Without its files it fails sooner or later: when the key space needs a new table,
+     * or a snapshot has to be sent. To end the process then would lose what only it holds, and blame the disk. So only the engine
+     * stops, and {@link #look} goes on. Safe for any thread.
+     *
+     * @param fatal gets every other failure, also one that missing files do not explain
+     */
+    Consumer<Throwable> excusing(Consumer<Throwable> fatal, Runnable stopEngine) {
+        return failure -> {
+            if (explain(failure)) {
+                engineStopped = true;
+                stopEngine.run();
+                log.error("the engine cannot go on without its files, and stops error=\"{}\"", failure.toString());
+            } else {
+                fatal.accept(failure);
+            }
+        };
+    }
+
+    private boolean explain(Throwable failure) {
+        if (failure instanceof Error
+                || failure instanceof EngineHangsException
+                || ForceFailedException.isBehind(failure)) {
+            return false;
+        }
+        try {
+            return proven || engineStopped || !names.leadToOwnFiles();
+        } catch (IOException unknown) {
+            return false;
         }
     }
 
@@ -87,8 +122,11 @@ final class DeletedFiles {
         return proven && !left
                 ? Optional.of(problem(
                         Problem.FILES_MISSING,
-                        "do not restart it. Save what it holds: raftkvctl kv export FILE. In a cluster, first bring back"
-                                + " or replace the others that are missing"))
+                        "do not restart it. Save what it holds: "
+                                + (engineStopped
+                                        ? "raftkvctl kv list --stale and kv get --stale, as it serves nothing else"
+                                        : "raftkvctl kv export FILE")
+                                + ". In a cluster, first bring back or replace the others that are missing"))
                 : Optional.empty();
     }
 

@@ -34,6 +34,7 @@ import io.raftkv.node.member.LeadershipTransfer;
 import io.raftkv.node.member.LeaseService;
 import io.raftkv.node.member.LogReach;
 import io.raftkv.node.member.LogReach.ReachRecord;
+import io.raftkv.node.member.LoggedMembers;
 import io.raftkv.node.member.MemberDirectory;
 import io.raftkv.node.member.MembershipIntents;
 import io.raftkv.node.member.MembershipService;
@@ -67,7 +68,6 @@ import io.raftkv.raft.RaftEngine;
 import io.raftkv.raft.RaftEngine.EngineRole;
 import io.raftkv.raft.RaftEngine.EngineStatus;
 import io.raftkv.raft.ReplicatedState;
-import io.raftkv.wal.SegmentHeader.SegmentInfo;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -192,6 +192,12 @@ public final class RunningNode implements AutoCloseable {
         reachRecord.search(parts.wal().wal(), parts.state().header().applied().index());
         fence = new Fence(self, stopped(), gate, () -> directory.records(self), parts.identityFile(), fatal);
         fence.recall(parts.ahead());
+        deletedFiles = new DeletedFiles(
+                self.nodeId(),
+                config.storage().dataDir(),
+                this::filesAreAtTheirNames,
+                this::isClusterSafeWithoutThisNode,
+                fence::deleted);
         StateHashHistory hashes =
                 new StateHashHistory(self.nodeId(), directory::voters, fence::diverged, listener::replicasDiffer);
         state = new SampledState(
@@ -212,7 +218,7 @@ public final class RunningNode implements AutoCloseable {
                 List.of(directory, access, leaseRecord, reachRecord, deadlines),
                 watches,
                 listener,
-                fatal);
+                deletedFiles.excusing(fatal, fence::silence));
 
         long lastIndexAtStart = parts.wal().wal().lastIndex();
         engine = mayTakePart(client) ? starter.start(options.engine(parts, state, reachRecord::of, events)) : stopped();
@@ -266,13 +272,8 @@ public final class RunningNode implements AutoCloseable {
         duties.regularly(draining::keepLeadershipAway);
         Introductions introductions = new Introductions(
                 self, engine, directory, gate, hashes, reachRecord, peers, fence, intents, this::storage);
-        exchange = new PeerExchange(client, peerUrls, introductions::mine, introductions::answered);
-        deletedFiles = new DeletedFiles(
-                self.nodeId(),
-                config.storage().dataDir(),
-                this::filesAreAtTheirNames,
-                this::isClusterSafeWithoutThisNode,
-                fence::deleted);
+        LoggedMembers asked = new LoggedMembers(self, peerUrls, reachRecord, state::header);
+        exchange = new PeerExchange(client, asked::urls, introductions::mine, introductions::answered);
         PeerVerification askingBack = new PeerVerification(
                 self,
                 config.tls().takesPlain(),
@@ -508,9 +509,8 @@ public final class RunningNode implements AutoCloseable {
 
     private boolean filesAreAtTheirNames() throws IOException {
         NodeIdentity self = parts.self();
-        List<SegmentInfo> segments = parts.wal().wal().segments();
         return parts.identityFile().isOf(self.instanceId(), BootId.counter(self.bootId()))
-                && parts.disk().exists(segments.get(segments.size() - 1).file());
+                && parts.wal().wal().isAtItsNames();
     }
 
     private boolean isClusterSafeWithoutThisNode() {

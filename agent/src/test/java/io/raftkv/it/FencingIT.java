@@ -92,9 +92,12 @@ class FencingIT {
         assertThat(first.put("before", "1").status()).isEqualTo(201);
         Await.that("it is recorded that node2 has it", SOON, () -> reachOf(imaged, lagging) > 0);
         cluster.shell("cp -a " + imaged.data() + " " + imaged.data() + ".image");
-        long imageEnd = imaged.json("/admin/wal").path("last_index").asLong();
+        long imageEnd = endOfLog(imaged);
         assertThat(first.put("after", "2").status()).isEqualTo(201);
         Await.that("node3 knows that node2 went on", SOON, () -> reachOf(imaged, lagging) > imageEnd);
+        // A follower may apply an entry before it has written it.
+        long applied = lagging.json("/admin/hash").path("index").asLong();
+        lagging.await("has that in its log", SOON, () -> endOfLog(lagging) >= applied);
         lagging.kill9();
         assertThat(first.put("last", "3").status()).isEqualTo(201);
 
@@ -104,7 +107,7 @@ class FencingIT {
         imaged.launch().awaitStarted();
         lagging.start();
 
-        Await.that("node2 stays out", SOON, () -> imaged.put("new", "4").text().contains("old copy"));
+        imaged.await("stays out", SOON, () -> imaged.put("new", "4").text().contains("old copy"));
         assertThat(lagging.get("/keys/last").status())
                 .as("nobody says that it was never there")
                 .isEqualTo(503);
@@ -115,6 +118,10 @@ class FencingIT {
         first.start();
         cluster.awaitReady(first);
         assertThat(lagging.getServed("/keys/last").text()).isEqualTo("3");
+    }
+
+    private static long endOfLog(TestNode node) throws IOException {
+        return node.json("/admin/wal").path("last_index").asLong();
     }
 
     /** How far {@code witness} knows the log of {@code member} to have reached, as it tells that member. */

@@ -3,10 +3,15 @@ package io.raftkv.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.Problem;
+import io.raftkv.check.Check.InvariantViolation;
+import io.raftkv.disk.Disk.ForceFailedException;
+import io.raftkv.raft.EngineHangsException;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** When a node believes that its files are gone, and what it does then. */
@@ -17,6 +22,9 @@ final class DeletedFilesTest {
     private final List<Problem> left = new ArrayList<>();
     private final DeletedFiles files =
             new DeletedFiles("node2", Path.of("/var/lib/raftkv"), this::areThere, () -> safe, left::add);
+    private final List<Throwable> fatal = new ArrayList<>();
+    private int stops;
+    private final Consumer<Throwable> failures = files.excusing(fatal::add, () -> stops++);
 
     private boolean areThere() throws IOException {
         if (unknown != null) {
@@ -72,6 +80,38 @@ final class DeletedFilesTest {
 
         assertThat(files.areProven()).isFalse();
         assertThat(left).isEmpty();
+    }
+
+    @Test
+    void shouldStopOnlyTheEngineWhenThatFailsWithoutItsFiles() {
+        there = false;
+        safe = false;
+        failures.accept(new NoSuchFileException("state/000012.sst"));
+        there = true;
+        look(20);
+
+        assertThat(stops).isEqualTo(1);
+        assertThat(fatal).isEmpty();
+        assertThat(files.problem())
+                .hasValueSatisfying(problem -> assertThat(problem.text()).contains("kv get --stale"));
+
+        safe = true;
+        look(3);
+        assertThat(left).hasSize(1);
+    }
+
+    @Test
+    void shouldEndTheProcessForWhatDeletedFilesDoNotExplain() {
+        failures.accept(new IOException("Input/output error"));
+        there = false;
+        failures.accept(new InvariantViolation("broken"));
+        failures.accept(new EngineHangsException("hangs", new StackTraceElement[0]));
+        failures.accept(new ForceFailedException(Path.of("1.wal"), new IOException("Input/output error")));
+        unknown = new IOException("Input/output error");
+        failures.accept(unknown);
+
+        assertThat(fatal).hasSize(5);
+        assertThat(stops).isZero();
     }
 
     @Test

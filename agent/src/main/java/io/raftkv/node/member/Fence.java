@@ -304,11 +304,16 @@ public final class Fence {
         }
         gate.close(reason, problem);
         log.error("node fenced reason={} told_by={} text=\"{}\"", reason, toldBy, problem.text());
+        silence();
+        return true;
+    }
+
+    /** Ends this node's part in its group. The gate stays as it is. */
+    public synchronized void silence() {
         if (!silenced) {
             silenced = true;
             stopEngine();
         }
-        return true;
     }
 
     private void stopEngine() {

@@ -19,6 +19,7 @@ import io.raftkv.wal.WalEntry.EntryType;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,6 +28,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Records in the log itself how far the log of each member has reached: a duty of the leader, every second while there
@@ -132,10 +134,20 @@ public final class LogReach {
                 members.add(new MemberReach(
                         member.address(), member.http(), member.instanceId(), Math.min(onDisk, committed)));
             } else {
-                record.current().value().of(member.address()).ifPresent(members::add);
+                record.current()
+                        .value()
+                        .of(member.address())
+                        .or(() -> onlyNamed(member))
+                        .ifPresent(members::add);
             }
         }
         return new Reached(committed, members);
+    }
+
+    /** A member that has confirmed nothing yet stands in the record all the same, so that those who start can ask it. */
+    private static Optional<MemberReach> onlyNamed(MemberRecord member) {
+        return Optional.ofNullable(member.instanceId())
+                .map(instanceId -> new MemberReach(member.address(), member.http(), instanceId, 0));
     }
 
     /**
@@ -176,6 +188,11 @@ public final class LogReach {
         /** What the log held at the start behind the state of the last snapshot, which is where each start begins. */
         private volatile Reached ahead = Reached.NOTHING;
 
+        /** Base URLs in that record, and in the members' records after it. */
+        private volatile Set<String> named = Set.of();
+
+        private volatile long lastIndexAtStart;
+
         public ReachRecord() {
             super(KEY, Reached.class, Reached.NOTHING);
         }
@@ -204,10 +221,14 @@ public final class LogReach {
 
         /** Base URLs of all members, as far as this node knows. */
         Set<String> urls() {
-            return newest().members().stream()
-                    .map(MemberReach::http)
+            return Stream.concat(newest().members().stream().map(MemberReach::http), named.stream())
                     .filter(Objects::nonNull)
                     .collect(Collectors.toSet());
+        }
+
+        /** Base URLs of the members that the log named at the start; none once a state has applied that log. */
+        Set<String> urlsBehind(long appliedIndex) {
+            return appliedIndex < lastIndexAtStart ? named : Set.of();
         }
 
         private Reached newest() {
@@ -222,27 +243,39 @@ public final class LogReach {
         public void search(Wal log, long appliedIndex) throws IOException {
             long first = Math.max(appliedIndex, log.lastIndex() - ENTRIES_SEARCHED_MAX) + 1;
             long bytes = 0;
+            Set<String> urls = new HashSet<>();
             for (long index = log.lastIndex(); index >= first && bytes < BYTES_SEARCHED_MAX; index--) {
                 WalEntry entry = log.read(index);
                 bytes += entry.payload().length;
-                Optional<Reached> found = entry.type() == EntryType.DATA ? in(entry) : Optional.empty();
+                List<Mutation.Put> puts = entry.type() == EntryType.DATA ? systemPuts(entry) : List.of();
+                puts.stream()
+                        .filter(put -> MemberDirectory.isMemberKey(put.key()))
+                        .forEach(
+                                put -> urls.add(decoded(put, MemberRecord.class).http()));
+                Optional<Mutation.Put> found =
+                        puts.stream().filter(put -> put.key().equals(KEY)).findFirst();
                 if (found.isPresent()) {
-                    ahead = found.get();
-                    return;
+                    ahead = decoded(found.get(), Reached.class);
+                    ahead.members().forEach(member -> urls.add(member.http()));
+                    break;
                 }
             }
+            urls.remove(null);
+            named = Set.copyOf(urls);
+            lastIndexAtStart = log.lastIndex();
         }
 
-        private static Optional<Reached> in(WalEntry entry) {
+        private static List<Mutation.Put> systemPuts(WalEntry entry) {
             return CommandCodec.decode(entry.payload()).commands().stream()
                     .filter(command -> command instanceof Command.Write write && write.space() == Space.SYSTEM)
                     .flatMap(command -> ((Command.Write) command).mutations().stream())
-                    .filter(mutation ->
-                            mutation instanceof Mutation.Put put && put.key().equals(KEY))
-                    .map(mutation -> SystemRecords.decode(
-                                    new StoredValue(0, ((Mutation.Put) mutation).value()), Reached.class)
-                            .value())
-                    .findFirst();
+                    .filter(Mutation.Put.class::isInstance)
+                    .map(Mutation.Put.class::cast)
+                    .toList();
+        }
+
+        private static <T> T decoded(Mutation.Put put, Class<T> type) {
+            return SystemRecords.decode(new StoredValue(0, put.value()), type).value();
         }
 
         static Mutation put(Reached reached) {

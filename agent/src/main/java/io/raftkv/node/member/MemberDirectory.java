@@ -81,7 +81,7 @@ public final class MemberDirectory implements SystemRecords {
 
     @Override
     public synchronized void applied(Bytes key, StoredValue value) {
-        if (key.startsWith(Bytes.utf8(MEMBER_PREFIX))) {
+        if (isMemberKey(key)) {
             Map<String, Versioned<MemberRecord>> members = new TreeMap<>(contents.members());
             follow(idOf(key, MEMBER_PREFIX), value, MemberRecord.class, members);
             contents = new Contents(members, contents.tombstones());
@@ -110,6 +110,10 @@ public final class MemberDirectory implements SystemRecords {
 
     static Bytes memberKey(String nodeId) {
         return Bytes.utf8(MEMBER_PREFIX + nodeId);
+    }
+
+    static boolean isMemberKey(Bytes key) {
+        return key.startsWith(Bytes.utf8(MEMBER_PREFIX));
     }
 
     static Bytes tombstoneKey(String nodeId) {

@@ -107,6 +107,9 @@ public final class JraftEngine implements RaftEngine {
     private LeaderLoss leaderLoss;
     private EngineWatch watch;
     private Lock lock;
+    /** The engine may count entries of a run that failed as applied, so it confirms no read afterwards. */
+    private volatile boolean failed;
+
     private volatile Seen seen = new Seen(new Configuration(), Optional.empty(), 0, 0);
 
     private JraftEngine(EngineOptions options) {
@@ -250,7 +253,10 @@ public final class JraftEngine implements RaftEngine {
         node.readIndex(NO_CONTEXT, new ReadIndexClosure(NO_ENGINE_TIMEOUT) {
             @Override
             public void run(Status status, long index, byte[] context) {
-                if (status.isOk()) {
+                if (failed) {
+                    result.completeExceptionally(
+                            new ProposalRejectedException(Reason.STOPPED, "the engine has failed"));
+                } else if (status.isOk()) {
                     result.complete(index);
                 } else {
                     result.completeExceptionally(Outcomes.ofRead(status));
@@ -468,6 +474,7 @@ public final class JraftEngine implements RaftEngine {
     }
 
     private void fail(Throwable cause) {
+        failed = true;
         if (!stopping.get()) {
             options.listener().fatal(cause);
         }

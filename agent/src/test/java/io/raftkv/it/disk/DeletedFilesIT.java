@@ -31,9 +31,13 @@ final class DeletedFilesIT {
         return node.json("/health").path("problems").findValuesAsText("code").contains(code);
     }
 
+    private static void awaitStaying(TestNode node) {
+        node.await("says that its files are missing", SOON, () -> says(node, "FILES_MISSING"));
+    }
+
     private static void awaitOut(TestNode node) {
-        Await.that(
-                node.id() + " has left",
+        node.await(
+                "has left",
                 SOON,
                 () -> says(node, "FILES_DELETED")
                         && !node.json("/health").path("votes").asBoolean(true));
@@ -80,6 +84,7 @@ final class DeletedFilesIT {
 
     @Test
     void shouldKeepWhatItHoldsReadableWhereItIsTheLastCopy() throws IOException {
+        cluster.equip(each -> each.set("wal.segment_size", "64KiB"));
         TestNode node = cluster.single();
         for (int i = 0; i < 100; i++) {
             assertThat(node.put("key-" + i, "value-" + i).status()).isEqualTo(201);
@@ -87,11 +92,27 @@ final class DeletedFilesIT {
 
         deleteFilesOf(node);
 
-        Await.that("it says so", SOON, () -> says(node, "FILES_MISSING"));
-        Await.that("refusal", SOON, () -> node.put("more", "1").status() == 507);
+        awaitStaying(node);
+        node.await("refuses", SOON, () -> node.put("more", "1").status() == 507);
         assertThat(node.json("/keys?limit=1000&prefix=key-").path("keys")).hasSize(100);
         assertThat(node.get("/keys/key-7").text()).isEqualTo("value-7");
         assertThat(node.get("/health").text()).contains("do not restart it");
+
+        assertThat(node.post("/admin/snapshot", "").text()).contains("no snapshot was made");
+        assertThat(node.get("/keys/key-7").text()).isEqualTo("value-7");
+
+        // Without its directory the log cannot begin a segment, and deletes fill the last one.
+        node.wipe();
+        String key = "x".repeat(1000);
+        int deletes = 0;
+        while (node.delete(key).status() == 204) {
+            assertThat(++deletes).as("deletes in one segment").isLessThan(100);
+        }
+        node.await("stops its engine", SOON, () -> node.get("/health").text().contains("kv get --stale"));
+        assertThat(node.get("/keys/key-7?consistency=stale").text()).isEqualTo("value-7");
+        assertThat(node.json("/keys?limit=1000&prefix=key-&consistency=stale").path("keys"))
+                .hasSize(100);
+        assertThat(node.terminate()).isZero();
     }
 
     /** Their votes have no file to go to. */
@@ -105,10 +126,8 @@ final class DeletedFilesIT {
         for (TestNode node : others) {
             deleteFilesOf(node);
         }
-        Await.that(
-                "both say so",
-                SOON,
-                () -> says(others.get(0), "FILES_MISSING") && says(others.get(1), "FILES_MISSING"));
+        awaitStaying(others.get(0));
+        awaitStaying(others.get(1));
 
         leader.kill9();
 
@@ -126,10 +145,8 @@ final class DeletedFilesIT {
             deleteFilesOf(nodes.get(1));
             deleteFilesOf(nodes.get(2));
 
-            Await.that(
-                    "both say so",
-                    SOON,
-                    () -> says(nodes.get(1), "FILES_MISSING") && says(nodes.get(2), "FILES_MISSING"));
+            awaitStaying(nodes.get(1));
+            awaitStaying(nodes.get(2));
             Await.that("refusal", SOON, () -> nodes.get(0).put("more", "1").status() == 507);
             writer.close();
             writer.verify(nodes.get(0));

@@ -7,12 +7,15 @@ import io.raftkv.command.Command;
 import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandGroup;
+import io.raftkv.command.LogPosition;
 import io.raftkv.command.Space;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.node.member.LogReach.MemberReach;
 import io.raftkv.node.member.LogReach.ReachRecord;
 import io.raftkv.node.member.LogReach.Reached;
+import io.raftkv.node.member.MemberDirectory.MemberRecord;
 import io.raftkv.raft.PeerAddress;
+import io.raftkv.store.StateHeader;
 import io.raftkv.store.StoredValue;
 import io.raftkv.wal.Wal;
 import io.raftkv.wal.Wal.WalListener;
@@ -23,7 +26,9 @@ import io.raftkv.wal.WalRecovery;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,9 +59,7 @@ final class LogReachTest {
     /** A member that restarts without a leader has applied nothing of its log, and is asked for its vote at once. */
     @Test
     void shouldBeFoundInTheLogBeforeAnythingIsApplied() throws IOException {
-        WalOptions options = new WalOptions(1 << 20, UUID.randomUUID(), 1);
-        try (Wal log = WalRecovery.open(new LocalDisk(), directory, options, WalListener.NONE, Runnable::run)
-                .wal()) {
+        try (Wal log = open()) {
             log.append(List.of(
                     entry(1, LogReach.ReachRecord.put(reached(10, 7))),
                     entry(2, LogReach.ReachRecord.put(reached(12, 12))),
@@ -71,6 +74,37 @@ final class LogReachTest {
             assertThat(record.toldTo(NODE2.toString()).instanceId()).isEqualTo("i2");
             assertThat(record.of(new PeerAddress("node3", 7000))).isZero();
         }
+    }
+
+    /** Without a leader nothing is applied, and the only member that knows this node's log as longer may be a new one. */
+    @Test
+    void shouldAskTheMembersThatOnlyTheLogNamesUntilItIsApplied() throws IOException {
+        ReachRecord record = new ReachRecord();
+        try (Wal log = open()) {
+            log.append(List.of(
+                    entry(1, ReachRecord.put(reached(10, 7))), entry(2, member("node3")), entry(3, member("node1"))));
+            record.search(log, 0);
+        }
+        AtomicReference<StateHeader> state = new AtomicReference<>(StateHeader.EMPTY);
+        LoggedMembers asked =
+                new LoggedMembers(IntroducedNode.SELF, () -> Set.of("http://node4:8080"), record, state::get);
+
+        assertThat(asked.urls())
+                .containsExactlyInAnyOrder("http://node2:8080", "http://node3:8080", "http://node4:8080");
+
+        state.set(StateHeader.EMPTY.withApplied(new LogPosition(1, 3)));
+        assertThat(asked.urls()).as("from now on the records alone count").containsExactly("http://node4:8080");
+    }
+
+    private Wal open() throws IOException {
+        WalOptions options = new WalOptions(1 << 20, UUID.randomUUID(), 1);
+        return WalRecovery.open(new LocalDisk(), directory, options, WalListener.NONE, Runnable::run)
+                .wal();
+    }
+
+    private static Mutation member(String id) {
+        return MemberDirectory.put(new MemberRecord(
+                DescribedNode.at(id, id + ":7000", "http://" + id + ":8080"), MemberRecord.Intent.VOTER));
     }
 
     private static Reached reached(long committed, long index) {

@@ -69,6 +69,7 @@ final class TestMember implements EngineListener {
     private RaftEngine engine;
     private volatile long leadingTerm = -1;
     private volatile Runnable whenStateReplaced = () -> {};
+    private volatile Runnable whenFailed = () -> {};
 
     TestMember(UUID clusterId, Path dataDirectory, PeerAddress address) {
         this.clusterId = clusterId;
@@ -283,6 +284,11 @@ final class TestMember implements EngineListener {
         whenStateReplaced = action;
     }
 
+    /** Runs on the thread that reports the first failure, before the engine itself hears of it. */
+    void whenFailed(Runnable action) {
+        whenFailed = action;
+    }
+
     Throwable fatalCause() {
         return fatal.get();
     }
@@ -307,6 +313,8 @@ final class TestMember implements EngineListener {
 
     @Override
     public void fatal(Throwable cause) {
-        fatal.compareAndSet(null, cause);
+        if (fatal.compareAndSet(null, cause)) {
+            whenFailed.run();
+        }
     }
 }
