@@ -126,6 +126,7 @@ void client_finish(struct client *client, bool ok, bool found) {
 static void begin(enum phase next) {
     phase = next;
     phase_started_nanos = now_nanos();
+    statistics_begin(phase_started_nanos);
     account_before = account_take();
 }
 
@@ -152,11 +153,16 @@ static void report(void) {
     printf("{\"target\":\"%s\",\"operation\":\"%s\",\"clients\":%d,\"seconds\":%.2f,\"operations_per_second\":%.1f,"
            "\"p50_micros\":%.1f,\"p99_micros\":%.1f,\"longest_micros\":%.1f,\"longest_gap_micros\":%.1f,\"errors\":%lu,\"misses\":%lu,"
            "\"server_micros_per_operation\":%.1f,\"client_micros_per_operation\":%.1f,\"others_seconds\":%.2f,"
-           "\"server_rss_mib\":%.0f,\"first_error\":\"%s\"}\n",
+           "\"server_rss_mib\":%.0f,\"first_error\":\"%s\"",
            TARGETS[settings.target], OPERATIONS[settings.operation], settings.clients, seconds,
            (double)statistics.operations / seconds, statistics_quantile_micros(.5), statistics_quantile_micros(.99),
            (double)statistics.longest_nanos / 1e3, (double)statistics.longest_gap_nanos / 1e3, statistics.errors, statistics.misses, server * 1e6 / operations,
            own * 1e6 / operations, others, (double)after.server_rss_bytes / 1048576, first_error);
+    if (settings.per_second) {
+        printf(",\"per_second\":");
+        statistics_print_seconds(now_nanos());
+    }
+    printf("}\n");
 }
 
 static void usage(void) {
@@ -164,6 +170,7 @@ static void usage(void) {
                     "  --clients N (1)  --seconds S (5)  --warmup S (2)  --keys N (100000)  --value BYTES (256)\n"
                     "  --read-percent N (90, of mixed)  --prefix PATH (/keys/)  --pid PID (server to charge, repeatable)\n"
                     "  --ca FILE (speak TLS, and trust this CA)  --token-file FILE (send this token with each request)\n"
+                    "  --per-second (also print per_second: the successes in each whole second after the warm-up)\n"
                     "batch is 10 puts in one atomic request, and one operation; fill writes each key once, in batches. One line of JSON on stdout; exit 1 when nothing succeeded.\n");
     exit(2);
 }
@@ -195,7 +202,7 @@ static void parse(int count, char **arguments) {
         {"target", 1, 0, 't'},  {"port", 1, 0, 'p'},   {"operation", 1, 0, 'o'}, {"clients", 1, 0, 'c'},
         {"seconds", 1, 0, 's'}, {"warmup", 1, 0, 'w'}, {"keys", 1, 0, 'k'},      {"value", 1, 0, 'v'},
         {"prefix", 1, 0, 'x'},  {"pid", 1, 0, 'i'},    {"read-percent", 1, 0, 'r'},
-        {"ca", 1, 0, 'a'},      {"token-file", 1, 0, 'f'}, {0}};
+        {"ca", 1, 0, 'a'},      {"token-file", 1, 0, 'f'}, {"per-second", 0, 0, 'e'}, {0}};
     for (int option; (option = getopt_long(count, arguments, "", OPTIONS, NULL)) != -1;) {
         switch (option) {
             case 't': settings.target = (enum target)index_of(optarg, TARGETS, 3); break;
@@ -211,6 +218,7 @@ static void parse(int count, char **arguments) {
             case 'r': settings.read_percent = atoi(optarg); break;
             case 'a': settings.ca_file = optarg; break;
             case 'f': read_token(optarg); break;
+            case 'e': settings.per_second = true; break;
             default: usage();
         }
     }

@@ -26,6 +26,7 @@ struct settings {
     int read_percent;
     double warmup_seconds;
     double seconds;
+    bool per_second;
 };
 extern struct settings settings;
 
@@ -118,9 +119,11 @@ struct statistics {
     uint64_t longest_gap_nanos; // in which nothing succeeded
 };
 extern struct statistics statistics;
+void statistics_begin(uint64_t nanos);
 void statistics_add(uint64_t started_nanos, uint64_t finished_nanos);
 void statistics_end_gap(uint64_t nanos);
 double statistics_quantile_micros(double quantile);
+void statistics_print_seconds(uint64_t ended_nanos); // a JSON array: the successes of each whole second
 
 // account.c: what the operating system charges
 struct account {
