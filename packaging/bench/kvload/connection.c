@@ -35,16 +35,14 @@ static void watch(struct connection *connection, bool writing) {
     connection->wants_write = writing;
 }
 
-// Every request that is outstanding counts as one error, or the attempt to connect does.
-void connection_fail(struct connection *connection, const char *why) {
-    note_error(why, strlen(why));
+// Every request that is outstanding counts as one error. The next connection goes to the next port.
+static void hang_up(struct connection *connection) {
     tls_end(connection);
     if (connection->socket >= 0) {
         close(connection->socket);
     }
-    if (connection->state != OPEN) {
-        count_error();
-    }
+    connection->node = (connection->node + 1) % settings.port_count;
+    connection->leaving = false;
     connection->socket = -1;
     connection->state = CLOSED;
     connection->wants_write = false;
@@ -58,8 +56,29 @@ void connection_fail(struct connection *connection, const char *why) {
     }
 }
 
+static bool is_awaited(const struct connection *connection) {
+    for (int i = 0; i < connection->client_count; i++) {
+        if (connection->clients[i].waiting) {
+            return true;
+        }
+    }
+    return false;
+}
+
+// An attempt to connect counts as an error only where there is no other port to go to.
+void connection_fail(struct connection *connection, const char *why) {
+    bool alone = settings.port_count == 1;
+    if (alone || is_awaited(connection)) {
+        note_error(why, strlen(why));
+    }
+    if (alone && connection->state != OPEN) {
+        count_error();
+    }
+    hang_up(connection);
+}
+
 static void dial(struct connection *connection) {
-    struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons((uint16_t)settings.port)};
+    struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons((uint16_t)settings.ports[connection->node])};
     address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
     connection->socket = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
     int on = 1;
@@ -161,6 +180,8 @@ static void readable(struct connection *connection) {
     bool sane = settings.target == TARGET_ETCD_GRPC ? grpc_receive(connection) : http_receive(connection);
     if (!sane) {
         connection_fail(connection, "an answer that is none");
+    } else if (connection->leaving && !is_awaited(connection)) {
+        hang_up(connection);
     } else if (connection->state == OPEN) {
         flush(connection);
     }

@@ -209,8 +209,9 @@ static bool take_frame(struct connection *connection, const uint8_t *frame, uint
                 buffer_put(&connection->out, payload, length);
             }
             return true;
-        case FRAME_GOAWAY:
-            return false;
+        case FRAME_GOAWAY: // the calls under way may still be answered
+            connection->leaving = true;
+            return true;
         case FRAME_WINDOW_UPDATE:
             if (!stream) {
                 window_opened(connection, payload);

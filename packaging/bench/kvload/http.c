@@ -135,11 +135,14 @@ bool http_receive(struct connection *connection) {
     int status = atoi(in->bytes + strlen("HTTP/1.1 "));
     size_t body_length = 0;
     bool chunked = false;
+    bool closes = false;
     for (char *line = in->bytes; line < blank_line; line = (char *)memchr(line, '\n', head_length) + 1) {
         if (!strncasecmp(line, "content-length:", 15)) {
             body_length = strtoul(line + 15, NULL, 10);
         } else if (!strncasecmp(line, "transfer-encoding:", 18)) {
             chunked = true;
+        } else if (!strncasecmp(line, "connection: close", 17)) {
+            closes = true;
         }
     }
     size_t end = chunked ? chunked_end(in, head_length, &body_length) : head_length + body_length;
@@ -157,6 +160,7 @@ bool http_receive(struct connection *connection) {
     if (!client->waiting) {
         return false;
     }
+    connection->leaving |= closes;
     client_finish(client, ok, found);
     return true;
 }

@@ -2,6 +2,7 @@
 // same workload, event loop and statistics for each. Run it through ../kv-load, which builds it; see ../README.md.
 #define _GNU_SOURCE
 #include <getopt.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -26,6 +27,7 @@ struct settings settings = {.target = TARGET_HTTP,
                             .warmup_seconds = 2,
                             .seconds = 5};
 
+static volatile sig_atomic_t told_to_end;
 static enum phase phase;
 static uint64_t phase_started_nanos;
 static struct account account_before;
@@ -70,7 +72,7 @@ void note_error(const char *text, size_t length) {
 }
 
 void client_start(struct client *client) {
-    if (client->waiting || client->connection->state != OPEN) {
+    if (client->waiting || client->connection->state != OPEN || client->connection->leaving) {
         return;
     }
     if (settings.operation == OPERATION_FILL) {
@@ -112,6 +114,7 @@ void client_lost(struct client *client) {
 void client_finish(struct client *client, bool ok, bool found) {
     if (!ok) {
         client_lost(client);
+        client->connection->leaving |= settings.port_count > 1;
     } else {
         client->waiting = false;
         fill_done += BATCH_PUTS;
@@ -130,7 +133,12 @@ static void begin(enum phase next) {
     account_before = account_take();
 }
 
+static void end_early(int number) { told_to_end = number; }
+
 bool load_is_over(void) {
+    if (told_to_end) {
+        return true;
+    }
     uint64_t elapsed = now_nanos() - phase_started_nanos;
     if (settings.operation == OPERATION_FILL) {
         return fill_done >= settings.keys || elapsed > FILL_LIMIT_NANOS;
@@ -171,6 +179,8 @@ static void usage(void) {
                     "  --read-percent N (90, of mixed)  --prefix PATH (/keys/)  --pid PID (server to charge, repeatable)\n"
                     "  --ca FILE (speak TLS, and trust this CA)  --token-file FILE (send this token with each request)\n"
                     "  --per-second (also print per_second: the successes in each whole second after the warm-up)\n"
+                    "With several --port, clients are spread over them in groups of 16, and go to the next one after a failure.\n"
+                    "SIGTERM ends the run early, with its report.\n"
                     "batch is 10 puts in one atomic request, and one operation; fill writes each key once, in batches. One line of JSON on stdout; exit 1 when nothing succeeded.\n");
     exit(2);
 }
@@ -197,6 +207,13 @@ static void read_token(const char *path) {
     fclose(file);
 }
 
+static void add_port(int port) {
+    if (port <= 0 || settings.port_count == PORTS_MAX) {
+        usage();
+    }
+    settings.ports[settings.port_count++] = port;
+}
+
 static void parse(int count, char **arguments) {
     static const struct option OPTIONS[] = {
         {"target", 1, 0, 't'},  {"port", 1, 0, 'p'},   {"operation", 1, 0, 'o'}, {"clients", 1, 0, 'c'},
@@ -206,7 +223,7 @@ static void parse(int count, char **arguments) {
     for (int option; (option = getopt_long(count, arguments, "", OPTIONS, NULL)) != -1;) {
         switch (option) {
             case 't': settings.target = (enum target)index_of(optarg, TARGETS, 3); break;
-            case 'p': settings.port = atoi(optarg); break;
+            case 'p': add_port(atoi(optarg)); break;
             case 'o': settings.operation = (enum operation)index_of(optarg, OPERATIONS, 5); break;
             case 'c': settings.clients = atoi(optarg); break;
             case 's': settings.seconds = atof(optarg); break;
@@ -223,17 +240,18 @@ static void parse(int count, char **arguments) {
         }
     }
     bool alone = settings.target == TARGET_HTTP && !sends_batches();
-    bool sane = settings.port > 0 && settings.clients > 0 && settings.keys > 0 && settings.keys <= 10000000 &&
+    bool sane = settings.port_count > 0 && settings.clients > 0 && settings.keys > 0 && settings.keys <= 10000000 &&
                 settings.value_bytes > 0 && settings.value_bytes <= (alone ? VALUE_BYTES_MAX : VALUE_BYTES_MAX_ELSEWHERE);
     if (!sane) {
         usage();
     }
-    snprintf(settings.host, sizeof settings.host, "127.0.0.1:%d", settings.port);
+    snprintf(settings.host, sizeof settings.host, "127.0.0.1:%d", settings.ports[0]);
     settings.clients_per_connection = settings.target == TARGET_ETCD_GRPC ? GRPC_CLIENTS_PER_CONNECTION : 1;
 }
 
 int main(int count, char **arguments) {
     parse(count, arguments);
+    signal(SIGTERM, end_early);
     uint64_t seed = 88172645463325252ull;
     for (int i = 0; i < MATERIAL_BYTES; i++) {
         material[i] = (char)('a' + next_random(&seed) % 26);
@@ -250,6 +268,7 @@ int main(int count, char **arguments) {
     for (int i = 0; i < settings.clients; i++) {
         struct connection *connection = &connections[i / per_connection];
         connection->socket = -1;
+        connection->node = i / GRPC_CLIENTS_PER_CONNECTION % settings.port_count; // the same spread for every target
         connection->clients = connection->client_count++ ? connection->clients : &clients[i];
         clients[i].connection = connection;
         clients[i].seed = 0x9E3779B97F4A7C15ull * (uint64_t)(i + 1) ^ now_nanos();

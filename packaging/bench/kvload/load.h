@@ -9,13 +9,15 @@ enum target { TARGET_HTTP, TARGET_ETCD_JSON, TARGET_ETCD_GRPC };
 enum operation { OPERATION_PUT, OPERATION_GET, OPERATION_MIXED, OPERATION_BATCH, OPERATION_FILL };
 
 enum { KEY_BYTES = 8, MATERIAL_BYTES = 1 << 18, READ_BYTES = 64 << 10, BATCH_PUTS = 10 };
+enum { PORTS_MAX = 9 };
 enum { TOKEN_BYTES_MAX = 126 }; // HPACK says a length up to this in one byte
 
 struct settings {
     enum target target;
     enum operation operation;
     char host[64]; // host:port, as the Host header has it
-    int port;
+    int ports[PORTS_MAX]; // of one cluster
+    int port_count;
     const char *ca_file; // NULL without TLS
     char token[TOKEN_BYTES_MAX + 2]; // empty without one
     const char *path_prefix;
@@ -57,6 +59,8 @@ enum connection_state { CLOSED, CONNECTING, SHAKING_HANDS, OPEN };
 struct connection {
     enum connection_state state;
     int socket;
+    int node; // which of the ports
+    bool leaving; // no more requests: it is closed when the last one is answered
     bool wants_write;
     uint64_t retry_nanos;
     struct buffer in;
