@@ -15,6 +15,7 @@ import io.raftkv.api.NodeDescription.OfNode;
  * @param knowsYou in an answer: whether the receiver counts the asking node as a member; {@code null} while it does not
  *     yet know its members
  * @param storage whether the sender can keep what it is sent; {@code null} from versions 1.0.0 and 1.1.0
+ * @param uptimeMillis for how long the sender has taken part since its start; {@code null} from those versions too
  */
 public record PeerHello(
         @JsonUnwrapped NodeDescription node,
@@ -29,7 +30,8 @@ public record PeerHello(
         Boolean drained,
         Recorded you,
         String leaderAddress,
-        Storage storage)
+        Storage storage,
+        Long uptimeMillis)
         implements OfNode {
     /** The state of a node that takes no part yet. Others answer it, and do not record it. */
     public static final String STARTING = "Starting";
@@ -37,7 +39,7 @@ public record PeerHello(
     /** A question of a node that takes no part yet. */
     public static PeerHello question(NodeDescription node, String clusterId, long epoch, long appliedIndex) {
         return new PeerHello(
-                node, clusterId, epoch, STARTING, appliedIndex, null, null, null, false, false, null, null, null);
+                node, clusterId, epoch, STARTING, appliedIndex, null, null, null, false, false, null, null, null, null);
     }
 
     /**

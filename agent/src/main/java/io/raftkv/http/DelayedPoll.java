@@ -1,5 +1,6 @@
 package io.raftkv.http;
 
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -31,9 +32,22 @@ final class DelayedPoll {
         }
     }
 
+    /** Polls at once, for one who knows that something has changed. */
+    void hurry() {
+        try {
+            timer.execute(this::poll);
+        } catch (RejectedExecutionException closed) {
+            LOG.debug("http has stopped, poll ignored");
+        }
+    }
+
     private void run() {
         // First, so that nobody who comes during the poll is forgotten.
         asked.set(false);
+        poll();
+    }
+
+    private void poll() {
         try {
             poll.run();
         } catch (RuntimeException e) {

@@ -109,7 +109,7 @@ final class LeaderClient implements AutoCloseable {
     }
 
     /**
-     * @param noEffect called if the leader could not be reached or is not the leader: then the request certainly had no
+     * @param noEffect called if the leader could not be reached, is drained, or is not the leader: then the request certainly had no
      * effect
      */
     void send(Exchange exchange, String leaderHttp, Runnable noEffect) {
@@ -158,15 +158,14 @@ final class LeaderClient implements AutoCloseable {
         }
     }
 
-    /** Makes or keeps a connection to a member, if a new one would take a handshake. Nothing comes of a failure. */
+    /** Makes or keeps a connection to a member. Nothing comes of a failure. */
     void greet(String memberHttp) {
-        String url = calls.toRecorded(memberHttp);
-        if (url.startsWith("https:")) {
-            requestTo(url)
-                    .path("/version")
-                    .timeout(CONNECTION_KEPT.toMillis(), TimeUnit.MILLISECONDS)
-                    .send(result -> {});
-        }
+        requestTo(calls.toRecorded(memberHttp))
+                .path("/version")
+                // Or a member that is being closed would list this node among the clients that it is going to refuse.
+                .headers(headers -> headers.put(ForwardingMark.HEADER, ForwardingMark.UNPROVEN))
+                .timeout(CONNECTION_KEPT.toMillis(), TimeUnit.MILLISECONDS)
+                .send(result -> {});
     }
 
     private Request requestTo(String url) {
@@ -226,7 +225,7 @@ final class LeaderClient implements AutoCloseable {
         int status = result.getResponse().getStatus();
         HttpFields headers = result.getResponse().getHeaders();
         byte[] body = content == null ? Exchange.EMPTY : content;
-        if (status == ErrorCode.NO_LEADER.httpStatus() && isNoLeader(body)) {
+        if (status == ErrorCode.NO_LEADER.httpStatus() && isForTheNextLeader(body)) {
             exchange.takeBack();
             noEffect.run();
             return;
@@ -243,11 +242,12 @@ final class LeaderClient implements AutoCloseable {
         exchange.answer(status, headers.getField(HttpHeader.CONTENT_TYPE), body);
     }
 
-    private static boolean isNoLeader(byte[] body) {
+    /** A leader that is drained or stops refuses before it proposes, and hands over. */
+    private static boolean isForTheNextLeader(byte[] body) {
         try {
             JsonNode error = Json.mapper().readTree(body);
-            return error != null
-                    && ErrorCode.NO_LEADER.name().equals(error.path("code").asText());
+            String code = error == null ? "" : error.path("code").asText();
+            return code.equals(ErrorCode.NO_LEADER.name()) || code.equals(ErrorCode.DRAINING.name());
         } catch (IOException e) {
             return false;
         }

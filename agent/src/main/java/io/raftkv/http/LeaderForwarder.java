@@ -14,6 +14,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,12 +68,20 @@ final class LeaderForwarder {
         if (refusal.leaderHttp().isPresent()) {
             send(exchange, refusal.leaderHttp().get());
         } else {
-            await(exchange);
+            awaitAnother(exchange, LeaderForwarder::isHere);
+        }
+    }
+
+    /** There is a new leader: requests that wait for one go on at once. */
+    void wake() {
+        if (waitingCount.get() > 0) {
+            nextPoll.hurry();
         }
     }
 
     private void send(Exchange exchange, String leaderHttp) {
-        client.send(exchange, leaderHttp, () -> await(exchange));
+        client.send(
+                exchange, leaderHttp, () -> awaitAnother(exchange, leader -> leaderHttp.equals(leader.leaderHttp())));
         long due = nextGreetingNanos.get();
         long now = System.nanoTime();
         if (now - due >= 0 && nextGreetingNanos.compareAndSet(due, now + BETWEEN_GREETINGS.toNanos())) {
@@ -81,8 +90,8 @@ final class LeaderForwarder {
     }
 
     /**
-     * One of the other followers may be the next leader, and the first handshake with it would take half as long as the
-     * election. So a node that forwards keeps a connection to each of them.
+     * One of the other followers may be the next leader, and the first connection to it would take a good part of a
+     * hand-over, with TLS half as long as an election. So a node that forwards keeps a connection to each of them.
      */
     private void greetSuccessors(String nodeId) {
         cluster.nodes().nodes().stream()
@@ -91,6 +100,24 @@ final class LeaderForwarder {
                 .map(NodeView::http)
                 .filter(url -> url != null && !url.isEmpty())
                 .forEach(client::greet);
+    }
+
+    /** The next leader may have become known while the refusal was on its way, and then no call will wake the request. */
+    private void awaitAnother(Exchange exchange, Predicate<LeaderResponse> hasRefused) {
+        await(exchange);
+        LeaderResponse leader = cluster.leader();
+        if (isKnown(leader) && !hasRefused.test(leader)) {
+            wake();
+        }
+    }
+
+    private static boolean isHere(LeaderResponse leader) {
+        return leader.state().equals("Leader");
+    }
+
+    private static boolean isKnown(LeaderResponse leader) {
+        String http = leader.leaderHttp();
+        return isHere(leader) || !leader.leader().isEmpty() && http != null && !http.isEmpty();
     }
 
     private void await(Exchange exchange) {
@@ -113,9 +140,6 @@ final class LeaderForwarder {
     /** Checks whether there is a leader by now. */
     private void poll() {
         LeaderResponse leader = cluster.leader();
-        boolean leads = leader.state().equals("Leader");
-        String leaderHttp = leader.leaderHttp();
-        boolean known = leads || !leader.leader().isEmpty() && leaderHttp != null && !leaderHttp.isEmpty();
         // One pass over the queue: requests that go back into it wait for the next call.
         for (int left = waitingCount.get(); left > 0; left--) {
             Exchange exchange = waiting.poll();
@@ -123,12 +147,12 @@ final class LeaderForwarder {
                 return;
             }
             waitingCount.decrementAndGet();
-            if (!known) {
+            if (!isKnown(leader)) {
                 await(exchange);
-            } else if (leads) {
+            } else if (isHere(leader)) {
                 serveHere(exchange);
             } else {
-                send(exchange, leaderHttp);
+                send(exchange, leader.leaderHttp());
             }
         }
     }

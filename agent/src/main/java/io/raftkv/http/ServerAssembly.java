@@ -127,6 +127,7 @@ final class ServerAssembly {
                 JettySetup.forwardedHeadBytesMax(limits.maxKeySizeBytes()));
         parts.add(client);
         LeaderForwarder forwarder = new LeaderForwarder(cluster, client, pool, timer, limits.requestTimeout());
+        cluster.onNewLeader(forwarder::wake);
         ServerContext context = new ServerContext(
                 node,
                 pool,

@@ -33,6 +33,7 @@ public final class NodeEvents implements EngineListener {
     private volatile long leadsInTerm;
 
     private volatile long revision;
+    private volatile Runnable newLeader = () -> {};
 
     NodeEvents(
             KeySpaceReader state,
@@ -76,6 +77,16 @@ public final class NodeEvents implements EngineListener {
         listener.accept(leadsInTerm > 0);
     }
 
+    /** Hears from now on when this node has begun to lead, or to follow. */
+    void onNewLeader(Runnable listener) {
+        newLeader = listener;
+    }
+
+    @Override
+    public void leaderFound() {
+        newLeader.run();
+    }
+
     @Override
     public void applied(AppliedRun run) {
         run.changes().forEach((key, value) -> {
@@ -108,6 +119,7 @@ public final class NodeEvents implements EngineListener {
     public void leadershipGained(long term) {
         leadsInTerm = term;
         leadershipListeners.forEach(listener -> listener.accept(true));
+        newLeader.run();
     }
 
     @Override

@@ -219,6 +219,7 @@ public final class RunningNode implements AutoCloseable {
         fence.watch(engine);
         ReplayWatch replay = new ReplayWatch(engine, lastIndexAtStart, listener, System::nanoTime);
         Leadership leadership = new Leadership(engine, directory);
+        events.onNewLeader(leadership::announceNewLeader);
         proposer = new Proposer(engine, options.proposer(), System::currentTimeMillis, deadlines::reading, listener);
         CommandWriter writer = new CommandWriter(proposer, leadership::writeFailure, timeout);
         ClusterView view = new ClusterView(self, engine, directory, peers, reachRecord, contactWindow);

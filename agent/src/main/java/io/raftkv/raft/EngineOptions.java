@@ -91,6 +91,9 @@ public record EngineOptions(
 
         default void leadershipLost(long term) {}
 
+        /** This node has begun to follow a leader. */
+        default void leaderFound() {}
+
         /** The log now ends at this index, and is forced. Whether these entries are committed is not known yet. */
         default void appended(long lastIndex) {}
 

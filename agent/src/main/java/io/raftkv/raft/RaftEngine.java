@@ -66,7 +66,11 @@ public interface RaftEngine extends AutoCloseable {
     /** Removes a voter or a nonvoter. A leader may remove itself. */
     CompletableFuture<Void> remove(PeerAddress peer);
 
-    /** Starts a leadership transfer. Completes when the transfer has started, not when the target leads. */
+    /**
+     * Starts a leadership transfer. From the call on, proposals are rejected as by a node that does not lead. The caller
+     * waits until earlier ones have their results, for at most an election timeout. Completes when the transfer has
+     * started, not when the target leads.
+     */
     CompletableFuture<Void> transferLeadership(PeerAddress to);
 
     /**

@@ -78,7 +78,13 @@ final class FakeCluster implements ClusterService {
                 false,
                 null,
                 "node1:7000",
+                null,
                 null);
+    }
+
+    @Override
+    public void onNewLeader(Runnable listener) {
+        // Requests that wait also look for a leader by themselves.
     }
 
     private <T> CompletableFuture<T> answer(Object request, OptionalLong lease, T response) {

@@ -167,6 +167,20 @@ final class ForwardingTest {
     }
 
     @Test
+    void shouldCarryWhatADrainedLeaderRefusesToItsSuccessor() throws IOException {
+        try (TestServer successor = new TestServer().start();
+                RawClient client = follower.client()) {
+            leader.kv.before = () -> {
+                pointTo(Optional.of(successor.url()));
+                return CompletableFuture.failedFuture(new ApiException(ErrorCode.DRAINING, "it is stopping"));
+            };
+
+            assertThat(client.put("/keys/a", "x").status()).isEqualTo(201);
+            assertThat(successor.kv.writes).isEqualTo(1);
+        }
+    }
+
+    @Test
     void shouldServeTheRequestItselfWhenItIsElected() throws Exception {
         pointTo(Optional.empty());
         Thread election = new Thread(() -> {

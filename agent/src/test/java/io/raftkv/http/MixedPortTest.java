@@ -218,6 +218,27 @@ final class MixedPortTest {
         }
     }
 
+    @Test
+    void shouldNotListAMemberThatGreetsItWithoutTls() throws IOException {
+        changingOver(server, PlainConnections.USED).start();
+        try (TestServer follower =
+                        changingOver(new TestServer(), PlainConnections.USED).start();
+                RawClient client = follower.client()) {
+            follower.cluster.members = List.of(
+                    new NodeView("node3", "node3:7000", "Voter", server.url(), "follower", "up", null, null, "1.1.0"));
+            follower.cluster.before =
+                    () -> CompletableFuture.failedFuture(new NotLeaderException(Optional.of(server.url())));
+
+            client.post("/cluster/transfer", "{}", ADMIN);
+
+            Await.that(
+                    "it is greeted",
+                    Duration.ofSeconds(30),
+                    () -> metrics(server).lines().anyMatch(line -> line.matches(GREETED)));
+            assertThat(unprotected()).isEmpty();
+        }
+    }
+
     private static String metrics(TestServer server) throws IOException {
         try (RawClient client = encrypted(server)) {
             return client.get("/metrics", ADMIN).text();

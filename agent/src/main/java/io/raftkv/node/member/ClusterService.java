@@ -27,6 +27,9 @@ public interface ClusterService {
     /** From local knowledge; never waits. */
     LeaderResponse leader();
 
+    /** @param listener hears when {@link #leader} names a new one, on a thread of the engine: be quick, never throw */
+    void onNewLeader(Runnable listener);
+
     /** For each other member, by its id. From local knowledge; never waits. */
     List<PeerFigures> peers();
 

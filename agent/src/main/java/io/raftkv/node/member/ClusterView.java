@@ -152,6 +152,11 @@ public final class ClusterView {
                 .isPresent();
     }
 
+    /** For how long a node has run at least. */
+    Duration uptime(PeerAddress peer) {
+        return peers.uptime(idOf(peer));
+    }
+
     /** What a node recently said of itself. */
     Optional<PeerHello> heard(PeerAddress peer) {
         return peers.recent(idOf(peer), PeerExchange.HEARD_WITHIN);

@@ -10,6 +10,7 @@ import io.raftkv.node.member.SystemRecords.Versioned;
 import io.raftkv.raft.RaftEngine;
 import io.raftkv.raft.RaftEngine.EngineRole;
 import io.raftkv.raft.RaftEngine.EngineStatus;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -29,6 +30,7 @@ public final class Introductions {
     private final Fence fence;
     private final MembershipIntents intents;
     private final Supplier<PeerHello.Storage> storage;
+    private final long startedNanos = System.nanoTime();
 
     public Introductions(
             NodeIdentity self,
@@ -66,6 +68,7 @@ public final class Introductions {
         if (from.nodeId() == null || from.clusterId() == null) {
             return hello(null, null, hashes.latest());
         }
+        peers.calledBy(from);
         Contents contents = directory.contents();
         Versioned<MemberRecord> member = contents.members().get(from.nodeId());
         Versioned<Tombstone> tombstone = contents.tombstones().get(from.nodeId());
@@ -122,6 +125,7 @@ public final class Introductions {
                 gate.isClosed(ServingGate.Reason.DRAINING),
                 you,
                 status.leader().map(Object::toString).orElse(null),
-                storage.get());
+                storage.get(),
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos));
     }
 }

@@ -8,18 +8,30 @@ import io.raftkv.raft.RaftEngine.EngineRole;
 import io.raftkv.raft.RaftEngine.EngineStatus;
 import io.raftkv.raft.RaftEngine.OutcomeUnknownException;
 import io.raftkv.raft.RaftEngine.ProposalRejectedException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
 
 /** Who leads, as this node knows it, and what a failure of the engine means to a client. */
 public final class Leadership {
     private final RaftEngine engine;
     private final MemberDirectory members;
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
     public Leadership(RaftEngine engine, MemberDirectory members) {
         this.engine = engine;
         this.members = members;
+    }
+
+    void onNewLeader(Runnable listener) {
+        listeners.add(listener);
+    }
+
+    /** This node has begun to lead, or to follow. */
+    public void announceNewLeader() {
+        listeners.forEach(Runnable::run);
     }
 
     /** What a request that only the leader can serve must be answered with, empty on the leader. */
@@ -102,6 +114,12 @@ public final class Leadership {
         public NotLeaderException(Optional<String> leaderHttp) {
             super(ErrorCode.NO_LEADER, "no leader: this node is not the leader, and nothing was written");
             this.leaderHttp = leaderHttp;
+        }
+
+        /** Every forwarded request makes one, and nobody reads where. */
+        @Override
+        public synchronized Throwable fillInStackTrace() {
+            return this;
         }
 
         /** Base URL of the leader, if known. */

@@ -4,6 +4,7 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ClusterApi.TransferRequest;
 import io.raftkv.api.ClusterApi.TransferResponse;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Quorum;
 import io.raftkv.node.member.QuorumGuard.Voter;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.RaftEngine;
@@ -76,7 +77,7 @@ public final class LeadershipTransfer {
     }
 
     /**
-     * Transfers leadership to the voter with the newest log, if there is one. Returns when another node leads, or when
+     * Transfers leadership to the best successor, if there is one. Returns when another node leads, or when
      * the time is over. The target may be stopping too, for example when all machines are shut down; then its silence
      * ends the wait.
      */
@@ -87,7 +88,7 @@ public final class LeadershipTransfer {
     /** @return whether one of these leads now; false if this node did not lead, or none of them answers */
     boolean toOneOf(Predicate<PeerAddress> fit) {
         EngineStatus before = engine.status();
-        Optional<PeerAddress> target = mostAdvanced(before, fit);
+        Optional<PeerAddress> target = successor(before, fit);
         if (before.role() != EngineRole.LEADER || target.isEmpty()) {
             return false;
         }
@@ -138,7 +139,7 @@ public final class LeadershipTransfer {
 
     private PeerAddress target(String nodeId, EngineStatus status) {
         if (nodeId == null || nodeId.isBlank()) {
-            return mostAdvanced(status, any -> true)
+            return successor(status, any -> true)
                     .orElseThrow(() -> new ApiException(
                             ErrorCode.CONFLICT,
                             "no other voter answers, so there is no node to transfer leadership to"));
@@ -159,16 +160,23 @@ public final class LeadershipTransfer {
     }
 
     /**
-     * The voter in contact that has the least to catch up. One that is drained, or has no room for what clients write, is
-     * used only if there is no other.
+     * The voter in contact that has run longest, because a process is slow until its code is compiled. One that is drained,
+     * has no room for what clients write, or is far behind, is used only if there is no other.
      */
-    private Optional<PeerAddress> mostAdvanced(EngineStatus status, Predicate<PeerAddress> fit) {
+    private Optional<PeerAddress> successor(EngineStatus status, Predicate<PeerAddress> fit) {
         Map<PeerAddress, PeerProgress> progress = engine.progress();
         return status.membership().voters().stream()
                 .filter(peer -> isInTouch(progress.get(peer)) && fit.test(peer))
                 .max(Comparator.<PeerAddress, Boolean>comparing(peer -> !view.isDrained(peer))
                         .thenComparing(peer -> !view.lacksRoom(peer))
+                        .thenComparingLong(peer -> nearness(progress.get(peer), status))
+                        .thenComparing(view::uptime)
                         .thenComparingLong(peer -> progress.get(peer).matchIndex()));
+    }
+
+    /** The same for all that keep up; less the further one is behind. */
+    private static long nearness(PeerProgress progress, EngineStatus status) {
+        return Math.min(progress.matchIndex(), Math.max(1, status.lastLogIndex() - Quorum.LAG_MAX));
     }
 
     /**
@@ -211,12 +219,16 @@ public final class LeadershipTransfer {
 
     /** @param silenceMax how long neither the target nor another leader may be heard */
     private EngineStatus awaitCommit(PeerAddress target, EngineStatus before, long begunNanos, Duration silenceMax) {
-        long heardNanos = begunNanos;
+        long heardNanos = System.nanoTime();
+        long lastOfOldTerm = before.lastLogIndex();
         while (System.nanoTime() - begunNanos < timeout.toNanos()) {
             EngineStatus now = engine.status();
+            if (now.term() == before.term()) {
+                lastOfOldTerm = now.lastLogIndex();
+            }
             boolean moved = now.leader().filter(target::equals).isPresent() && now.term() > before.term();
             // The new leader's first entry comes after everything that the old one had, so we can see its commit here.
-            if (moved && now.commitIndex() > before.lastLogIndex()) {
+            if (moved && now.commitIndex() > lastOfOldTerm) {
                 return now;
             }
             boolean heard = now.role() == EngineRole.LEADER

@@ -73,6 +73,11 @@ public final class MembershipService implements ClusterService {
     }
 
     @Override
+    public void onNewLeader(Runnable listener) {
+        leadership.onNewLeader(listener);
+    }
+
+    @Override
     public CompletableFuture<JoinResponse> join(JoinRequest request, boolean fromMember, OptionalLong lease) {
         return onLeader(
                 gate.faultRefusal(),

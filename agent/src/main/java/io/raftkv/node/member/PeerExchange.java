@@ -107,10 +107,46 @@ public final class PeerExchange implements AutoCloseable {
             this.nanoClock = nanoClock;
         }
 
-        private record Heard(PeerHello hello, long atNanos) {}
+        /**
+         * @param firstNanos when this life of its process was first heard
+         * @param replaced whether a later life has called since
+         */
+        private record Heard(PeerHello hello, long atNanos, long firstNanos, boolean replaced) {}
 
         public void heard(PeerHello hello) {
-            byId.put(hello.nodeId(), new Heard(hello, nanoClock.getAsLong()));
+            long now = nanoClock.getAsLong();
+            byId.compute(hello.nodeId(), (id, last) -> {
+                boolean sameLife = last != null && last.hello().bootId() == hello.bootId();
+                return new Heard(hello, now, sameLife ? last.firstNanos() : now, false);
+            });
+        }
+
+        /**
+         * A node that starts calls before it answers. Anybody can claim that, so it only takes away the node's {@link
+         * #uptime}, and only until its next answer.
+         */
+        void calledBy(PeerHello caller) {
+            byId.computeIfPresent(
+                    caller.nodeId(),
+                    (id, last) -> caller.bootId() > last.hello().bootId()
+                            ? new Heard(last.hello(), last.atNanos(), last.firstNanos(), true)
+                            : last);
+        }
+
+        /**
+         * For how long a node has run at least: what it said, and the time since on this node's clock. One that does not
+         * say it has run since it was first heard.
+         */
+        Duration uptime(String nodeId) {
+            Heard heard = byId.get(nodeId);
+            if (heard == null || heard.replaced()) {
+                return Duration.ZERO;
+            }
+            Long said = heard.hello().uptimeMillis();
+            long now = nanoClock.getAsLong();
+            return said == null
+                    ? Duration.ofNanos(now - heard.firstNanos())
+                    : Duration.ofMillis(said).plusNanos(now - heard.atNanos());
         }
 
         /** The last introduction of a node, if it is not older than {@code maxAge}. */

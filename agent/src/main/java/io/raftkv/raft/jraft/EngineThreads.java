@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * @param completions one; completes proposals when many were applied together
  * @param snapshots one; makes checkpoints and publishes them
- * @param entries one; takes entries and heartbeats from the leader
+ * @param entries one; takes entries and heartbeats from the leader, and requests for votes
  * @param lock one; only asks whether the engine's lock can be had, for {@link EngineWatch}
  * @param installs a few; each waits until a snapshot from the leader has arrived, or a later one takes its place
  * @param requests a few; answer all other requests of members

@@ -39,9 +39,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -79,7 +77,7 @@ public final class JraftEngine implements RaftEngine {
 
     private final EngineOptions options;
     private final EngineThreads threads = EngineThreads.start();
-    private final Set<Proposal> inFlight = ConcurrentHashMap.newKeySet();
+    private final OpenProposals inFlight = new OpenProposals();
     private final AtomicBoolean stopping = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
     private final ConfigurationHistory history;
@@ -158,7 +156,7 @@ public final class JraftEngine implements RaftEngine {
             tls.get().rehearse();
         }
         RpcServer port = options.bind().isPresent()
-                ? RaftPort.open(options.bind().get(), tls, threads, this::lastEntry, grantedNanos)
+                ? RaftPort.open(options.bind().get(), tls, threads, this::lastEntry, grantedNanos, term)
                 : null;
         String groupId = EngineAssembly.groupId(options);
         PeerId self = Peers.toEngine(options.self());
@@ -219,7 +217,10 @@ public final class JraftEngine implements RaftEngine {
             return rejected(Reason.STOPPED, "the engine is closed");
         }
         byte[] encoded = CommandCodec.encode(group);
-        Proposal proposal = new Proposal(group, inFlight);
+        Proposal proposal = new Proposal(group, inFlight::ended);
+        if (!inFlight.admit(proposal)) {
+            return rejected(Reason.NOT_LEADER, "this node is handing leadership over");
+        }
         try {
             proposals.append(ByteBuffer.wrap(encoded), proposal);
         } catch (OutcomeUnknownException e) {
@@ -361,9 +362,11 @@ public final class JraftEngine implements RaftEngine {
         return changes.remove(peer);
     }
 
+    /** The engine forgets its open proposals when it steps down, even those that are committed. So they end first. */
     @Override
     public CompletableFuture<Void> transferLeadership(PeerAddress to) {
-        Status status = node.transferLeadershipTo(Peers.toEngine(to));
+        Status status = inFlight.whileNoneIsOpen(
+                options.electionTimeout(), () -> node.transferLeadershipTo(Peers.toEngine(to)));
         return status.isOk()
                 ? CompletableFuture.completedFuture(null)
                 : CompletableFuture.failedFuture(Outcomes.ofMembershipChange(status));
@@ -458,7 +461,7 @@ public final class JraftEngine implements RaftEngine {
             }
         }
         threads.stop();
-        List.copyOf(inFlight).forEach(proposal -> proposal.fail(unknownAfterClose()));
+        inFlight.all().forEach(proposal -> proposal.fail(unknownAfterClose()));
         try {
             options.wal().wal().close();
         } catch (IOException e) {

@@ -212,6 +212,7 @@ final class JraftStateMachine extends StateMachineAdapter {
 
     @Override
     public void onStartFollowing(LeaderChangeContext context) {
+        listener.leaderFound();
         LOG.info("leader found: following leader={} term={}", context.getLeaderId(), context.getTerm());
     }
 

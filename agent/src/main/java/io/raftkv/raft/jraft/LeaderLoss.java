@@ -12,7 +12,9 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -48,6 +50,7 @@ final class LeaderLoss implements AutoCloseable {
     private final long electionTimeoutMillis;
     private final long stepMillis;
     private final AtomicBoolean looking = new AtomicBoolean();
+    private final Set<PeerId> rehearsed = new HashSet<>();
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(Daemon.named("leader-loss"));
 
@@ -79,6 +82,9 @@ final class LeaderLoss implements AutoCloseable {
     private void greet(PeerId peer) {
         try {
             client.invokeSync(peer.getEndpoint(), DialingClient.greeting(), 2 * stepMillis);
+            if (rehearsed.add(peer)) {
+                ElectionRehearsal.with(node, peer);
+            }
         } catch (RemotingException down) {
             // The next greeting may find it.
         } catch (InterruptedException closed) {

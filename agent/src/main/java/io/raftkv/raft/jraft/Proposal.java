@@ -4,8 +4,8 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Status;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.raft.RaftEngine.Applied;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * One entry in progress. The engine keeps it together with the entry and returns it to the state machine, which then
@@ -13,14 +13,13 @@ import java.util.concurrent.CompletableFuture;
  */
 final class Proposal implements Closure {
     private final CommandGroup group;
-    private final Set<Proposal> inFlight;
+    private final Consumer<Proposal> ended;
     private final CompletableFuture<Applied> future = new CompletableFuture<>();
 
-    /** @param inFlight where it is listed until its outcome is known */
-    Proposal(CommandGroup group, Set<Proposal> inFlight) {
+    /** @param ended hears when its outcome is known */
+    Proposal(CommandGroup group, Consumer<Proposal> ended) {
         this.group = group;
-        this.inFlight = inFlight;
-        inFlight.add(this);
+        this.ended = ended;
     }
 
     CommandGroup group() {
@@ -33,12 +32,12 @@ final class Proposal implements Closure {
 
     /** Applied here. */
     void succeed(Applied applied) {
-        inFlight.remove(this);
+        ended.accept(this);
         future.complete(applied);
     }
 
     void fail(RuntimeException cause) {
-        inFlight.remove(this);
+        ended.accept(this);
         future.completeExceptionally(cause);
     }
 

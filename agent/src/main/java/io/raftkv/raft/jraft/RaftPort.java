@@ -45,7 +45,8 @@ final class RaftPort {
             Optional<MemberTls> tls,
             EngineThreads threads,
             Supplier<LogId> lastEntry,
-            AtomicLong grantedNanos)
+            AtomicLong grantedNanos,
+            JraftTermStorage term)
             throws IOException {
         Executor executor = threads.requests();
         String host = bind.host().isEmpty() ? ANY_INTERFACE : bind.host();
@@ -59,7 +60,8 @@ final class RaftPort {
         server.registerProcessor(new AppendEntriesProcessor(threads.entries()));
         server.registerProcessor(new GetFileRequestProcessor(executor));
         server.registerProcessor(new InstallSnapshotProcessor(threads.installs()));
-        server.registerProcessor(new VoteRequestProcessor(executor, lastEntry, grantedNanos));
+        // In turn with the entries. A vote that the winner's first entries overtake makes the engine forget its leader.
+        server.registerProcessor(new VoteRequestProcessor(threads.entries(), lastEntry, grantedNanos, term));
         server.registerProcessor(new PingRequestProcessor(executor));
         server.registerProcessor(new TimeoutNowRequestProcessor(executor));
         server.registerProcessor(new ReadIndexRequestProcessor(executor));

@@ -217,6 +217,7 @@ public final class IntroducedNode {
                     false,
                     you,
                     leader,
+                    null,
                     null);
         }
     }

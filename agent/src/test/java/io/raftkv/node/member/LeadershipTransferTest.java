@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ClusterApi.TransferRequest;
+import io.raftkv.api.NodeDescription;
 import io.raftkv.api.PeerHello;
 import io.raftkv.node.member.LogReach.ReachRecord;
 import io.raftkv.node.member.PeerExchange.PeerTable;
@@ -24,7 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whom a leader chooses when it is not told: in touch, in service, and far enough, in this order; and how long it
+ * Whom a leader chooses when it is not told: in touch, in service, near enough, and longest running, in this order; and how long it
  * waits.
  */
 final class LeadershipTransferTest {
@@ -77,6 +78,51 @@ final class LeadershipTransferTest {
         assertThat(chosen()).isEqualTo("node3");
     }
 
+    @Test
+    void shouldChooseTheVoterThatHasRunLongestUnlessItIsUnfit() {
+        progress.put(NODE2, new PeerProgress(90, 10, false));
+        progress.put(NODE3, new PeerProgress(110, 10, false));
+        peers.heard(hello("node2", 1, false, 1_000L));
+        nanos.addAndGet(Duration.ofSeconds(4).toNanos());
+        peers.heard(hello("node3", 1, false, 3_000L));
+        assertThat(chosen()).as("five seconds by now").isEqualTo("node2");
+
+        progress.put(NODE2, new PeerProgress(9, 10, false));
+        assertThat(chosen()).as("far behind").isEqualTo("node3");
+
+        progress.put(NODE2, new PeerProgress(110, 10, false));
+        peers.heard(hello("node2", 1, true, 5_000L));
+        assertThat(chosen()).as("drained").isEqualTo("node3");
+    }
+
+    @Test
+    void shouldPassOverAVoterThatHasStartedAgainSinceItAnswered() {
+        progress.put(NODE2, new PeerProgress(110, 10, false));
+        progress.put(NODE3, new PeerProgress(100, 10, false));
+        peers.heard(hello("node2", 1, false, 60_000L));
+        peers.heard(hello("node3", 1, false, 3_000L));
+
+        peers.calledBy(hello("node2", 2, false, null));
+        assertThat(chosen()).isEqualTo("node3");
+
+        peers.heard(hello("node2", 1, false, 60_000L));
+        assertThat(chosen()).as("the call was not its own").isEqualTo("node2");
+    }
+
+    @Test
+    void shouldCountAnEarlierVersionFromWhenItsProcessWasFirstHeard() {
+        progress.put(NODE2, new PeerProgress(100, 10, false));
+        progress.put(NODE3, new PeerProgress(110, 10, false));
+        peers.heard(hello("node2", 1, false, null));
+        nanos.addAndGet(Duration.ofMinutes(1).toNanos());
+        peers.heard(hello("node2", 1, false, null));
+        peers.heard(hello("node3", 1, false, 3_000L));
+        assertThat(chosen()).isEqualTo("node2");
+
+        peers.heard(hello("node2", 2, false, null));
+        assertThat(chosen()).isEqualTo("node3");
+    }
+
     /** When all machines are shut down together, nobody is left to wait for. */
     @Test
     void shouldNotWaitOutTheTimeWhenTheSuccessorStopsToo() {
@@ -94,8 +140,13 @@ final class LeadershipTransferTest {
     }
 
     private void says(String node, boolean drained) {
-        peers.heard(new PeerHello(
-                DescribedNode.called(node), "c", 1, "Follower", 1, null, null, true, false, drained, null, null, null));
+        peers.heard(hello(node, 1, drained, null));
+    }
+
+    private static PeerHello hello(String id, long bootId, boolean drained, Long uptimeMillis) {
+        NodeDescription node = new NodeDescription(id, id + ":7000", null, null, bootId, null, null);
+        return new PeerHello(
+                node, "c", 1, "Follower", 1, null, null, true, false, drained, null, null, null, uptimeMillis);
     }
 
     private String chosen() {

@@ -59,7 +59,8 @@ final class VoterStorageTest {
                 false,
                 null,
                 null,
-                storage));
+                storage,
+                null));
     }
 
     private String leaderAfterLook() {

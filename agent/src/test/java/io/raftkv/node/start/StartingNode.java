@@ -97,6 +97,7 @@ public final class StartingNode {
                         false,
                         new PeerHello.Recorded(null, null, false, null),
                         null,
+                        null,
                         null));
     }
 

@@ -9,7 +9,9 @@ import io.raftkv.raft.RaftEngine.EngineRole;
 import io.raftkv.raft.RaftEngine.MembershipChangeException;
 import io.raftkv.raft.RaftEngine.ProposalRejectedException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -158,8 +160,17 @@ final class MembershipTest {
             TestMember heir = cluster.follower();
             leader.putNow("key", "value");
 
+            List<CompletableFuture<?>> underWay = new ArrayList<>();
+            for (int i = 0; i < 200; i++) {
+                underWay.add(leader.put("other" + i, "value"));
+            }
+
             Await.result(leader.engine().transferLeadership(heir.address()));
 
+            assertThat(leader.local("other199"))
+                    .as("applied before leadership is offered")
+                    .isEqualTo("value");
+            underWay.forEach(Await::result);
             Await.until("the heir leads", heir::leads);
             assertThat(heir.read("key")).isEqualTo("value");
             heir.putNow("key", "newer");

@@ -30,7 +30,8 @@ final class VotersReachTest {
 
     @Test
     void shouldCostTheVoteOfAMemberWhoseLogIsShorterThanItWas() {
-        VoteRequestProcessor voter = new VoteRequestProcessor(Runnable::run, () -> new LogId(11, 3), new AtomicLong());
+        VoteRequestProcessor voter =
+                new VoteRequestProcessor(Runnable::run, () -> new LogId(11, 3), new AtomicLong(), null);
 
         RequestVoteResponse answer =
                 (RequestVoteResponse) voter.processRequest0(null, VotersReach.with(12, REQUEST), null);

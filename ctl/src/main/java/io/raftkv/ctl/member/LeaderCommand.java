@@ -62,7 +62,10 @@ public final class LeaderCommand extends GroupCommand {
                 "Returns once the new leader has committed an entry."
             })
     static final class LeaderTransferCommand extends CtlCommand {
-        @Option(names = "--to", paramLabel = "ID", description = "The new leader (default: the most up-to-date voter).")
+        @Option(
+                names = "--to",
+                paramLabel = "ID",
+                description = "The new leader (default: the up-to-date voter that has run longest).")
         private String to;
 
         @Mixin
@@ -79,7 +82,7 @@ public final class LeaderCommand extends GroupCommand {
                     return ExitCode.OK;
                 }
             }
-            String target = to == null ? "the most up-to-date voter" : to;
+            String target = to == null ? "the up-to-date voter that has run longest" : to;
             String from = status.leader().isEmpty() ? "the leader" : status.leader();
             Plan plan = new Plan(
                     "Transfer leadership of " + invocation.context().name() + " from " + from + " to " + target,

@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
  * with what is new gets back what it had, and the operation ends there.
  *
  * @param later the nodes that come after this one
- * @param before the nodes that were changed already: one of them should lead next
+ * @param before the nodes that were changed already: see {@link NodeEdit#favoursLeading}
  */
 record ChangeStep(
         String name,
@@ -83,7 +83,7 @@ record ChangeStep(
         listener.note("checking whether the others can do without it");
         QuorumGate.require(cluster, id(), outageAccepted);
         if (isUp()) {
-            new NodeDrain(cluster, id(), before).run(listener::note);
+            new NodeDrain(cluster, id(), edit.favoursLeading() ? before : Set.of()).run(listener::note);
             QuorumGate.require(cluster, id(), outageAccepted);
         }
         listener.note("its service is stopping");

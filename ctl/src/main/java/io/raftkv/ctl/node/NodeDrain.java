@@ -21,7 +21,7 @@ final class NodeDrain {
     private final String node;
     private final Set<String> preferredHeirs;
 
-    /** @param preferredHeirs who should lead next, when they can */
+    /** @param preferredHeirs who should lead next, when they can; of equals, the one that has run longest does */
     public NodeDrain(Cluster cluster, String node, Set<String> preferredHeirs) {
         this.cluster = cluster;
         this.node = node;
@@ -81,9 +81,16 @@ final class NodeDrain {
                 .filter(each -> !each.id().equals(node) && each.votes() && !each.isDraining())
                 .min(Comparator.<NodeStatus, Boolean>comparing(
                                 each -> each.state().equals("degraded"))
+                        .thenComparing(each -> !each.isCaughtUp())
                         .thenComparing(each -> !preferredHeirs.contains(each.id()))
+                        .thenComparing(NodeDrain::warmth, Comparator.reverseOrder())
                         .thenComparing(each -> each.lag() == null ? Long.MAX_VALUE : each.lag()))
                 .map(NodeStatus::id);
+    }
+
+    /** A process is slow until its code is compiled. That counts only among those that keep up. */
+    private static long warmth(NodeStatus node) {
+        return node.isCaughtUp() && node.uptimeSeconds() != null ? node.uptimeSeconds() : 0;
     }
 
     /** What is left, in figures, such as {@code 3 requests under way, node1 leads}. */

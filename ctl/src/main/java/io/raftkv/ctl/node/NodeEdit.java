@@ -16,6 +16,11 @@ public interface NodeEdit {
         return Duration.ofSeconds(10);
     }
 
+    /** Whether a node that has it should lead rather than one that has not, however briefly it has run. */
+    default boolean favoursLeading() {
+        return true;
+    }
+
     boolean isMade(String node);
 
     /**

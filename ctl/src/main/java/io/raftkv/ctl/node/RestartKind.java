@@ -92,6 +92,11 @@ public final class RestartKind implements OperationKind {
      */
     record Restart(Function<String, String> service) implements NodeEdit {
         @Override
+        public boolean favoursLeading() {
+            return false;
+        }
+
+        @Override
         public String words(ChangedNode node) {
             String named = service.apply(node.id());
             if (node.hung()) {

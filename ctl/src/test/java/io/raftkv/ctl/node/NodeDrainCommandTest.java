@@ -61,6 +61,13 @@ final class NodeDrainCommandTest {
     }
 
     @Test
+    void shouldHandLeadershipToTheNodeThatHasRunLongest() {
+        cluster.node(2).uptimeSeconds(5);
+
+        assertThat(run("node", "drain", "node1").out()).endsWith("node3 leads\n");
+    }
+
+    @Test
     void shouldShowADrainedNodeAsSuch() throws Exception {
         run("node", "drain", "node3");
 

@@ -61,6 +61,7 @@ public final class FakeAgent {
     private volatile boolean draining;
     private volatile boolean startedAgain;
     private volatile boolean figuresDenied;
+    private volatile long uptimeSeconds = 3 * 86_400;
     private volatile int inFlight;
     private volatile String bootId = "1048577";
     private volatile String lastAuthorization;
@@ -365,12 +366,16 @@ public final class FakeAgent {
         return new RemoveResponse(request.nodeId(), voters, new Quorum(voters).tolerates(), null);
     }
 
+    public void uptimeSeconds(long seconds) {
+        uptimeSeconds = seconds;
+    }
+
     private StatsResponse stats() {
         if (figuresDenied) {
             throw new FakeFailure(ErrorCode.UNAUTHENTICATED, "the token has expired", null);
         }
         return new StatsResponse(
-                new StatsResponse.NodeStats(id, "1.0.0", cluster.clusterId, epoch, 3 * 86_400, bootId, draining),
+                new StatsResponse.NodeStats(id, "1.0.0", cluster.clusterId, epoch, uptimeSeconds, bootId, draining),
                 new StatsResponse.StoreStats(cluster.data.size(), 0, cluster.revision, "00"),
                 new StatsResponse.CacheStats(true, 0, 10_000, 0, 0, 0, 0, 0),
                 new StatsResponse.WalStats(1_288_490_189L, 20, 1, applied, 5, 5, 500),
