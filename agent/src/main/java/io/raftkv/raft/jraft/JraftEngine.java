@@ -159,7 +159,7 @@ public final class JraftEngine implements RaftEngine {
             tls.get().rehearse();
         }
         RpcServer port = options.bind().isPresent()
-                ? RaftPort.open(options.bind().get(), tls, threads, this::lastEntry, grantedNanos, term)
+                ? RaftPort.open(options.bind().get(), tls, threads, this::lastEntry, grantedNanos)
                 : null;
         String groupId = EngineAssembly.groupId(options);
         PeerId self = Peers.toEngine(options.self());

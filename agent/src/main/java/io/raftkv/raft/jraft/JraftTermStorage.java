@@ -10,9 +10,7 @@ import io.raftkv.raft.TermAndVoteFile;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,16 +28,7 @@ final class JraftTermStorage implements RaftMetaStorage {
     private final TermAndVoteFile file;
     private final Consumer<Throwable> fatal;
 
-    private final ThreadLocal<Candidacy> considered = new ThreadLocal<>();
-
-    /** As the engine knows it. */
     private volatile TermAndVote current = TermAndVote.withoutVote(0);
-
-    /** The same, or with a vote that the engine is about to cast. */
-    private TermAndVote written = current;
-
-    /** @param deservesVote whether the candidate's log is as new as this member's; asked under the engine's lock */
-    record Candidacy(long term, PeerId candidate, BooleanSupplier deservesVote) {}
 
     JraftTermStorage(TermAndVoteFile file, Consumer<Throwable> fatal) {
         this.file = file;
@@ -47,27 +36,12 @@ final class JraftTermStorage implements RaftMetaStorage {
     }
 
     /** @throws IOException if the file is damaged, because a node that has lost its vote must not vote again */
-    synchronized void load() throws IOException {
+    void load() throws IOException {
         TermReading reading = file.read();
         if (reading instanceof TermReading.Whole whole) {
             current = whole.value();
-            written = current;
         } else if (reading instanceof TermReading.Damaged damaged) {
             throw new IOException(damaged.reason());
-        }
-    }
-
-    /**
-     * Lets the engine answer a request for a vote. It stores the new term first and the vote afterwards, and the cluster
-     * waits for both. Here the first write has the vote too, if the candidate deserves it, so the second is saved. That
-     * is a vote by the rules (Raft paper, section 5.4.1), of which nobody is told unless the engine casts it as well.
-     */
-    <T> T considering(Candidacy candidacy, Supplier<T> answer) {
-        considered.set(candidacy);
-        try {
-            return answer.get();
-        } finally {
-            considered.remove();
         }
     }
 
@@ -114,30 +88,16 @@ final class JraftTermStorage implements RaftMetaStorage {
         if (next.equals(current)) {
             return true;
         }
-        TermAndVote toWrite = withDeservedVote(next);
         try {
-            if (!toWrite.equals(written)) {
-                file.write(toWrite);
-            }
+            file.write(next);
         } catch (NoSuchFileException deleted) {
             log.warn("term and vote are kept in memory only, their directory is gone term={}", next.term());
         } catch (IOException e) {
             fatal.accept(e);
             return false;
         }
-        written = toWrite;
         current = next;
         return true;
-    }
-
-    private TermAndVote withDeservedVote(TermAndVote next) {
-        Candidacy candidacy = considered.get();
-        boolean deserved = candidacy != null
-                && candidacy.term() == next.term()
-                && next.term() > current.term()
-                && next.vote().isEmpty()
-                && candidacy.deservesVote().getAsBoolean();
-        return deserved ? new TermAndVote(next.term(), vote(candidacy.candidate())) : next;
     }
 
     private static Optional<PeerAddress> vote(PeerId peer) {

@@ -45,8 +45,7 @@ final class RaftPort {
             Optional<MemberTls> tls,
             EngineThreads threads,
             Supplier<LogId> lastEntry,
-            AtomicLong grantedNanos,
-            JraftTermStorage term)
+            AtomicLong grantedNanos)
             throws IOException {
         Executor executor = threads.requests();
         String host = bind.host().isEmpty() ? ANY_INTERFACE : bind.host();
@@ -61,7 +60,7 @@ final class RaftPort {
         server.registerProcessor(new GetFileRequestProcessor(executor));
         server.registerProcessor(new InstallSnapshotProcessor(threads.installs()));
         // In turn with the entries. A vote that the winner's first entries overtake makes the engine forget its leader.
-        server.registerProcessor(new VoteRequestProcessor(threads.entries(), lastEntry, grantedNanos, term));
+        server.registerProcessor(new VoteRequestProcessor(threads.entries(), lastEntry, grantedNanos));
         server.registerProcessor(new PingRequestProcessor(executor));
         server.registerProcessor(new TimeoutNowRequestProcessor(executor));
         server.registerProcessor(new ReadIndexRequestProcessor(executor));

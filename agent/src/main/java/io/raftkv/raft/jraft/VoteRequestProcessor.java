@@ -9,9 +9,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
-import com.alipay.sofa.jraft.storage.LogManager;
 import com.google.protobuf.Message;
-import io.raftkv.raft.jraft.JraftTermStorage.Candidacy;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -34,16 +32,14 @@ final class VoteRequestProcessor extends RequestVoteRequestProcessor {
 
     private final Supplier<LogId> lastEntry;
     private final AtomicLong grantedNanos;
-    private final JraftTermStorage term;
     private final AtomicLong loggedReach = new AtomicLong();
 
     /**
      * @param lastEntry of this member's log; may be slightly out of date, because a pre-vote is not binding
      * @param grantedNanos is set to the time of each vote and pre-vote that this member grants
      */
-    VoteRequestProcessor(Executor executor, Supplier<LogId> lastEntry, AtomicLong grantedNanos, JraftTermStorage term) {
+    VoteRequestProcessor(Executor executor, Supplier<LogId> lastEntry, AtomicLong grantedNanos) {
         super(executor);
-        this.term = term;
         this.grantedNanos = grantedNanos;
         this.lastEntry = lastEntry;
     }
@@ -57,26 +53,16 @@ final class VoteRequestProcessor extends RequestVoteRequestProcessor {
                     .setGranted(false)
                     .build();
         }
-        Message answer = request.getPreVote()
-                ? judged(service, request, super.processRequest0(service, request, done))
-                : term.considering(candidacy(service, request), () -> super.processRequest0(service, request, done));
+        Message answer = judged(service, request, super.processRequest0(service, request, done));
         if (answer instanceof RequestVoteResponse response && response.getGranted()) {
             grantedNanos.set(System.nanoTime());
         }
         return answer;
     }
 
-    /** The engine's log counts, not the file: it also has the entries that are still on their way to the disk. */
-    private static Candidacy candidacy(RaftServerService node, RequestVoteRequest request) {
-        LogId candidates = new LogId(request.getLastLogIndex(), request.getLastLogTerm());
-        return new Candidacy(request.getTerm(), PeerId.parsePeer(request.getServerId()), () -> {
-            LogManager log = EngineInternals.field(node, "logManager", LogManager.class);
-            return candidates.compareTo(log.getLastLogId(false)) >= 0;
-        });
-    }
-
     private Message judged(RaftServerService service, RequestVoteRequest request, Message answer) {
-        boolean refused = answer instanceof RequestVoteResponse response
+        boolean refused = request.getPreVote()
+                && answer instanceof RequestVoteResponse response
                 && !response.getGranted()
                 && !response.hasErrorResponse();
         return refused && couldVoteFor((NodeImpl) service, request, (RequestVoteResponse) answer)

@@ -7,7 +7,6 @@ import io.raftkv.campaign.Campaign;
 import io.raftkv.disk.SimulatedDisk;
 import io.raftkv.disk.SimulatedDisk.Survival;
 import io.raftkv.raft.TermAndVoteFile;
-import io.raftkv.raft.jraft.JraftTermStorage.Candidacy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -29,35 +28,6 @@ class TermAndVotePowerCutTest {
     void shouldNeverForgetAVote() {
         Campaign.of("power cuts of term and vote", RUNS, TORTURE_RUNS)
                 .forEachSeed(seed -> new Lives(new Random(seed)).run());
-    }
-
-    @Test
-    void shouldWriteTermAndVoteAtOnceForACandidateThatDeservesIt() throws IOException {
-        SimulatedDisk disk = new SimulatedDisk(1);
-        disk.createDirectories(RAFT);
-        JraftTermStorage storage = loaded(disk);
-        PeerId candidate = new PeerId("node2", 7000);
-
-        storage.considering(
-                new Candidacy(1, candidate, () -> false), () -> storage.setTermAndVotedFor(1, PeerId.emptyPeer()));
-        assertThat(loaded(disk).getVotedFor().isEmpty())
-                .as("no vote for a shorter log")
-                .isTrue();
-
-        storage.considering(
-                new Candidacy(2, candidate, () -> true), () -> storage.setTermAndVotedFor(2, PeerId.emptyPeer()));
-        long operations = disk.operations();
-        storage.setVotedFor(candidate);
-        assertThat(disk.operations()).isEqualTo(operations);
-        assertThat(loaded(disk).getVotedFor()).isEqualTo(candidate);
-    }
-
-    private static JraftTermStorage loaded(SimulatedDisk disk) throws IOException {
-        JraftTermStorage storage = new JraftTermStorage(new TermAndVoteFile(disk, RAFT), cause -> {
-            throw new ProcessEnded(cause);
-        });
-        storage.load();
-        return storage;
     }
 
     /** The storage ends the process when it cannot store. */
@@ -100,7 +70,10 @@ class TermAndVotePowerCutTest {
         }
 
         private void live() throws IOException {
-            JraftTermStorage storage = loaded(disk);
+            JraftTermStorage storage = new JraftTermStorage(new TermAndVoteFile(disk, RAFT), cause -> {
+                throw new ProcessEnded(cause);
+            });
+            storage.load();
             requireRemembered(storage);
             while (true) {
                 PeerId candidate = new PeerId("node" + (1 + random.nextInt(3)), 7000);
@@ -109,10 +82,7 @@ class TermAndVotePowerCutTest {
                 } else if (random.nextBoolean()) {
                     storage.setTermAndVotedFor(storage.getTerm() + 1, candidate);
                 } else {
-                    long term = storage.getTerm() + 1 + random.nextInt(3);
-                    storage.considering(
-                            new Candidacy(term, candidate, random::nextBoolean),
-                            () -> storage.setTermAndVotedFor(term, PeerId.emptyPeer()));
+                    storage.setTermAndVotedFor(storage.getTerm() + 1 + random.nextInt(3), PeerId.emptyPeer());
                 }
                 tell(storage);
             }

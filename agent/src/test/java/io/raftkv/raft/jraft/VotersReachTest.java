@@ -30,8 +30,7 @@ final class VotersReachTest {
 
     @Test
     void shouldCostTheVoteOfAMemberWhoseLogIsShorterThanItWas() {
-        VoteRequestProcessor voter =
-                new VoteRequestProcessor(Runnable::run, () -> new LogId(11, 3), new AtomicLong(), null);
+        VoteRequestProcessor voter = new VoteRequestProcessor(Runnable::run, () -> new LogId(11, 3), new AtomicLong());
 
         RequestVoteResponse answer =
                 (RequestVoteResponse) voter.processRequest0(null, VotersReach.with(12, REQUEST), null);
