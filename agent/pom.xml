@@ -11,6 +11,10 @@
   <artifactId>raftkv-agent</artifactId>
   <name>RaftKV agent</name>
 
+  <properties>
+    <picocli.directory>${project.build.directory}/picocli-${picocli.version}</picocli.directory>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.alipay.sofa</groupId>
@@ -164,7 +168,27 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
+              <excludeGroupIds>info.picocli</excludeGroupIds>
               <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>picocli-sources</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>info.picocli</groupId>
+                  <artifactId>picocli</artifactId>
+                  <version>${picocli.version}</version>
+                  <classifier>sources</classifier>
+                  <includes>picocli/*.java</includes>
+                  <outputDirectory>${picocli.directory}/sources</outputDirectory>
+                </artifactItem>
+              </artifactItems>
             </configuration>
           </execution>
         </executions>
@@ -191,6 +215,34 @@
                 <mkdir dir="${project.build.outputDirectory}/io/raftkv/main"/>
                 <echo file="${project.build.outputDirectory}/io/raftkv/main/build.properties"
                       message="version=${project.version}${line.separator}revision=${build.revision}${line.separator}"/>
+              </target>
+            </configuration>
+          </execution>
+          <!-- Picocli is published for Java 5, whose classes no archive keeps verified and linked. raftkvctl takes this jar too. -->
+          <execution>
+            <id>picocli</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <mkdir dir="${picocli.directory}/classes"/>
+                <javac srcdir="${picocli.directory}/sources" destdir="${picocli.directory}/classes" excludes="**/package-info.java"
+                       release="${maven.compiler.release}" encoding="UTF-8" debug="true" nowarn="true" includeantruntime="false">
+                  <compilerarg line="-XDstringConcat=inline -XDsuppressNotes -proc:none"/>
+                </javac>
+                <jar destfile="${picocli.directory}/picocli-${picocli.version}.jar" basedir="${picocli.directory}/classes"
+                     modificationtime="01/01/2026 12:00 AM"> <!-- a local time, as a jar holds it, in any zone -->
+                  <manifest>
+                    <attribute name="Implementation-Title" value="picocli"/>
+                    <attribute name="Implementation-Vendor" value="Remko Popma"/>
+                    <attribute name="Implementation-Version" value="${picocli.version}"/>
+                    <attribute name="Created-By" value="RaftKV, from the unchanged sources, for Java ${maven.compiler.release}"/>
+                  </manifest>
+                </jar>
+                <copy file="${picocli.directory}/picocli-${picocli.version}.jar" todir="${project.build.directory}/dist/lib"
+                      overwrite="true" preservelastmodified="true"/>
               </target>
             </configuration>
           </execution>
