@@ -30,7 +30,6 @@ public final class Values {
     private static final Pattern GROUPED_SIZE = Pattern.compile("([1-9]\\d{0,2}[.,]\\d{3})\\s*([A-Za-z]*)");
     private static final Pattern DURATION_PART = Pattern.compile("\\s*(\\d{1,12})\\s*([A-Za-z]+)");
     private static final Pattern NODE_ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
-    private static final BigDecimal LONG_MAX = BigDecimal.valueOf(Long.MAX_VALUE);
     /** A single letter counts in powers of 1024, as in options of Java and of systemd. */
     private static final Map<String, Long> SIZE_UNITS = Map.ofEntries(
             entry("", 1L),
@@ -119,7 +118,7 @@ public final class Values {
         try {
             return new BigDecimal(matcher.group(1))
                     .multiply(BigDecimal.valueOf(unit))
-                    .min(LONG_MAX)
+                    .min(BigDecimal.valueOf(Long.MAX_VALUE)) // no constant: Java 25 takes long to set up this class
                     .longValueExact();
         } catch (ArithmeticException e) {
             throw new IllegalArgumentException("'" + text + "' is not a whole number of bytes", e);

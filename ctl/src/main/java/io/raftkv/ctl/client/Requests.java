@@ -363,6 +363,17 @@ public final class Requests {
             return clusterId.length() <= 8 ? clusterId : clusterId.substring(0, 8);
         }
 
+        /** Written out: for the one that a record comes with, Java puts code together, which takes longer than a request. */
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof ClusterTag tag && clusterId.equals(tag.clusterId) && epoch == tag.epoch;
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * clusterId.hashCode() + Long.hashCode(epoch);
+        }
+
         @Override
         public String toString() {
             return clusterId + "/" + epoch;

@@ -278,11 +278,14 @@ final class SocketTransport implements Closeable {
     /** One HTTP/1.1 connection, used by one request at a time. */
     static final class HttpConnection implements Closeable {
         private static final int STALE_CHECK_AFTER_MILLIS = 200;
+        /** So much fits into the smallest send buffer, whether or not the other side reads. */
+        private static final int BUFFERED_BYTES = 2048;
 
         private final Socket wire;
         private final Socket socket;
         private final HttpReader reader;
         private long lastUsedNanos = System.nanoTime();
+        private long writtenBytes;
 
         /** @param socket over {@code wire}: the same, or TLS */
         HttpConnection(Socket wire, Socket socket) throws IOException {
@@ -311,14 +314,27 @@ final class SocketTransport implements Closeable {
             ByteArrayOutputStream message = new ByteArrayOutputStream(head.length() + call.body().length);
             message.writeBytes(head.toString().getBytes(StandardCharsets.ISO_8859_1));
             message.writeBytes(call.body());
-            // no timeout of a socket bounds a write: whoever does not read would hold it for ever
+            writtenBytes += message.size();
+            if (writtenBytes <= BUFFERED_BYTES) {
+                send(message); // most commands end here, and start no thread for a timer
+            } else {
+                sendInTime(message, deadline);
+            }
+        }
+
+        private void send(ByteArrayOutputStream message) throws IOException {
+            OutputStream out = socket.getOutputStream();
+            message.writeTo(out);
+            out.flush();
+        }
+
+        /** No timeout of a socket bounds a write: whoever does not read would hold it for ever. */
+        private void sendInTime(ByteArrayOutputStream message, Deadline deadline) throws IOException {
             CompletableFuture<Void> written = new CompletableFuture<>();
             CompletableFuture<Void> unused = written.orTimeout(deadline.leftMillis(), TimeUnit.MILLISECONDS)
                     .whenComplete((done, late) -> cutIf(late != null));
             try {
-                OutputStream out = socket.getOutputStream();
-                message.writeTo(out);
-                out.flush();
+                send(message);
             } catch (IOException e) {
                 if (!written.complete(null)) {
                     throw unread(e);

@@ -5,6 +5,7 @@ import io.raftkv.check.Check;
 import io.raftkv.config.Values;
 import io.raftkv.ctl.context.Context.TlsFiles;
 import io.raftkv.ctl.context.ContextFile.NamedRepository;
+import io.raftkv.ctl.context.YamlValues.DuplicateKeyException;
 import io.raftkv.ctl.output.CtlException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,8 +20,6 @@ import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.composer.Composer;
-import org.yaml.snakeyaml.constructor.DuplicateKeyException;
-import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.parser.ParserImpl;
@@ -35,7 +34,7 @@ final class ContextYaml {
 
     static ContextFile parse(Path path, String text) {
         try {
-            Object root = load(text);
+            Object root = YamlValues.of(composer(text).getSingleNode());
             if (root == null) {
                 return new ContextFile(path, Optional.empty(), List.of(), List.of());
             }
@@ -59,7 +58,7 @@ final class ContextYaml {
         } catch (DuplicateKeyException e) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    path + ": line " + (e.getProblemMark().getLine() + 1) + ": " + e.getProblem(),
+                    path + ": " + e.getMessage(),
                     "write each key once, with everything that belongs to it below",
                     e);
         } catch (YAMLException | IllegalArgumentException e) {
@@ -73,13 +72,6 @@ final class ContextYaml {
         for (T item : items) {
             Check.argument(names.add(name.apply(item)), "two of the %s have the name '%s'", list, name.apply(item));
         }
-    }
-
-    private static Object load(String text) {
-        SafeConstructor values = new SafeConstructor(new LoaderOptions());
-        values.setAllowDuplicateKeys(false);
-        values.setComposer(composer(text));
-        return values.getSingleData(Object.class);
     }
 
     /**

@@ -69,6 +69,29 @@ final class ContextFileTest {
     }
 
     @Test
+    void shouldFollowAliasesAndMerges() {
+        String text = """
+                contexts:
+                - &first {name: a, endpoints: [a], protected: yes, token_file: /a}
+                - &second {name: b, endpoints: [b], token_file: /b}
+                - {token_file: ~, <<: [*second, *first], name: c}
+                """;
+
+        Context merged = ContextFile.parse(home, text).context("c").orElseThrow();
+
+        assertThat(merged.endpoints()).containsExactly("b");
+        assertThat(merged.isProtected()).isTrue();
+        assertThat(merged.tokenFile()).isEmpty();
+    }
+
+    @Test
+    void shouldRefuseWhatHasNoPlainValue() throws Exception {
+        assertThat(run(file("contexts: &all [*all]"), "context", "list").err())
+                .contains("line 1: &all contains itself");
+        assertThat(run(file("contexts: !mine []"), "context", "list").err()).contains("line 1: unknown tag !mine");
+    }
+
+    @Test
     void shouldRefuseTwoClustersOfOneName() throws Exception {
         String twice = "contexts:\n- {name: a, endpoints: [a]}\n- {name: a, endpoints: [b]}\n";
 
