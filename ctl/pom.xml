@@ -119,6 +119,16 @@
     </resources>
     <plugins>
       <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive>
+            <manifest>
+              <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
+            </manifest>
+          </archive>
+        </configuration>
+      </plugin>
+      <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <argLine>${raftkv.test.jvm} ${raftkv.test.brief} -Draftkv.fork=${surefire.forkNumber}</argLine>
@@ -142,7 +152,7 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <excludeGroupIds>${s3.libraries}</excludeGroupIds>
+              <excludeGroupIds>${s3.libraries},info.picocli</excludeGroupIds>
               <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
             </configuration>
           </execution>
@@ -185,6 +195,25 @@
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
+          <!-- What the annotations of the commands say, as a class: see PreparedModel. -->
+          <execution>
+            <id>prepared-tables</id>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <property name="tables" value="${project.build.directory}/prepared-tables"/>
+                <java classname="io.raftkv.ctl.ModelTable" classpathref="maven.runtime.classpath" fork="true" failonerror="true">
+                  <jvmarg value="-XX:TieredStopAtLevel=1"/>
+                  <arg value="${tables}"/>
+                </java>
+                <javac srcdir="${tables}" destdir="${project.build.outputDirectory}" release="${maven.compiler.release}"
+                       encoding="UTF-8" includeantruntime="false"/>
+              </target>
+            </configuration>
+          </execution>
           <execution>
             <id>dist</id>
             <phase>package</phase>
@@ -195,6 +224,9 @@
               <target>
                 <copy file="${project.build.directory}/${project.build.finalName}.jar"
                       todir="${project.build.directory}/dist/lib"/>
+                <!-- As the agent's build has compiled it. -->
+                <copy file="${basedir}/../agent/target/dist/lib/picocli-${picocli.version}.jar"
+                      todir="${project.build.directory}/dist/lib" overwrite="true"/>
                 <copy todir="${project.build.directory}/dist/bin">
                   <fileset dir="${basedir}/src/main/dist/bin"/>
                 </copy>

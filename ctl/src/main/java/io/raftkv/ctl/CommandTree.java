@@ -64,7 +64,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -77,57 +76,8 @@ import picocli.CommandLine.TypeConversionException;
  * annotations by reflection, which for the whole tree would cost more than most commands take.
  */
 final class CommandTree {
-    private static final List<Group> GROUPS = List.of(
-            new Group(
-                    "Procedures",
-                    List.of(
-                            new Entry("health", HealthCommand::new),
-                            new Entry("snapshot", SnapshotCommand::new),
-                            new Entry("backup", BackupCommand::new),
-                            new Entry("repo", RepoCommand::new),
-                            new Entry("restore", RestoreCommand::new),
-                            new Entry("recover", RecoverCommand::new),
-                            new Entry("join", JoinCommand::new),
-                            new Entry("remove", RemoveCommand::new),
-                            new Entry("replace", ReplaceCommand::new),
-                            new Entry("upgrade", UpgradeCommand::new))),
-            new Group(
-                    "Everyday",
-                    List.of(
-                            new Entry("status", StatusCommand::new),
-                            new Entry("top", TopCommand::new),
-                            new Entry("doctor", DoctorCommand::new),
-                            new Entry("wait", WaitCommand::new),
-                            new Entry("bench", BenchCommand::new),
-                            new Entry("op", OpCommand::new),
-                            new Entry("lease", LeaseCommand::new),
-                            new Entry("audit", AuditCommand::new),
-                            new Entry("kv", KvCommand::new),
-                            new Entry("lock", LockCommand::new),
-                            new Entry("leader", LeaderCommand::new),
-                            new Entry("node", NodeCommand::new),
-                            new Entry("data", DataCommand::new),
-                            new Entry("runbook", RunbookCommand::new))),
-            new Group(
-                    "Membership",
-                    List.of(new Entry("cluster", ClusterCommand::new), new Entry("promote", PromoteCommand::new))),
-            new Group(
-                    "Access",
-                    List.of(
-                            new Entry("access", AccessCommand::new),
-                            new Entry("login", LoginCommand::new),
-                            new Entry("whoami", WhoAmICommand::new),
-                            new Entry("token", TokenCommand::new),
-                            new Entry("tls", TlsCommand::new))),
-            new Group(
-                    "Set-up and rehearsal",
-                    List.of(
-                            new Entry("playground", PlaygroundCommand::new),
-                            new Entry("context", ContextCommand::new),
-                            new Entry("config", ConfigCommand::new),
-                            new Entry("monitor", MonitorCommand::new),
-                            new Entry("completion", CompletionCommand::new),
-                            new Entry("version", VersionCommand::new))));
+    /** As in {@code backup schedule install}. */
+    private static final int DEPTH_MAX = 3;
 
     private static final Registry REGISTRY = new Registry(
             PlaygroundService::of,
@@ -147,32 +97,113 @@ final class CommandTree {
 
     record Group(String heading, List<Entry> entries) {}
 
-    record Entry(String name, Supplier<Object> command) {}
+    /** A class and not its constructor: the JVM would link a lambda for each of them, at every start. */
+    record Entry(String name, Class<?> command) {}
 
+    /** No constant: it loads the class of each command. */
     static List<Group> groups() {
-        return GROUPS;
+        return List.of(
+                new Group(
+                        "Procedures",
+                        List.of(
+                                new Entry("health", HealthCommand.class),
+                                new Entry("snapshot", SnapshotCommand.class),
+                                new Entry("backup", BackupCommand.class),
+                                new Entry("repo", RepoCommand.class),
+                                new Entry("restore", RestoreCommand.class),
+                                new Entry("recover", RecoverCommand.class),
+                                new Entry("join", JoinCommand.class),
+                                new Entry("remove", RemoveCommand.class),
+                                new Entry("replace", ReplaceCommand.class),
+                                new Entry("upgrade", UpgradeCommand.class))),
+                new Group(
+                        "Everyday",
+                        List.of(
+                                new Entry("status", StatusCommand.class),
+                                new Entry("top", TopCommand.class),
+                                new Entry("doctor", DoctorCommand.class),
+                                new Entry("wait", WaitCommand.class),
+                                new Entry("bench", BenchCommand.class),
+                                new Entry("op", OpCommand.class),
+                                new Entry("lease", LeaseCommand.class),
+                                new Entry("audit", AuditCommand.class),
+                                new Entry("kv", KvCommand.class),
+                                new Entry("lock", LockCommand.class),
+                                new Entry("leader", LeaderCommand.class),
+                                new Entry("node", NodeCommand.class),
+                                new Entry("data", DataCommand.class),
+                                new Entry("runbook", RunbookCommand.class))),
+                new Group(
+                        "Membership",
+                        List.of(
+                                new Entry("cluster", ClusterCommand.class),
+                                new Entry("promote", PromoteCommand.class))),
+                new Group(
+                        "Access",
+                        List.of(
+                                new Entry("access", AccessCommand.class),
+                                new Entry("login", LoginCommand.class),
+                                new Entry("whoami", WhoAmICommand.class),
+                                new Entry("token", TokenCommand.class),
+                                new Entry("tls", TlsCommand.class))),
+                new Group(
+                        "Set-up and rehearsal",
+                        List.of(
+                                new Entry("playground", PlaygroundCommand.class),
+                                new Entry("context", ContextCommand.class),
+                                new Entry("config", ConfigCommand.class),
+                                new Entry("monitor", MonitorCommand.class),
+                                new Entry("completion", CompletionCommand.class),
+                                new Entry("version", VersionCommand.class))));
     }
 
     /** Every command, for help, completion and suggestions. */
     public static CommandLine whole(Map<String, String> environment, Console console) {
         CommandLine line = root(environment, console);
-        for (Group group : GROUPS) {
+        for (Group group : groups()) {
             for (Entry entry : group.entries()) {
-                line.addSubcommand(entry.name(), entry.command().get());
+                line.addSubcommand(entry.name(), entry.command());
             }
         }
         return configured(line);
     }
 
-    /** As much of the tree as {@code arguments} need. */
+    /** What is needed to run {@code arguments}: without help, only the way to their command, and no annotation is read. */
+    static CommandLine toRun(List<String> arguments, Map<String, String> environment, Console console) {
+        List<String> words = wantsHelp(arguments) ? List.of() : words(arguments);
+        for (int depth = 1; depth <= Math.min(words.size(), DEPTH_MAX); depth++) {
+            List<String> way = words.subList(0, depth);
+            // The words of a table are joined by blanks, and none is the program itself.
+            if (way.get(depth - 1).isEmpty() || way.get(depth - 1).contains(" ")) {
+                break;
+            }
+            Optional<PreparedModel> command = PreparedModel.of(String.join(" ", way));
+            if (command.isPresent()) {
+                RootCommand program = new RootCommand(REGISTRY, environment, console);
+                CommandLine root =
+                        new CommandLine(PreparedModel.of("").orElseThrow().build(program));
+                CommandLine parent = root;
+                for (String group : way.subList(0, depth - 1)) {
+                    CommandLine line = new CommandLine(CommandSpec.create().interpolateVariables(false));
+                    parent.addSubcommand(group, line);
+                    parent = line;
+                }
+                parent.addSubcommand(way.get(depth - 1), command.get().build());
+                return parsing(root);
+            }
+        }
+        return forArguments(arguments, environment, console);
+    }
+
+    /** As much of the tree as {@code arguments} need, with all that its annotations say. */
     public static CommandLine forArguments(List<String> arguments, Map<String, String> environment, Console console) {
         List<String> words = words(arguments);
         Optional<Entry> called = words.isEmpty() ? Optional.empty() : entry(words.get(0));
         if (called.isEmpty()) {
             return whole(environment, console);
         }
-        boolean wantsHelp = arguments.stream().anyMatch(CommandTree::mayAskForHelp);
-        Object command = called.get().command().get();
+        boolean wantsHelp = wantsHelp(arguments);
+        Class<?> command = called.get().command();
         Optional<Class<?>> member = words.size() < 2 || wantsHelp ? Optional.empty() : member(command, words.get(1));
         CommandLine line = root(environment, console);
         if (member.isPresent()) {
@@ -223,29 +254,38 @@ final class CommandTree {
     }
 
     private static Optional<Entry> entry(String name) {
-        return GROUPS.stream()
-                .flatMap(group -> group.entries().stream())
-                .filter(entry -> entry.name().equals(name))
-                .findFirst();
+        for (Group group : groups()) {
+            for (Entry entry : group.entries()) {
+                if (entry.name().equals(name)) {
+                    return Optional.of(entry);
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     /** One of the commands that a command groups. */
-    private static Optional<Class<?>> member(Object group, String name) {
-        Command annotation = group.getClass().getAnnotation(Command.class);
-        return group instanceof GroupCommand
-                ? Arrays.stream(annotation.subcommands())
-                        .filter(each -> each.getAnnotation(Command.class).name().equals(name))
-                        .findFirst()
-                : Optional.empty();
+    private static Optional<Class<?>> member(Class<?> group, String name) {
+        if (GroupCommand.class.isAssignableFrom(group)) {
+            for (Class<?> member : group.getAnnotation(Command.class).subcommands()) {
+                if (member.getAnnotation(Command.class).name().equals(name)) {
+                    return Optional.of(member);
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     /** Short options can be written together. */
-    private static boolean mayAskForHelp(String argument) {
-        return argument.equals("--help")
-                || (argument.startsWith("-") && !argument.startsWith("--") && argument.contains("h"));
+    private static boolean wantsHelp(List<String> arguments) {
+        for (String argument : arguments) {
+            if (argument.equals("--help")
+                    || (argument.startsWith("-") && !argument.startsWith("--") && argument.contains("h"))) {
+                return true;
+            }
+        }
+        return false;
     }
-
-    // Classes and not lambdas: a lambda for one of Picocli's interfaces keeps the interface out of the class archive.
 
     /** Reads a number and names the text that is none. */
     record WholeNumber<N extends Number>(Function<String, N> parse) implements ITypeConverter<N> {

@@ -24,6 +24,7 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,7 +57,26 @@ public final class RaftkvCtl {
     }
 
     public static void main(String[] arguments) {
-        System.exit(run(List.of(arguments), System.getenv(), Console.system()));
+        if (arguments.length > 0 && !arguments[0].equals("--version")) {
+            HeadStart.begin();
+        }
+        int status = run(List.of(arguments), System.getenv(), Console.system());
+        // Since Java 21, System.exit first searches all jars for a logger. The last thread ends the process without it.
+        if (status != ExitCode.OK.value() || isKeptAlive()) {
+            System.exit(status);
+        }
+    }
+
+    /** Whether another thread might keep the process from ending. */
+    private static boolean isKeptAlive() {
+        Thread[] threads = new Thread[Thread.activeCount() + 1];
+        int count = Thread.enumerate(threads);
+        for (int i = 0; i < count; i++) {
+            if (!threads[i].isDaemon() && !threads[i].equals(Thread.currentThread())) {
+                return true;
+            }
+        }
+        return count == threads.length; // there may be more than were counted
     }
 
     /**
@@ -75,6 +95,9 @@ public final class RaftkvCtl {
             Completion.candidates(words, environment, console).forEach(console.out()::println);
             console.out().flush();
             return ExitCode.OK.value();
+        }
+        if (arguments.size() == 2 && arguments.get(0).equals(Rehearsal.WORD)) {
+            return Rehearsal.run(Path.of(arguments.get(1)), console);
         }
         RaftkvCtl program = new RaftkvCtl(ChildCommand.before(arguments), environment, console);
         try {
@@ -95,7 +118,7 @@ public final class RaftkvCtl {
                     "use a terminal that is set to UTF-8. For a key that is not text, use --key-base64; for such a"
                             + " value, --file"));
         }
-        CommandLine line = CommandTree.forArguments(arguments, environment, console);
+        CommandLine line = CommandTree.toRun(arguments, environment, console);
         line.setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8));
         line.setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8));
         Problems problems = new Problems(this);
@@ -107,7 +130,7 @@ public final class RaftkvCtl {
         return value;
     }
 
-    /** What Picocli calls. No lambda, because that would keep Picocli's interfaces out of the class archive. */
+    /** What Picocli calls. */
     private record Problems(RaftkvCtl program) implements IParameterExceptionHandler, IExecutionExceptionHandler {
         @Override
         public int handleParseException(ParameterException problem, String[] arguments) {

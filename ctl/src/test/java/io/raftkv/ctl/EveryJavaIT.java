@@ -7,14 +7,20 @@ import io.raftkv.disk.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import picocli.CommandLine;
 
 /**
  * Whichever Java a machine has, and whoever made its archives of loaded classes: what comes out of the programs is theirs
@@ -29,6 +35,7 @@ final class EveryJavaIT {
     private Path home;
 
     private Path java;
+    private String options = "";
 
     /** Those of this machine, and those that packaging/prerequisites has added. */
     static List<Path> javas() throws IOException {
@@ -67,7 +74,7 @@ final class EveryJavaIT {
             Files.createDirectories(copy.resolve("bin"));
             try (Stream<Path> files = Files.list(dist.resolve("lib"))) {
                 for (Path file :
-                        (Iterable<Path>) files.filter(each -> !each.toString().endsWith(".jsa"))::iterator) {
+                        (Iterable<Path>) files.filter(each -> !each.toString().matches(".*\\.(jsa|aot)"))::iterator) {
                     Files.createSymbolicLink(copy.resolve("lib").resolve(file.getFileName()), file);
                 }
             }
@@ -92,6 +99,7 @@ final class EveryJavaIT {
         java = found;
         requireQuietStart();
         Files.writeString(copyOf(CTL).resolve("lib/raftkvctl.jsa"), "made by another Java");
+        Files.writeString(copyOf(CTL).resolve("lib/raftkvctl.aot"), "made by another Java");
         Files.writeString(copyOf(AGENT).resolve("lib/raftkv-agent.jsa"), "made by another Java");
         requireQuietStart();
 
@@ -109,6 +117,52 @@ final class EveryJavaIT {
                     files.filter(file -> file.endsWith("agent.log")).findFirst().orElseThrow();
             assertThat(TextFile.read(log).lines()).allMatch(line -> line.matches("\\d{4}-\\d\\d-\\d\\dT.*"));
         }
+    }
+
+    /** With the newest Java, which has an ahead-of-time cache from version 25 on. */
+    @Test
+    void shouldUseItsArchiveOnlyWhereItFits() throws Exception {
+        java = javas().stream().max(Comparator.comparing(EveryJavaIT::version)).orElseThrow();
+        Path lib = copyOf(CTL).resolve("lib");
+        run(
+                Path.of("/bin/sh"),
+                Path.of("src/main/packaging/class-archive").toAbsolutePath().toString(),
+                "ctl");
+        Path archive = lib.resolve(version(java) >= 25 ? "raftkvctl.aot" : "raftkvctl.jsa");
+
+        options = "-Xlog:class+load";
+        assertThat(ctl("version", "--help")).contains("picocli.CommandLine source: shared objects file");
+        for (String other : List.of("-XX:+UseZGC", "-Xshare:off", "-XX:SharedArchiveFile=own.jsa")) {
+            options = other;
+            requireOnlyTheVersion();
+        }
+
+        // Java 25 itself does not notice a changed jar.
+        options = "-Xlog:class+load";
+        Path jar = lib.resolve("picocli-" + CommandLine.VERSION + ".jar");
+        Files.copy(jar.toRealPath(), jar, StandardCopyOption.REPLACE_EXISTING);
+        Files.setLastModifiedTime(jar, FileTime.fromMillis(0));
+        assertThat(ctl("version", "--help")).contains("picocli.CommandLine source: file:");
+
+        options = "";
+        byte[] whole = Files.readAllBytes(archive);
+        Files.delete(archive);
+        Files.write(archive, Arrays.copyOf(whole, whole.length / 2));
+        requireOnlyTheVersion();
+    }
+
+    private static int version(Path java) {
+        try {
+            String release = Files.readString(java.resolve("release"));
+            return Integer.parseInt(release.replaceFirst("(?s).*JAVA_VERSION=\"(\\d+).*", "$1"));
+        } catch (IOException unknown) {
+            return 0;
+        }
+    }
+
+    private void requireOnlyTheVersion() throws Exception {
+        assertThat(ctl("--version")).as(options).matches("raftkvctl [^\\n]+\\n");
+        assertThat(home.resolve("err")).as(options).isEmptyFile();
     }
 
     private void requireQuietStart() throws Exception {
@@ -130,6 +184,7 @@ final class EveryJavaIT {
                 .redirectOutput(home.resolve("out").toFile())
                 .redirectError(home.resolve("err").toFile());
         builder.environment().put("JAVA_HOME", java.toString());
+        builder.environment().put("JAVA_OPTS", options);
         builder.environment()
                 .put("RAFTKV_AGENT", copyOf(AGENT).resolve("bin/raftkv-agent").toString());
         // Tests that kill drills leave their files in /var/tmp, and the next drill says that it removed them.

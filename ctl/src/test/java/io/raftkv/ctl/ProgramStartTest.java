@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.api.ExitCode;
 import io.raftkv.command.Bytes;
 import io.raftkv.ctl.hosts.HostCommand;
+import io.raftkv.ctl.output.Console;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeCluster;
@@ -13,10 +14,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 
 /** What happens to arguments before any command sees them. */
 final class ProgramStartTest {
@@ -40,6 +47,35 @@ final class ProgramStartTest {
 
         assertThat(process.waitFor()).isZero();
         assertThat(seen).endsWith("C.UTF-8 C\n");
+    }
+
+    /** Annotations alone have the texts for help. */
+    @Test
+    void shouldRunACommandWithoutReadingItsAnnotations() {
+        CommandLine line = CommandTree.toRun(List.of("-q", "kv", "get", "key"), Map.of(), Console.system());
+
+        CommandLine get = line.getSubcommands().get("kv").getSubcommands().get("get");
+        assertThat(get.getCommandSpec().findOption("--stale").description()).isEmpty();
+    }
+
+    @Test
+    void shouldMakeNoTableThatLosesSomethingOfACommand() {
+        assertThatThrownBy(() -> ModelTable.of(CommandSpec.forAnnotatedObject(new Unusual())))
+                .hasMessageContaining("--fast negatable true");
+    }
+
+    @Command(name = "unusual")
+    static final class Unusual {
+        @Option(names = "--fast", negatable = true)
+        boolean fast;
+    }
+
+    /** A command that fails early would leave its classes out of the archive, and nobody would notice. */
+    @Test
+    void shouldRehearseEveryCommandToItsEnd() {
+        CtlRun run = CtlRun.with(home).run(Rehearsal.WORD, home.toString());
+
+        assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
     }
 
     /** Java reads each such character as U+FFFD, so several keys would become one. */

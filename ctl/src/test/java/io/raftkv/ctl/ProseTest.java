@@ -52,6 +52,24 @@ final class ProseTest {
         assertThat(result.commandSpec().userObject())
                 .as("%s does something", command)
                 .isInstanceOf(LeafCommand.class);
+        CommandLine prepared = CommandTree.toRun(command.arguments(), Map.of(), Console.system());
+        assertThat(values(prepared.parseArgs(command.arguments().toArray(String[]::new))))
+                .as("%s means the same to the model that the build has prepared", command)
+                .isEqualTo(values(program.getParseResult()));
+    }
+
+    private static List<String> values(CommandLine.ParseResult parsed) {
+        CommandLine.ParseResult last = parsed;
+        while (last.hasSubcommand()) {
+            last = last.subcommand();
+        }
+        return last.commandSpec().args().stream()
+                .map(argument -> argument.paramLabel() + " " + argument.stringValues() + " "
+                        + (argument.group() == null || !argument.stringValues().isEmpty()
+                                ? argument.<Object>getValue()
+                                : "not given"))
+                .sorted()
+                .toList();
     }
 
     /** A remedy that names a command which does not exist is worst of all. */

@@ -7,7 +7,7 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
-import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -78,8 +78,10 @@ public abstract class CtlCommand extends LeafCommand {
             return dryRun != null && !Boolean.TRUE.equals(dryRun.getValue());
         }
 
+        /** A model that the build has prepared holds the annotation's class in place of the field. */
         private static boolean isSecret(ArgSpec argument) {
-            return argument.userObject() instanceof AnnotatedElement field && field.isAnnotationPresent(Redacted.class);
+            return argument.userObject() == Redacted.class
+                    || (argument.userObject() instanceof Field field && field.isAnnotationPresent(Redacted.class));
         }
 
         private static String shortened(String word) {

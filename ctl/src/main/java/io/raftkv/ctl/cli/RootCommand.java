@@ -99,6 +99,12 @@ public final class RootCommand implements Runnable {
     /** The version of this program, written into it by the build. */
     public static final class ProgramVersion implements IVersionProvider {
         public static String text() {
+            // The class archive has the jar's manifest at hand, whereas a resource is searched for in all modules and
+            // jars.
+            String ofJar = ProgramVersion.class.getPackage().getImplementationVersion();
+            if (ofJar != null) {
+                return ofJar;
+            }
             try (InputStream in = ProgramVersion.class.getResourceAsStream("/io/raftkv/ctl/version.properties")) {
                 Properties properties = new Properties();
                 properties.load(in);
