@@ -91,6 +91,7 @@ public record AgentPackage(Path path, Kind kind) {
                 "--owner=0",
                 "--group=0",
                 "--exclude=*.jsa",
+                "--exclude=*.aot",
                 "--exclude=*.classes",
                 "--transform=s,^\\.,usr/lib/raftkv-agent,",
                 "--directory=" + path,

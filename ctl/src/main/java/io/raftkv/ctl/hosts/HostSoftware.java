@@ -475,7 +475,8 @@ final class HostSoftware implements Software {
             install_rpm() {
                 # Java is all that it depends on, and may have come by another way than packages.
                 [ -n "$(command -v java || ls /usr/lib/jvm 2>/dev/null)" ] ||
-                    dnf install --assumeyes '(java-17-headless or java-21-headless or java-25-headless)'
+                    dnf install --assumeyes java-25-headless ||
+                        dnf install --assumeyes '(java-21-headless or java-17-headless)'
                 # Its digest came over ssh. Some systems refuse what nobody signed.
                 rpm --upgrade --oldpackage --replacepkgs --nodeps --nosignature "$1/package"
             }
