@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -100,6 +101,16 @@ class LauncherHeapTest {
     void shouldStartNoSecondJvmWhereTheFileDoesNotSetIt() throws Exception {
         Path config = write("config.yaml", "# memory\nlimits:\n  memory: auto   # half of the memory\n");
         assertThat(heap("--config", config.toString())).isEqualTo("-Xmx1024m");
+        assertThat(root.resolve("java/bin/java.asked")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"3GiB|-Xmx1536m", "\"768MiB\"   # memory|-Xmx384m"})
+    void shouldStartNoSecondJvmForAPlainSize(String size, String expected) throws Exception {
+        Path config = write("config.yaml", "limits:\r\n  memory: " + size + "\r\n");
+        assertThat(heap("--config", config.toString())).isEqualTo(expected);
         assertThat(root.resolve("java/bin/java.asked")).doesNotExist();
     }
 

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +40,7 @@ final class LaunchersTest {
                 start(launcher, "CDPATH", directory.resolve("elsewhere").toString());
 
         assertThat(commandLine)
-                .contains("-XX:SharedArchiveFile=" + directory.toRealPath().resolve("here/dist/lib"))
+                .contains(directory.toRealPath().resolve("here/dist/lib").toString())
                 .doesNotContain("elsewhere");
     }
 
@@ -79,6 +80,30 @@ final class LaunchersTest {
                 0);
 
         assertThat(stat.strip().split(" ")[40]).isEqualTo(policy);
+    }
+
+    /** Java 25.0.3 would take the cache, and run the classes of the program that was there before. */
+    @Test
+    void shouldUseACacheOnlyForTheProgramThatItWasMadeOf() throws Exception {
+        Path launcher = Path.of("src/main/dist/bin/raftkv-agent");
+        Files.writeString(
+                Files.createDirectories(directory.resolve("jdk")).resolve("release"), "JAVA_VERSION=\"25.0.3\"\n");
+        Path jar = Files.createDirectories(directory.resolve("here/dist/lib")).resolve("raftkv-agent-1.2.0.jar");
+        FileTime packaged = Files.getLastModifiedTime(Files.writeString(jar, "first"));
+        assertThat(start(launcher, "JAVA_OPTS", "")).contains("raftkv-agent.jsa");
+
+        String cache = start(launcher, Map.of(), "", List.of("sh", "-c", "\"$@\" --cache-file", "sh"), 0)
+                .strip();
+        Files.writeString(Path.of(cache), "made");
+        assertThat(start(launcher, "JAVA_OPTS", ""))
+                .contains("-XX:AOTCache=" + cache)
+                .doesNotContain(".jsa");
+        assertThat(start(launcher, "JAVA_OPTS", "-Xshare:off"))
+                .as("Java refuses to start with both")
+                .doesNotContain("AOTCache");
+
+        Files.setLastModifiedTime(Files.writeString(jar, "other"), packaged);
+        assertThat(start(launcher, "JAVA_OPTS", "")).doesNotContain("AOTCache");
     }
 
     /** @return the command line with which it starts Java */

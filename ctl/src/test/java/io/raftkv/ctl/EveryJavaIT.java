@@ -151,6 +151,35 @@ final class EveryJavaIT {
         requireOnlyTheVersion();
     }
 
+    /** The rehearsal must reach a hand-over in a closed cluster. */
+    @Test
+    void shouldPrepareTheStartOfAnAgent() throws Exception {
+        java = javas().stream().max(Comparator.comparing(EveryJavaIT::version)).orElseThrow();
+        Path agent = copyOf(AGENT).resolve("bin/raftkv-agent");
+        assertThat(AGENT.resolve("lib/raftkv-agent.classes"))
+                .as("what the build has recorded")
+                .content()
+                .contains("RpcRequests$TimeoutNowResponse", "io/netty/handler/ssl/SslHandler");
+
+        run(
+                Path.of("/bin/bash"),
+                AGENT.resolve("../../src/main/packaging/class-archive").toString(),
+                "agent",
+                "best");
+
+        options = "-Xlog:class+load";
+        assertThat(run(agent, "--version"))
+                .contains("io.raftkv.main.Main source: shared objects file")
+                .matches(loaded ->
+                        version(java) < 25 || loaded.contains("RpcRequests$TimeoutNowResponse source: shared"));
+        options = "-XX:+UseSerialGC";
+        requireQuietStart();
+        options = "";
+        ctl("playground", "start", "--nodes", "1");
+        ctl("kv", "put", "key", "value");
+        assertThat(ctl("kv", "get", "key")).startsWith("value");
+    }
+
     private static int version(Path java) {
         try {
             String release = Files.readString(java.resolve("release"));
