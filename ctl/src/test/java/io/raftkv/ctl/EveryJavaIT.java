@@ -155,29 +155,32 @@ final class EveryJavaIT {
     @Test
     void shouldPrepareTheStartOfAnAgent() throws Exception {
         java = javas().stream().max(Comparator.comparing(EveryJavaIT::version)).orElseThrow();
-        Path agent = copyOf(AGENT).resolve("bin/raftkv-agent");
         assertThat(AGENT.resolve("lib/raftkv-agent.classes"))
                 .as("what the build has recorded")
                 .content()
                 .contains("RpcRequests$TimeoutNowResponse", "io/netty/handler/ssl/SslHandler");
 
-        run(
-                Path.of("/bin/bash"),
-                AGENT.resolve("../../src/main/packaging/class-archive").toString(),
-                "agent",
-                "best");
+        Files.delete(copyOf(AGENT).resolve("lib/raftkv-agent.classes"));
 
-        options = "-Xlog:class+load";
-        assertThat(run(agent, "--version"))
-                .contains("io.raftkv.main.Main source: shared objects file")
-                .matches(loaded ->
-                        version(java) < 25 || loaded.contains("RpcRequests$TimeoutNowResponse source: shared"));
+        assertThat(loadedAfterPreparing("node")).contains("io.raftkv.main.Main source: shared objects file");
+        if (version(java) >= 25) {
+            assertThat(loadedAfterPreparing("best"))
+                    .as("a cache is loaded as a whole")
+                    .contains("RpcRequests$TimeoutNowResponse source: shared objects file");
+        }
         options = "-XX:+UseSerialGC";
         requireQuietStart();
         options = "";
         ctl("playground", "start", "--nodes", "1");
         ctl("kv", "put", "key", "value");
         assertThat(ctl("kv", "get", "key")).startsWith("value");
+    }
+
+    private String loadedAfterPreparing(String extent) throws Exception {
+        String script = AGENT.resolve("../../src/main/packaging/class-archive").toString();
+        run(Path.of("/bin/bash"), script, "agent", extent);
+        options = "-Xlog:class+load";
+        return run(copyOf(AGENT).resolve("bin/raftkv-agent"), "--version");
     }
 
     private static int version(Path java) {
