@@ -1,2 +1,5 @@
-/** The one place that wires everything together, and the command line of {@code raftkv-agent}. */
+/**
+ * The one place that wires everything together, and the command line of {@code raftkv-agent}. {@code Rehearsal} and
+ * {@code NextStart} prepare a fast start, together with the script {@code src/main/packaging/class-archive}.
+ */
 package io.raftkv.main;
