@@ -12,6 +12,8 @@ import io.raftkv.api.ClusterApi.RemoveRequest;
 import io.raftkv.api.ClusterApi.RemoveResponse;
 import io.raftkv.api.ClusterApi.TransferRequest;
 import io.raftkv.api.ClusterApi.TransferResponse;
+import io.raftkv.api.HistoryApi.HistoryResponse;
+import io.raftkv.api.HistoryApi.Step;
 import io.raftkv.api.Json;
 import io.raftkv.api.KeysApi.BatchResponse;
 import io.raftkv.api.KeysApi.KeysResponse;
@@ -254,6 +256,20 @@ public final class AgentClient implements Closeable {
         return get(
                 "/admin/audit?limit=" + limit + "&since=" + since + (until == null ? "" : "&until=" + until),
                 AuditResponse.class);
+    }
+
+    /**
+     * What the agent that answers remembers; versions 1.0 and 1.1 do not know the route.
+     *
+     * @param until exclusive
+     */
+    public HistoryResponse history(Step step, Instant since, Instant until) {
+        return get("/admin/history?step=" + step + "&since=" + since + "&until=" + until, HistoryResponse.class);
+    }
+
+    /** What each thread of the agent that answers is doing; versions 1.0 and 1.1 do not know the route. */
+    public String threads() {
+        return new String(requests.send(HttpCall.get("/admin/threads"), timeout).body(), StandardCharsets.UTF_8);
     }
 
     /** Of the one agent that this client asks. Answered when nothing is left to wait for, or after half a minute. */

@@ -1,0 +1,95 @@
+package io.raftkv.ctl.past;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.HistoryApi.HistoryResponse;
+import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.api.Json;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument.StoppedNode;
+import io.raftkv.ctl.client.AgentClient;
+import io.raftkv.ctl.client.AgentException;
+import io.raftkv.ctl.cluster.AtOnce;
+import io.raftkv.ctl.cluster.NodeStatus;
+import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.output.CtlException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** Asks nodes what they remember: the agent of a node that runs, the files on the machine of one that does not. */
+public final class Recall {
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
+
+    private final Invocation invocation;
+    private final boolean hosts;
+
+    /** @param hosts whether to read the files of nodes that are down */
+    public Recall(Invocation invocation, boolean hosts) {
+        this.invocation = invocation;
+        this.hosts = hosts;
+    }
+
+    /** @param until exclusive */
+    public record Question(Step step, Instant since, Instant until) {}
+
+    /** Asks all at once. A node that tells nothing is no error: {@link NodePast#missing} says why. */
+    public List<NodePast> of(List<NodeStatus> nodes, Question question) {
+        return AtOnce.each(nodes, node -> of(node, question));
+    }
+
+    public NodePast of(NodeStatus node, Question question) {
+        Optional<NodeEntry> entry = hosts ? invocation.context().node(node.id()) : Optional.empty();
+        try {
+            if (node.isUp() && node.http() != null) {
+                return ofAgent(node, question);
+            }
+            return entry.map(known -> ofFiles(known, question))
+                    .orElseGet(() -> NodePast.unknown(node.id(), "it is down"));
+        } catch (CtlException e) {
+            boolean tooOld = e instanceof AgentException refusal
+                    ? refusal.errorCode() == ErrorCode.UNKNOWN_PATH
+                    : e.exitCode() == ExitCode.USAGE;
+            return NodePast.unknown(
+                    node.id(), tooOld ? NodePast.TOO_OLD : e.getMessage().replace(node.id() + ": ", ""));
+        }
+    }
+
+    private NodePast ofAgent(NodeStatus node, Question question) {
+        AgentClient agent = invocation.client().at(node.http()).withTimeout(ANSWER_MAX);
+        HistoryResponse told = agent.history(question.step(), question.since(), question.until());
+        // Asked for nothing, it answers at once, so the time of that answer is known well.
+        long before = System.currentTimeMillis();
+        long there =
+                agent.history(question.step(), Instant.EPOCH, Instant.EPOCH).nowMillis();
+        long after = System.currentTimeMillis();
+        long ahead = there >= before && there <= after ? 0 : there - (before + after) / 2;
+        return past(node.id(), told, Duration.ofMillis(ahead));
+    }
+
+    private NodePast ofFiles(NodeEntry node, Question question) {
+        StringBuilder answer = new StringBuilder();
+        StoppedNode.agent(invocation, node)
+                .run(
+                        List.of(
+                                "past",
+                                "--output=json",
+                                "--step=" + question.step(),
+                                "--since=" + question.since(),
+                                "--until=" + question.until(),
+                                node.dataDirectory().toString()),
+                        answer::append);
+        try {
+            return past(node.id(), Json.mapper().readValue(answer.toString(), HistoryResponse.class), Duration.ZERO);
+        } catch (JsonProcessingException e) {
+            return NodePast.unknown(node.id(), "its machine gave an answer that cannot be read");
+        }
+    }
+
+    private static NodePast past(String id, HistoryResponse told, Duration clockAhead) {
+        Optional<Instant> oldest = Optional.ofNullable(told.oldestMillis()).map(Instant::ofEpochMilli);
+        return new NodePast(id, told.samples(), told.events(), oldest, clockAhead, Optional.empty());
+    }
+}
