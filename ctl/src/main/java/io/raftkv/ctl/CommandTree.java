@@ -44,6 +44,7 @@ import io.raftkv.ctl.restore.RecoverCommand;
 import io.raftkv.ctl.restore.RecoverKind;
 import io.raftkv.ctl.restore.RestoreCommand;
 import io.raftkv.ctl.restore.RestoreKind;
+import io.raftkv.ctl.review.ReportCommand;
 import io.raftkv.ctl.runbook.RunbookCommand;
 import io.raftkv.ctl.setup.ConfigApply;
 import io.raftkv.ctl.setup.ConfigCommand;
@@ -53,6 +54,8 @@ import io.raftkv.ctl.status.StatusCommand;
 import io.raftkv.ctl.status.TopCommand;
 import io.raftkv.ctl.status.WaitCommand;
 import io.raftkv.ctl.status.WaitCommand.WaitCondition;
+import io.raftkv.ctl.support.SupportCommand;
+import io.raftkv.ctl.timeline.TimelineCommand;
 import io.raftkv.ctl.tls.AuthorityChange;
 import io.raftkv.ctl.tls.TlsCommand;
 import io.raftkv.ctl.upgrade.UpgradeCommand;
@@ -122,6 +125,9 @@ final class CommandTree {
                                 new Entry("status", StatusCommand.class),
                                 new Entry("top", TopCommand.class),
                                 new Entry("doctor", DoctorCommand.class),
+                                new Entry("timeline", TimelineCommand.class),
+                                new Entry("report", ReportCommand.class),
+                                new Entry("support", SupportCommand.class),
                                 new Entry("wait", WaitCommand.class),
                                 new Entry("bench", BenchCommand.class),
                                 new Entry("op", OpCommand.class),
