@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -146,9 +147,12 @@ public final class HistoryApi {
             this.figures = figures;
         }
 
+        /** @param figures asked once for each measure, in their order */
         public static Sample of(Instant time, ToLongFunction<Measure> figures) {
             long[] all = new long[MEASURES.length];
-            Arrays.setAll(all, i -> figures.applyAsLong(MEASURES[i]));
+            for (Measure measure : MEASURES) {
+                all[measure.ordinal()] = figures.applyAsLong(measure);
+            }
             return new Sample(time, all);
         }
 
@@ -200,7 +204,7 @@ public final class HistoryApi {
     public record Event(long timeMillis, String code, Map<String, String> details) {
         /** It serves. {@code version}, {@code epoch}. */
         public static final String STARTED = "STARTED";
-        /** It ended because it was told to. */
+        /** It ended because it was told to. {@code reason}: the signal. */
         public static final String STOPPED = "STOPPED";
         /** It ended by itself. {@code exit_code}, {@code reason}. */
         public static final String FAILED = "FAILED";
@@ -239,6 +243,15 @@ public final class HistoryApi {
 
         public Event {
             details = Map.copyOf(details);
+        }
+
+        /** @param details names and values in turn */
+        public static Event of(Instant time, String code, Object... details) {
+            Map<String, String> named = new HashMap<>();
+            for (int i = 0; i < details.length; i += 2) {
+                named.put(details[i].toString(), String.valueOf(details[i + 1]));
+            }
+            return new Event(time.toEpochMilli(), code, named);
         }
 
         public Instant time() {

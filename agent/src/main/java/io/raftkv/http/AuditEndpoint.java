@@ -37,8 +37,8 @@ final class AuditEndpoint {
         QueryParameters asked = exchange.parameters();
         Found found = new Found(
                 asked.integer("limit", LIMIT, 1, LIMIT_MAX),
-                time(asked, "since", Instant.EPOCH),
-                time(asked, "until", Instant.MAX));
+                asked.time("since", Instant.EPOCH),
+                asked.time("until", Instant.MAX));
         if (trail == null) {
             throw new ApiException(ErrorCode.UNKNOWN_PATH, "this node has no audit trail: audit.enabled is false");
         }
@@ -54,19 +54,6 @@ final class AuditEndpoint {
             readers.release();
         }
         exchange.answerJson(200, new AuditResponse(nodeId, found.entries, found.more, found.damagedLines));
-    }
-
-    private static Instant time(QueryParameters asked, String name, Instant otherwise) {
-        return asked.text(name)
-                .map(text -> {
-                    try {
-                        return Instant.parse(text);
-                    } catch (DateTimeParseException e) {
-                        throw QueryParameters.bad(
-                                "query parameter '" + name + "' must be a time such as 2026-01-02T03:04:05Z");
-                    }
-                })
-                .orElse(otherwise);
     }
 
     /**

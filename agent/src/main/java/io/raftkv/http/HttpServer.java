@@ -10,6 +10,7 @@ import io.raftkv.node.member.ClusterService;
 import io.raftkv.node.member.LeaseService;
 import io.raftkv.node.member.TokenService;
 import io.raftkv.node.watch.Watches;
+import io.raftkv.past.Chronicle;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +40,8 @@ public final class HttpServer implements AutoCloseable {
             LeaseService leases,
             TokenService tokens,
             NodeService node,
-            Optional<Watches> watches) {}
+            Optional<Watches> watches,
+            Chronicle chronicle) {}
 
     private HttpServer(Server server, ServerConnector connector, List<AutoCloseable> parts) {
         this.server = server;

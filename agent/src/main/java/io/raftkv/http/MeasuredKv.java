@@ -10,6 +10,7 @@ import io.raftkv.metrics.RaftMetrics;
 import io.raftkv.metrics.StorageMetrics;
 import io.raftkv.metrics.StorageMetrics.Operation;
 import io.raftkv.metrics.StorageMetrics.Outcome;
+import io.raftkv.metrics.Tally;
 import io.raftkv.node.KvService;
 import io.raftkv.node.KvService.Consistency;
 import io.raftkv.node.member.Leadership.NotLeaderException;
@@ -25,12 +26,14 @@ final class MeasuredKv implements KvService {
     private final KvService kv;
     private final StorageMetrics storage;
     private final RaftMetrics raft;
+    private final Tally tally;
     private final SlowOperations slow;
 
-    MeasuredKv(KvService kv, StorageMetrics storage, RaftMetrics raft, SlowOperations slow) {
+    MeasuredKv(KvService kv, StorageMetrics storage, RaftMetrics raft, Tally tally, SlowOperations slow) {
         this.kv = kv;
         this.storage = storage;
         this.raft = raft;
+        this.tally = tally;
         this.slow = slow;
     }
 
@@ -65,6 +68,9 @@ final class MeasuredKv implements KvService {
             Operation operation = operation(conditions, mutations);
             if (failure == null) {
                 raft.committed();
+                if (outcome instanceof CommandResult.Written written) {
+                    count(mutations, written);
+                }
                 done(operation, outcome(operation, outcome), start);
                 record(trace);
                 return;
@@ -84,6 +90,16 @@ final class MeasuredKv implements KvService {
         return kv.list(query, consistency)
                 .whenComplete((page, failure) ->
                         done(Operation.LIST, failure == null ? Outcome.SUCCESS : Outcome.ERROR, start));
+    }
+
+    private void count(List<Mutation> mutations, CommandResult.Written written) {
+        for (int i = 0; i < mutations.size(); i++) {
+            if (mutations.get(i) instanceof Mutation.Put) {
+                tally.puts().increment();
+            } else if (written.mutations().get(i).existed()) {
+                tally.deletes().increment();
+            }
+        }
     }
 
     private static Operation operation(List<Condition> conditions, List<Mutation> mutations) {

@@ -8,10 +8,12 @@ import io.raftkv.api.NodeApi.ConfigResponse;
 import io.raftkv.api.NodeApi.HealthResponse;
 import io.raftkv.api.Problem;
 import io.raftkv.check.Daemon;
+import io.raftkv.check.ThreadLines;
 import io.raftkv.config.ConfigLoader.LoadedConfig;
 import io.raftkv.metrics.SnapshotMetrics;
 import io.raftkv.metrics.SnapshotMetrics.Trigger;
 import io.raftkv.node.NodeService;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -21,6 +23,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.eclipse.jetty.http.MimeTypes;
 import org.slf4j.LoggerFactory;
 
 /** This node: its health, its figures, its snapshots. */
@@ -49,6 +52,12 @@ final class NodeEndpoints {
 
     void stats(Exchange exchange) {
         exchange.answerJson(200, node.stats());
+    }
+
+    static void threads(Exchange exchange) {
+        String lines = String.join("\n", ThreadLines.now()) + "\n";
+        exchange.answer(
+                200, MimeTypes.Type.TEXT_PLAIN_UTF_8.getContentTypeField(), lines.getBytes(StandardCharsets.UTF_8));
     }
 
     void version(Exchange exchange) {

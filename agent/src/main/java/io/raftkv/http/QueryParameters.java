@@ -6,6 +6,8 @@ import io.raftkv.command.Bytes;
 import io.raftkv.config.NearestName;
 import io.raftkv.config.Values;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -65,6 +67,15 @@ final class QueryParameters {
 
     Optional<String> text(String name) {
         return bytes(name).map(Bytes::toUtf8);
+    }
+
+    Instant time(String name, Instant otherwise) {
+        try {
+            // In a query, the + of an offset arrives as a space.
+            return text(name).map(text -> Instant.parse(text.replace(' ', '+'))).orElse(otherwise);
+        } catch (DateTimeParseException e) {
+            throw bad("query parameter " + quoted(name) + " must be a time such as 2026-01-02T03:04:05Z");
+        }
     }
 
     boolean flag(String name) {

@@ -5,8 +5,10 @@ import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.auth.AuthException.AuthFailure;
 import io.raftkv.http.Admission.InFlight;
+import io.raftkv.http.LeaderClient.ForwardingMark;
 import io.raftkv.metrics.HttpMetrics;
 import io.raftkv.metrics.HttpMetrics.RouteMeter;
+import io.raftkv.metrics.Tally;
 import io.raftkv.node.write.RequestTrace;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -31,6 +33,7 @@ final class RequestRecorder {
     private final SlowOperations slow;
     private final boolean accessLog;
     private final HttpMetrics metrics;
+    private final Tally tally;
     private final AuditTrail audit;
     private final RejectedCredentials rejections = new RejectedCredentials(System::nanoTime);
 
@@ -43,12 +46,14 @@ final class RequestRecorder {
             SlowOperations slow,
             boolean accessLog,
             HttpMetrics metrics,
+            Tally tally,
             AuditTrail audit,
             List<Route> routes) {
         this.inFlight = inFlight;
         this.slow = slow;
         this.accessLog = accessLog;
         this.metrics = metrics;
+        this.tally = tally;
         this.audit = audit;
         if (accessLog) {
             AccessLog.enable();
@@ -71,6 +76,11 @@ final class RequestRecorder {
             meter.finished(exchange.status());
         } else {
             meter.finished(exchange.status(), nanos, exchange.requestBytes(), exchange.responseBytes());
+        }
+        if (exchange.status() >= 400 && !ForwardingMark.isIn(exchange.request().getHeaders())) {
+            tally.answered(
+                    exchange.status(),
+                    exchange.route() != null && exchange.route().isData());
         }
         if (isSlow(exchange, nanos)) {
             slow.log(exchange, nanos);

@@ -150,6 +150,12 @@ final class Routes {
                 .run(IN_POOL));
     }
 
+    static List<Route> diagnosis(HistoryEndpoint history, Endpoint threads) {
+        return List.of(
+                Route.of("GET", "/admin/history", Role.MONITOR, history::tell).taking("step", "since", "until"),
+                Route.of("GET", "/admin/threads", Role.ADMIN, threads).run(IN_POOL));
+    }
+
     static List<Route> drain(DrainEndpoints drain) {
         return List.of(
                 Route.of("POST", "/admin/drain", Role.ADMIN, drain::drain)

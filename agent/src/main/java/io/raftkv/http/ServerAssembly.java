@@ -67,6 +67,7 @@ final class ServerAssembly {
     private final LeaseService leases;
     private final TokenEndpoints tokens;
     private final NodeService node;
+    private final HistoryEndpoint history;
     private final PortCertificates certificates;
     private final Metrics metrics;
     private final List<AutoCloseable> parts = new ArrayList<>();
@@ -90,6 +91,7 @@ final class ServerAssembly {
         this.leases = services.leases();
         this.tokens = new TokenEndpoints(services.tokens());
         this.node = services.node();
+        this.history = new HistoryEndpoint(services.chronicle());
         this.certificates = certificates;
         this.metrics = metrics;
         this.inFlight = new InFlight(config.limits().requestTimeout(), streamsMax);
@@ -167,7 +169,12 @@ final class ServerAssembly {
     private List<Route> routes() {
         int keySizeBytesMax = config.limits().maxKeySizeBytes();
         KvAccess measured = new KvAccess(
-                new MeasuredKv(kv, new StorageMetrics(metrics, config.cache().enabled()), metrics.raft(), slow),
+                new MeasuredKv(
+                        kv,
+                        new StorageMetrics(metrics, config.cache().enabled()),
+                        metrics.raft(),
+                        metrics.tally(),
+                        slow),
                 sessions,
                 watches);
         SelectorTurns turns = new SelectorTurns();
@@ -198,6 +205,7 @@ final class ServerAssembly {
         parts.add(backup);
         routes.addAll(Routes.backup(backup));
         routes.addAll(Routes.audit(new AuditEndpoint(node.nodeId(), audit)));
+        routes.addAll(Routes.diagnosis(history, NodeEndpoints::threads));
         routes.addAll(Routes.node(
                 new NodeEndpoints(node, health, readiness, metrics.snapshots()),
                 new LogLevelEndpoint(),
@@ -232,6 +240,7 @@ final class ServerAssembly {
                 slow,
                 config.log().access(),
                 new HttpMetrics(metrics, inFlight::count, AuthFailure.labels()),
+                metrics.tally(),
                 audit,
                 table.routes());
     }

@@ -1,5 +1,6 @@
 package io.raftkv.main;
 
+import io.raftkv.api.HistoryApi.Event;
 import io.raftkv.api.NodeApi.VersionResponse;
 import io.raftkv.auth.Authenticator;
 import io.raftkv.auth.Jwts;
@@ -33,6 +34,8 @@ import io.raftkv.node.start.Identity;
 import io.raftkv.node.start.NodeStart;
 import io.raftkv.node.start.PreparedNode;
 import io.raftkv.node.start.StartRefusedException;
+import io.raftkv.past.Chronicle;
+import io.raftkv.past.Readings;
 import io.raftkv.raft.jraft.JraftEngine;
 import io.raftkv.rocks.DisposableState;
 import io.raftkv.rocks.RocksOptions;
@@ -43,9 +46,11 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -65,18 +70,21 @@ final class Agent {
     private final PreparedNode prepared;
     private final RunningNode node;
     private final HttpServer http;
+    private final Chronicle chronicle;
 
     private Agent(
             PortCertificates certificates,
             HttpClient client,
             PreparedNode prepared,
             RunningNode node,
-            HttpServer http) {
+            HttpServer http,
+            Chronicle chronicle) {
         this.certificates = certificates;
         this.client = client;
         this.prepared = prepared;
         this.node = node;
         this.http = http;
+        this.chronicle = chronicle;
     }
 
     /**
@@ -87,7 +95,8 @@ final class Agent {
      * @throws StartRefusedException if this node must not start on what it found
      * @throws IOException if a disk or a port fails
      */
-    static Agent start(LoadedConfig loaded, boolean throwaway, BuildInfo build, Consumer<Throwable> fatal)
+    static Agent start(
+            LoadedConfig loaded, boolean throwaway, BuildInfo build, Chronicle chronicle, Consumer<Throwable> fatal)
             throws StartRefusedException, IOException, InterruptedException {
         AgentConfig config = loaded.config();
         Disk disk = new LocalDisk();
@@ -126,12 +135,13 @@ final class Agent {
                 prepared.membersOnDisk(),
                 throwaway);
 
+        Instant takesPart = Instant.now();
         RunningNode node = RunningNode.start(
                 parts,
                 options -> JraftEngine.start(
                         options, certificates.members(), config.raft().tls().plain()),
                 contacts,
-                new MeteredNode(metrics),
+                new MeteredNode(metrics, chronicle),
                 version(self, build),
                 fatal);
         caughtUp.set(node.access()::isCurrent);
@@ -144,10 +154,13 @@ final class Agent {
                         node.leases(),
                         node.tokens(),
                         node.status(),
-                        node.watches()),
+                        node.watches(),
+                        chronicle),
                 authenticator(config, node.access()),
                 certificates,
                 metrics);
+        chronicle.started(
+                takesPart, new Readings(node.status(), node.cluster(), metrics), build.version(), self.epoch());
         log.info(
                 "agent started node_id={} http_port={} raft_address={} cluster={} epoch={} version={} engine={}",
                 self.nodeId(),
@@ -162,7 +175,7 @@ final class Agent {
                     "this node serves nobody reason=\"{}\"",
                     String.join("; ", node.status().health().reasons()));
         }
-        return new Agent(certificates, client, prepared, node, http);
+        return new Agent(certificates, client, prepared, node, http, chronicle);
     }
 
     int port() {
@@ -173,11 +186,12 @@ final class Agent {
      * Transfers leadership, refuses new requests, ends watches, finishes those in progress, makes a snapshot if it is worth it, and
      * closes the log last.
      */
-    void stop(Duration limit) {
+    void stop(String reason, Duration limit) {
         long begun = System.nanoTime();
         node.handLeadershipAway();
         node.drain();
         http.close();
+        chronicle.stopped(reason);
         node.finalSnapshot(limit.minusNanos(System.nanoTime() - begun));
         node.close();
         certificates.close();
@@ -274,12 +288,20 @@ final class Agent {
                 BuildInfo.OLDEST);
     }
 
-    /** Counts what the node does by itself. */
+    /** Counts what the node does by itself, and tells the chronicle what is an event. */
     static final class MeteredNode implements NodeListener {
         private final Metrics metrics;
+        private final Chronicle chronicle;
+        private final AtomicBoolean snapshotsFail = new AtomicBoolean();
 
-        MeteredNode(Metrics metrics) {
+        MeteredNode(Metrics metrics, Chronicle chronicle) {
             this.metrics = metrics;
+            this.chronicle = chronicle;
+        }
+
+        @Override
+        public void leads(boolean now, long term) {
+            chronicle.happened(now ? Event.LEADER_WON : Event.LEADER_LOST, "term", term);
         }
 
         @Override
@@ -290,16 +312,23 @@ final class Agent {
         @Override
         public void automaticSnapshotMade(long durationNanos) {
             metrics.snapshots().made(Trigger.AUTO, durationNanos);
+            snapshotsFail.set(false);
         }
 
         @Override
         public void automaticSnapshotFailed() {
             metrics.snapshots().failed(Trigger.AUTO);
+            if (!snapshotsFail.getAndSet(true)) {
+                chronicle.happened(Event.SNAPSHOT_FAILED);
+            }
         }
 
         @Override
         public void snapshotScrubbed(long bytes, int problems) {
             metrics.snapshots().scrubbed(bytes, problems);
+            if (problems > 0) {
+                chronicle.happened(Event.SNAPSHOT_DAMAGED);
+            }
         }
 
         @Override
@@ -315,6 +344,7 @@ final class Agent {
         @Override
         public void snapshotInstalled() {
             metrics.snapshots().installed();
+            chronicle.happened(Event.SNAPSHOT_INSTALLED);
         }
     }
 

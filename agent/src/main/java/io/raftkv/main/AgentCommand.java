@@ -133,7 +133,9 @@ final class AgentCommand implements Callable<Integer> {
                     "raftkv-agent: --throwaway needs raft.enabled: false, because members of a cluster contact each other");
             return AgentExitCode.FAILURE.value();
         }
-        AgentProcess process = new AgentProcess(loaded, throwaway, BuildInfo.load());
+        // A rehearsal or a test copy may be a child of the service, and must stay out of its history.
+        Optional<Path> cache = throwaway || rehearsed != null ? Optional.empty() : ServiceSupervisor.cacheDirectory();
+        AgentProcess process = new AgentProcess(loaded, throwaway, cache, BuildInfo.load());
         int outcome = process.run(err);
         return outcome == RUNNING && rehearsed != null ? process.rehearse(rehearsed, err) : outcome;
     }

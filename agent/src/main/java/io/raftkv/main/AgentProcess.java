@@ -6,6 +6,7 @@ import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ConfigLoader.LoadedConfig;
 import io.raftkv.config.InvalidConfigException;
 import io.raftkv.node.start.StartRefusedException;
+import io.raftkv.past.Chronicle;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
@@ -13,6 +14,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -28,6 +30,7 @@ final class AgentProcess {
     private final LoadedConfig loaded;
     private final boolean throwaway;
     private final BuildInfo build;
+    private final Chronicle chronicle;
     private final FatalStop fatal;
     private final ServiceSupervisor supervisor = new ServiceSupervisor();
     private final Thread starting = Thread.currentThread();
@@ -35,12 +38,14 @@ final class AgentProcess {
     private final AtomicBoolean ending = new AtomicBoolean();
     private volatile Agent agent;
 
-    AgentProcess(LoadedConfig loaded, boolean throwaway, BuildInfo build) {
+    /** @param cacheDirectory of the service that this process is */
+    AgentProcess(LoadedConfig loaded, boolean throwaway, Optional<Path> cacheDirectory, BuildInfo build) {
         this.loaded = loaded;
         this.throwaway = throwaway;
         this.config = loaded.config();
         this.build = build;
-        this.fatal = new FatalStop(config.storage().dataDir());
+        this.chronicle = new Chronicle(config.storage().dataDir(), cacheDirectory);
+        this.fatal = new FatalStop(config.storage().dataDir(), chronicle);
     }
 
     /**
@@ -55,16 +60,16 @@ final class AgentProcess {
         loaded.warnings().forEach(warning -> log.warn("configuration: {}", warning));
         thread("raftkv-long-start", this::watchLongStart);
         try {
-            agent = Agent.start(loaded, throwaway, build, fatal);
+            agent = Agent.start(loaded, throwaway, build, chronicle, fatal);
         } catch (StartRefusedException e) {
-            return ended(err, "raftkv-agent: refused to start: " + e.getMessage(), AgentExitCode.FAILURE);
+            return notStarted(err, "refused to start: " + e.getMessage());
         } catch (IOException | RuntimeException e) {
             StopSignal stop = stopRequest.get();
             if (stop != null) {
                 return ended(err, stop.endOfStart(e), stop.exitCode());
             }
             log.debug("start failed", e);
-            return ended(err, "raftkv-agent: cannot start: " + reason(e), AgentExitCode.FAILURE);
+            return notStarted(err, "cannot start: " + reason(e));
         } catch (InterruptedException e) {
             // Nobody but the signal interrupts this thread.
             StopSignal stop = stopRequest.get();
@@ -97,6 +102,11 @@ final class AgentProcess {
         }
         boolean onlyPath = failure instanceof FileSystemException file && file.getReason() == null;
         return failure.getMessage() == null || onlyPath ? failure.toString() : failure.getMessage();
+    }
+
+    private int notStarted(PrintWriter err, String reason) {
+        chronicle.notStarted(AgentExitCode.FAILURE, reason);
+        return ended(err, "raftkv-agent: " + reason, AgentExitCode.FAILURE);
     }
 
     /** Parts that were started already run on until the JVM has ended, and would log after the reason. */
@@ -157,7 +167,7 @@ final class AgentProcess {
         StopSignal signal = stopRequest.get();
         log.info("agent stopping reason=\"{}\"", signal.description());
         supervisor.stopping();
-        running.stop(STOP_LIMIT.dividedBy(2));
+        running.stop(signal.description(), STOP_LIMIT.dividedBy(2));
         LastLine.thenHalt(() -> log.info("agent stopped reason=\"{}\"", signal.description()), signal.exitCode());
     }
 

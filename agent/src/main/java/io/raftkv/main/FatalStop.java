@@ -1,6 +1,8 @@
 package io.raftkv.main;
 
 import io.raftkv.api.AgentExitCode;
+import io.raftkv.check.ThreadLines;
+import io.raftkv.past.Chronicle;
 import io.raftkv.raft.EngineHangsException;
 import io.raftkv.store.KeySpaceFailure;
 import java.io.IOException;
@@ -58,16 +60,18 @@ final class FatalStop implements Consumer<Throwable> {
     private static final long FIRST_MILLIS_MAX = 10_000;
 
     private final Path dataDirectory;
+    private final Chronicle chronicle;
     private final IntConsumer halt;
     private final AtomicBoolean first = new AtomicBoolean();
     private final CountDownLatch told = new CountDownLatch(1);
 
-    FatalStop(Path dataDirectory) {
-        this(dataDirectory, Runtime.getRuntime()::halt);
+    FatalStop(Path dataDirectory, Chronicle chronicle) {
+        this(dataDirectory, chronicle, Runtime.getRuntime()::halt);
     }
 
     /** @param halt ends the process with an exit code */
-    FatalStop(Path dataDirectory, IntConsumer halt) {
+    FatalStop(Path dataDirectory, Chronicle chronicle, IntConsumer halt) {
+        this.chronicle = chronicle;
         this.dataDirectory = dataDirectory;
         this.halt = halt;
     }
@@ -100,8 +104,9 @@ final class FatalStop implements Consumer<Throwable> {
             switch (kind) {
                 case DISK -> LastFailure.ofDisk(dataDirectory).record(describe(cause));
                 case HANG -> LastFailure.hang(dataDirectory).record(describe(cause));
-                case BUG -> {} // only the log tells of it
+                case BUG -> {} // no metric tells of it
             }
+            chronicle.failed(kind.exitCode, describe(cause));
         } finally {
             told.countDown();
         }

@@ -9,6 +9,7 @@ import io.raftkv.config.ConfigLoader.LoadedConfig;
 import io.raftkv.config.InvalidConfigException;
 import io.raftkv.main.RehearsalClient.Answer;
 import io.raftkv.node.start.StartRefusedException;
+import io.raftkv.past.Chronicle;
 import io.raftkv.pem.CertificateMaker;
 import io.raftkv.pem.CertificateMaker.Issued;
 import io.raftkv.pem.PemFiles;
@@ -98,7 +99,7 @@ final class Rehearsal {
         everything(alone, "");
         load(alone, "", extent.requests);
         if (extent != Extent.NODE) {
-            alone.stop(Duration.ZERO);
+            alone.stop("the rehearsal goes on", Duration.ZERO);
             playCluster(extent.requests / 4 + 1);
         }
     }
@@ -113,7 +114,8 @@ final class Rehearsal {
             LoadedConfig config =
                     member("node" + number, secret, members.stream().findFirst());
             token = Agent.jwts(config.config()).sign("rehearsal", Role.ADMIN, Duration.ofDays(1));
-            members.add(Agent.start(config, false, build, fatal));
+            Chronicle chronicle = new Chronicle(config.config().storage().dataDir(), Optional.empty());
+            members.add(Agent.start(config, false, build, chronicle, fatal));
             require(members.get(number - 1), token, "GET /ready", "");
         }
         Agent first = members.get(0);

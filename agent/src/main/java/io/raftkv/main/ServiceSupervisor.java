@@ -1,8 +1,10 @@
 package io.raftkv.main;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -42,6 +44,14 @@ final class ServiceSupervisor {
         this.present = present;
         this.systemd = systemd;
         this.sleep = sleep;
+    }
+
+    /** {@code CacheDirectory=} of the unit; the first, if it names several. */
+    static Optional<Path> cacheDirectory() {
+        return Optional.ofNullable(System.getenv("CACHE_DIRECTORY"))
+                .map(list -> list.replaceFirst(":.*", ""))
+                .filter(first -> !first.isEmpty())
+                .map(Path::of);
     }
 
     /** Requests are answered from now on. Returns when that was said for the last time, so it needs its own thread. */

@@ -4,6 +4,7 @@ import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -17,9 +18,18 @@ final class HistogramFamily extends CatalogueCollector {
     }
 
     AdderHistogram with(Buckets buckets, String... labelValues) {
-        String[] names = definition.labels().toArray(String[]::new);
-        return histograms.computeIfAbsent(
-                names.length == 0 ? Labels.EMPTY : Labels.of(names, labelValues), ignored -> buckets.histogram());
+        return histograms.computeIfAbsent(labels(labelValues), ignored -> buckets.histogram());
+    }
+
+    Observations observed(String... labelValues) {
+        AdderHistogram histogram = histograms.get(labels(labelValues));
+        return new Observations(
+                histogram.bounds,
+                Arrays.stream(histogram.counts).mapToLong(LongAdder::sum).toArray());
+    }
+
+    private Labels labels(String... values) {
+        return values.length == 0 ? Labels.EMPTY : Labels.of(definition.labels().toArray(String[]::new), values);
     }
 
     @Override

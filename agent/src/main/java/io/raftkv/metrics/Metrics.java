@@ -44,6 +44,7 @@ public final class Metrics {
     // Micrometer refers to the objects behind function counters weakly: somebody must hold them.
     private final Collection<Object> held = new ConcurrentLinkedQueue<>();
 
+    private final Tally tally = new Tally();
     private final WalMetrics wal;
     private final SnapshotMetrics snapshots;
     private final RaftMetrics raft;
@@ -78,6 +79,15 @@ public final class Metrics {
 
     public RaftMetrics raft() {
         return raft;
+    }
+
+    public Tally tally() {
+        return tally;
+    }
+
+    /** What a histogram holds now. */
+    public synchronized Observations observed(MetricsCatalogue metric, String... labelValues) {
+        return histograms.get(metric).observed(labelValues);
     }
 
     /** A counter, at 0. */

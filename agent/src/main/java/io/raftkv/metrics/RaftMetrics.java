@@ -71,6 +71,10 @@ public final class RaftMetrics {
         }
     }
 
+    public long leaderChanges() {
+        return leaderChanges.sum();
+    }
+
     private int countRecentLeaderChanges() {
         long now = System.nanoTime();
         synchronized (recentLeaderChanges) {

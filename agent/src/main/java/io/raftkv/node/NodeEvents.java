@@ -118,6 +118,7 @@ public final class NodeEvents implements EngineListener {
     @Override
     public void leadershipGained(long term) {
         leadsInTerm = term;
+        listener.leads(true, term);
         leadershipListeners.forEach(listener -> listener.accept(true));
         newLeader.run();
     }
@@ -125,6 +126,7 @@ public final class NodeEvents implements EngineListener {
     @Override
     public void leadershipLost(long term) {
         leadsInTerm = 0;
+        listener.leads(false, term);
         leadershipListeners.forEach(listener -> listener.accept(false));
     }
 
@@ -136,6 +138,9 @@ public final class NodeEvents implements EngineListener {
     /** Hears what a node does by itself, for metrics. Called on the threads that did it: be quick, never throw. */
     public interface NodeListener extends ProposerListener {
         NodeListener NONE = new NodeListener() {};
+
+        /** This node has begun or ceased to lead in a term. */
+        default void leads(boolean now, long term) {}
 
         default void automaticSnapshotMade(long durationNanos) {}
 

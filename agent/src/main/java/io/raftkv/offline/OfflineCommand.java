@@ -23,6 +23,7 @@ public final class OfflineCommand {
             SnapshotDiffCommand.class,
             WalDumpCommand.class,
             HistoryCommand.class,
+            PastCommand.class,
             BackupCommand.class,
             RepairCommand.class,
             UnpackCommand.class,

@@ -21,7 +21,9 @@ final class Arrows {
 
     /** Package to the packages that it may use. A package that is not a key here does not belong to the agent. */
     static final Map<String, Set<String>> DRAWN = Map.ofEntries(
-            entry("http", Set.of("node", "store", "command", "auth", "metrics", "api", "config", "pem", "audit")),
+            entry(
+                    "http",
+                    Set.of("node", "store", "command", "auth", "metrics", "api", "config", "pem", "audit", "past")),
             entry(
                     "node",
                     Set.of(
@@ -49,7 +51,9 @@ final class Arrows {
                             "command",
                             "disk",
                             "api",
-                            "move")),
+                            "move",
+                            "past")),
+            entry("past", Set.of("node", "metrics", "api")),
             entry("raft", Set.of("wal", "store", "snapshot", "command", "disk", "pem")),
             entry("backup", Set.of("snapshot", "wal", "command", "disk", "api")),
             entry("snapshot", Set.of("rocks", "store", "command", "disk", "api")),

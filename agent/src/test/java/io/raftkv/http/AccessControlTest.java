@@ -6,13 +6,16 @@ import io.raftkv.api.Role;
 import io.raftkv.api.TokenApi.Grant;
 import io.raftkv.auth.Tokens;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** With access control on, exactly the routes marked public stay open. */
 final class AccessControlTest {
@@ -38,6 +41,8 @@ final class AccessControlTest {
             Map.entry("GET /admin/hash", Role.BACKUP),
             Map.entry("GET /admin/wal", Role.BACKUP),
             Map.entry("GET /admin/audit", Role.ADMIN),
+            Map.entry("GET /admin/history", Role.MONITOR),
+            Map.entry("GET /admin/threads", Role.ADMIN),
             Map.entry("GET /admin/log-level", Role.ADMIN),
             Map.entry("PUT /admin/log-level", Role.ADMIN),
             Map.entry("GET /whoami", Role.MONITOR),
@@ -57,7 +62,8 @@ final class AccessControlTest {
             List.of("POST /cluster/hello", "POST /cluster/join", "POST /cluster/remove");
 
     @BeforeAll
-    static void start() throws IOException {
+    static void start(@TempDir Path history) throws IOException {
+        SERVER.history = Optional.of(history);
         SERVER.authenticator = Tokens.authenticator(SERVER.tokens, CLUSTER_TOKEN);
         SERVER.start();
     }

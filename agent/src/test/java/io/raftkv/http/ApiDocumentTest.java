@@ -94,6 +94,7 @@ final class ApiDocumentTest {
         routes.addAll(Routes.tokens(new TokenEndpoints(null)));
         routes.addAll(Routes.access(exchange -> {}));
         routes.addAll(Routes.audit(new AuditEndpoint("", null)));
+        routes.addAll(Routes.diagnosis(new HistoryEndpoint(null), exchange -> {}));
         routes.addAll(Routes.drain(new DrainEndpoints(null, null, null, null)));
         routes.addAll(Routes.backup(new BackupEndpoint(null, null)));
         routes.addAll(Routes.node(

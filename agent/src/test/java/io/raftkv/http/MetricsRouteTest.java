@@ -136,7 +136,7 @@ final class MetricsRouteTest {
 
     @Test
     void shouldKeepTheNumberOfSeriesBounded() throws IOException {
-        assertThat(Scrape.of(text()).series).hasSizeLessThan(1650);
+        assertThat(Scrape.of(text()).series).hasSizeLessThan(1700);
     }
 
     /** The table in the document is this table; a failure prints what it should be. */

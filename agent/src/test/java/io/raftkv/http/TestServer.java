@@ -7,12 +7,15 @@ import io.raftkv.config.EffectiveSettings.EffectiveSetting;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.node.expiry.SteppedExpiry;
 import io.raftkv.node.watch.Watches;
+import io.raftkv.past.Chronicle;
+import io.raftkv.past.Readings;
 import io.raftkv.pem.PlainConnections;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -39,22 +42,30 @@ final class TestServer implements AutoCloseable {
     boolean publicStats = true;
 
     Duration idleTimeout = Duration.ofSeconds(20);
+    /** Empty for a node whose history never begins. */
+    Optional<Path> history = Optional.empty();
+
     int streamsMax = 100;
     /** Empty for no watches. */
     Optional<Watches.Limits> watchLimits = Optional.of(Watches.Limits.of(1 << 20, 256 << 20));
 
     private PortCertificates certificates;
     private HttpServer server;
+    private Chronicle chronicle;
 
     TestServer start() throws IOException {
         certificates = PortCertificates.watch(config());
         kv.watches = watchLimits.map(chosen -> new Watches(kv, kv.revision, chosen));
+        chronicle = new Chronicle(history.orElse(audit.dir()), Optional.empty());
         server = HttpServer.start(
                 loaded(),
-                new HttpServer.Services(kv, sessions.service, cluster, leases, tokens, node, kv.watches),
+                new HttpServer.Services(kv, sessions.service, cluster, leases, tokens, node, kv.watches, chronicle),
                 authenticator,
                 certificates,
                 metrics);
+        if (history.isPresent()) {
+            chronicle.started(Instant.now(), new Readings(node, cluster, metrics), "1.2.0", 1);
+        }
         return this;
     }
 
@@ -132,6 +143,7 @@ final class TestServer implements AutoCloseable {
     public void close() {
         if (server != null) {
             server.close();
+            chronicle.stopped("the test is over");
             kv.watches.ifPresent(Watches::close);
             certificates.close();
         }

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.raftkv.past.Chronicle;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
@@ -47,7 +49,7 @@ final class FatalStopTest {
         SlowAppender appender = new SlowAppender();
         appender.start();
         logger.addAppender(appender);
-        FatalStop stop = new FatalStop(data, code -> events.add("exit " + code));
+        FatalStop stop = new FatalStop(data, new Chronicle(data, Optional.empty()), code -> events.add("exit " + code));
         try {
             Thread first = new Thread(() -> stop.accept(new IOException("Input/output error")));
             first.start();
@@ -69,10 +71,11 @@ final class FatalStopTest {
 
     @Test
     void shouldTellTheNextProcessWhenADiskHasEndedThisOne() throws IOException {
-        FatalStop stop = new FatalStop(data, code -> {});
+        FatalStop stop = new FatalStop(data, new Chronicle(data, Optional.empty()), code -> {});
         double begun = System.currentTimeMillis() / 1000;
 
-        new FatalStop(data, code -> {}).accept(new IllegalStateException("a bug"));
+        new FatalStop(data, new Chronicle(data, Optional.empty()), code -> {})
+                .accept(new IllegalStateException("a bug"));
         assertThat(LastFailure.ofDisk(data).epochSeconds()).isZero();
         stop.accept(new IllegalStateException(new IOException("Input/output error")));
 

@@ -1,4 +1,4 @@
-package io.raftkv.main;
+package io.raftkv.check;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** What each thread of this process does now, a line for each: those that wait for another thread's lock come first. */
-final class ThreadLines {
+public final class ThreadLines {
     private static final int FRAMES = 40;
 
     private ThreadLines() {}
 
-    static List<String> now() {
+    public static List<String> now() {
         return Arrays.stream(ManagementFactory.getThreadMXBean().dumpAllThreads(true, false, FRAMES))
                 .sorted(Comparator.comparing((ThreadInfo thread) -> thread.getLockOwnerName() == null)
                         .thenComparing(ThreadInfo::getThreadName))

@@ -1,0 +1,38 @@
+package io.raftkv.http;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.HistoryApi.HistoryResponse;
+import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.past.Chronicle;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+
+/** {@code GET /admin/history}: what this node remembers of itself. */
+record HistoryEndpoint(Chronicle chronicle) {
+    private static final Duration UNASKED = Duration.ofDays(1);
+
+    void tell(Exchange exchange) {
+        QueryParameters asked = exchange.parameters();
+        Step step = asked.text("step").map(HistoryEndpoint::step).orElse(Step.MINUTE);
+        Instant since = asked.time("since", Instant.now().minus(UNASKED));
+        CompletableFuture<HistoryResponse> told = chronicle
+                .tell(step, since, asked.time("until", Instant.MAX))
+                .orElseThrow(
+                        () -> new ApiException(ErrorCode.OVERLOADED, "too many requests are waiting for the history"))
+                .exceptionally(failure -> {
+                    throw new ApiException(ErrorCode.INTERNAL, "this node keeps no history: " + failure.getMessage());
+                });
+        exchange.answerWhen(told, history -> exchange.answerJson(200, history));
+    }
+
+    private static Step step(String text) {
+        for (Step step : Step.values()) {
+            if (step.toString().equalsIgnoreCase(text)) {
+                return step;
+            }
+        }
+        throw QueryParameters.bad("query parameter 'step' must be minute or hour");
+    }
+}

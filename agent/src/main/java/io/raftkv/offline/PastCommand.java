@@ -1,0 +1,127 @@
+package io.raftkv.offline;
+
+import io.raftkv.api.AgentExitCode;
+import io.raftkv.api.HistoryApi.Event;
+import io.raftkv.api.HistoryApi.HistoryResponse;
+import io.raftkv.api.HistoryApi.Measure;
+import io.raftkv.api.HistoryApi.Sample;
+import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.api.OfflineException;
+import io.raftkv.past.Past;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkv-agent offline past}. */
+@Command(
+        name = "past",
+        description = "Shows what a node remembers of itself: its figures by the minute or hour, and its events.")
+final class PastCommand extends OfflineSubcommand {
+    private static final Duration UNASKED = Duration.ofHours(1);
+    private static final List<Measure> SHOWN = List.of(
+            Measure.GETS,
+            Measure.PUTS,
+            Measure.DELETES,
+            Measure.REFUSALS,
+            Measure.ERRORS,
+            Measure.PUT_P99_MICROS,
+            Measure.KEYS,
+            Measure.FREE_BYTES);
+
+    @Option(names = "--step", paramLabel = "STEP", defaultValue = "minute", description = "minute (default) or hour.")
+    private Step step;
+
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            description = "Such as 2026-01-02T03:04:05Z (default: an hour before the node last wrote).")
+    private String since;
+
+    @Option(names = "--until", paramLabel = "TIME", description = "Likewise (default: no end).")
+    private String until;
+
+    @Option(
+            names = "--cache-dir",
+            paramLabel = "DIR",
+            defaultValue = "/var/cache/raftkv",
+            description =
+                    "Where the node's service keeps the history (default: ${DEFAULT-VALUE}). If the data directory has a newer one, that is read.")
+    private Path cacheDirectory;
+
+    @Parameters(paramLabel = "DATA_DIR", description = "Data directory of the node.")
+    private Path directory;
+
+    @Override
+    AgentExitCode run() throws IOException {
+        Path place = place();
+        Instant written =
+                Files.getLastModifiedTime(place.resolve(Past.FILE_NAME)).toInstant();
+        Instant from = time("--since", since, written.minus(UNASKED));
+        try (Past past = Past.toRead(place)) {
+            HistoryResponse history = past.tell(step, from, time("--until", until, Instant.MAX), Instant.now());
+            print("NodeHistory", history, lines(history));
+            return AgentExitCode.OK;
+        }
+    }
+
+    private Path place() throws OfflineException {
+        return Stream.of(cacheDirectory, directory)
+                // One that this user may not look into is taken, so that the error says so.
+                .filter(place -> !Files.notExists(place.resolve(Past.FILE_NAME)))
+                .max(Comparator.comparing(
+                        place -> place.resolve(Past.FILE_NAME).toFile().lastModified()))
+                .orElseThrow(
+                        () -> new OfflineException(
+                                AgentExitCode.NOT_FOUND,
+                                "there is no history in " + directory + " or in " + cacheDirectory,
+                                "agents before 1.2 keep none; if the service has another CacheDirectory=, name it with --cache-dir"));
+    }
+
+    private static Instant time(String option, String text, Instant otherwise) throws OfflineException {
+        try {
+            return text == null ? otherwise : Instant.parse(text.strip());
+        } catch (DateTimeParseException e) {
+            throw new OfflineException(
+                    AgentExitCode.USAGE, option + " is not a time: " + text, option + " 2026-01-02T03:04:05Z");
+        }
+    }
+
+    private static Lines lines(HistoryResponse history) {
+        List<String> headings = Stream.concat(Stream.of("time"), SHOWN.stream().map(Measure::toString))
+                .map(name -> name.toUpperCase(Locale.ROOT))
+                .toList();
+        return new Lines()
+                .field("since", history.oldestMillis() == null ? null : Lines.time(history.oldestMillis()))
+                .field("damaged", history.damaged() == 0 ? null : history.damaged() + " records, which are left out")
+                .table(
+                        headings,
+                        history.samples().stream().map(PastCommand::row).toList())
+                .table(
+                        List.of("TIME", "EVENT", "DETAILS"),
+                        history.events().stream().map(PastCommand::row).toList());
+    }
+
+    private static List<String> row(Sample sample) {
+        return Stream.concat(Stream.of(sample.time()), SHOWN.stream().map(sample::get))
+                .map(Object::toString)
+                .toList();
+    }
+
+    private static List<String> row(Event event) {
+        String details = new TreeMap<>(event.details())
+                .entrySet().stream().map(Object::toString).collect(Collectors.joining(" "));
+        return List.of(event.time().toString(), event.code(), details);
+    }
+}
