@@ -145,7 +145,8 @@ final class ContextTls {
                 TlsFiles.NONE,
                 stored.nodes().stream()
                         .map(node -> node.at(plain.apply(node.http())))
-                        .toList());
+                        .toList(),
+                stored.prometheus());
         if (!open.equals(stored)) {
             save(open);
             invocation.say("context " + open.name() + " now uses http, and no token");

@@ -65,7 +65,7 @@ public final class GlobalOptions {
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
             scope = ScopeType.INHERIT,
-            description = "Output format: table, wide, json, yaml or name.")
+            description = "Output format: table, wide, json, yaml, name or markdown.")
     private OutputFormat format;
 
     @Option(
@@ -160,7 +160,7 @@ public final class GlobalOptions {
                 .orElseThrow(() -> new CtlException(
                         ExitCode.USAGE,
                         "RAFTKVCTL_OUTPUT has an unknown format: '" + name + "'",
-                        "use table, wide, json, yaml or name"));
+                        "use table, wide, json, yaml, name or markdown"));
     }
 
     /** The time given by flag or environment, else empty: each command has its own default. */

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.client;
 
+import java.time.Instant;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.raftkv.api.ExitCode;
@@ -94,6 +95,24 @@ public final class PrometheusClient implements Closeable {
     public List<JsonNode> query(String expression) {
         String encoded = URLEncoder.encode(expression, StandardCharsets.UTF_8);
         return items(data("/api/v1/query?query=" + encoded).path("result"));
+    }
+
+    /** The series of an expression over time, each with {@code metric} and {@code values}. */
+    public List<JsonNode> query(String expression, Instant since, Instant until, Duration step) {
+        return items(data("/api/v1/query_range?query=" + URLEncoder.encode(expression, StandardCharsets.UTF_8)
+                        + "&start=" + since.getEpochSecond() + "&end=" + until.getEpochSecond() + "&step="
+                        + step.toSeconds())
+                .path("result"));
+    }
+
+    /** The host and port at which one of the {@link #targets} is scraped. */
+    public static String addressOf(JsonNode target) {
+        String url = target.path("scrapeUrl").asText().replaceFirst("(?<=[^:/])/.*", "");
+        try {
+            return Endpoint.parse(url).authority();
+        } catch (CtlException notOfAnAgent) {
+            return url;
+        }
     }
 
     private JsonNode data(String target) {

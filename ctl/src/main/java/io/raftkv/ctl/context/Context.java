@@ -18,6 +18,7 @@ import java.util.Set;
  * @param endpoints base URLs, tried in this order; never empty
  * @param tokenFile file with the bearer token
  * @param nodes inventory; may be empty or incomplete
+ * @param prometheus the server that watches this cluster
  */
 public record Context(
         String name,
@@ -26,7 +27,8 @@ public record Context(
         List<String> endpoints,
         Optional<Path> tokenFile,
         TlsFiles tls,
-        List<NodeEntry> nodes) {
+        List<NodeEntry> nodes,
+        Optional<Prometheus> prometheus) {
     /** The context of an agent on this machine, when nothing else is configured. */
     public static final Context LOCAL = of("local", List.of("http://localhost:8080"));
 
@@ -35,6 +37,10 @@ public record Context(
         endpoints = List.copyOf(endpoints);
         nodes = List.copyOf(nodes);
         Check.argument(!endpoints.isEmpty(), "context %s has no endpoints", name);
+        Check.argument(
+                prometheus.filter(Prometheus::hasPassword).isEmpty(),
+                "context %s has a password in the URL of its Prometheus; put USER:PASSWORD into a login file",
+                name);
         clusterId = clusterId.map(Context::clusterId);
         Set<String> ids = new HashSet<>();
         nodes.forEach(node -> Check.argument(ids.add(node.id()), "context %s has two nodes '%s'", name, node.id()));
@@ -55,32 +61,39 @@ public record Context(
     }
 
     public static Context of(String name, List<String> endpoints) {
-        return new Context(name, false, Optional.empty(), endpoints, Optional.empty(), TlsFiles.NONE, List.of());
+        return new Context(name, false, Optional.empty(), endpoints, Optional.empty(), TlsFiles.NONE, List.of(), Optional.empty());
     }
 
     public Context withEndpoints(List<String> urls) {
-        return new Context(name, isProtected, clusterId, urls, tokenFile, tls, nodes);
+        return new Context(name, isProtected, clusterId, urls, tokenFile, tls, nodes, prometheus);
     }
 
     /** The same machines, whichever cluster is on them. */
     public Context ofAnyCluster() {
-        return new Context(name, isProtected, Optional.empty(), endpoints, tokenFile, tls, nodes);
+        return new Context(name, isProtected, Optional.empty(), endpoints, tokenFile, tls, nodes, prometheus);
     }
 
     public Context withTls(TlsFiles files) {
-        return new Context(name, isProtected, clusterId, endpoints, tokenFile, files, nodes);
+        return new Context(name, isProtected, clusterId, endpoints, tokenFile, files, nodes, prometheus);
     }
 
     public Context withTokenFile(Path file) {
-        return new Context(name, isProtected, clusterId, endpoints, Optional.of(file), tls, nodes);
+        return new Context(name, isProtected, clusterId, endpoints, Optional.of(file), tls, nodes, prometheus);
     }
 
     public Context withNodes(List<NodeEntry> entries) {
-        return new Context(name, isProtected, clusterId, endpoints, tokenFile, tls, entries);
+        return new Context(name, isProtected, clusterId, endpoints, tokenFile, tls, entries, prometheus);
     }
 
     public Optional<NodeEntry> node(String id) {
         return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
+    }
+
+    /** @param loginFile holds {@code USER:PASSWORD} */
+    public record Prometheus(String url, Optional<Path> loginFile) {
+        public boolean hasPassword() {
+            return url.matches("(?:\\w+://)?+[^/]*:.*@.*");
+        }
     }
 
     /** PEM files for HTTPS: whom to trust, and who we are. */

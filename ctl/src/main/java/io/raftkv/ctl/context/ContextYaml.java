@@ -1,5 +1,6 @@
 package io.raftkv.ctl.context;
 
+import io.raftkv.ctl.context.Context.Prometheus;
 import io.raftkv.api.ExitCode;
 import io.raftkv.check.Check;
 import io.raftkv.config.Values;
@@ -94,7 +95,7 @@ final class ContextYaml {
 
     private static Context context(Object item) {
         Fields fields = new Fields(
-                item, "a context", "name", "protected", "cluster_id", "endpoints", "token_file", "tls", "nodes");
+                item, "a context", "name", "protected", "cluster_id", "endpoints", "token_file", "tls", "nodes", "prometheus");
         List<NodeEntry> nodes = new ArrayList<>();
         for (Object node : fields.list("nodes")) {
             nodes.add(node(node));
@@ -113,7 +114,16 @@ final class ContextYaml {
                 endpoints,
                 fields.text("token_file").map(HomePath::of),
                 fields.has("tls") ? tls(fields.get("tls")) : TlsFiles.NONE,
-                nodes);
+                nodes,
+                Optional.ofNullable(fields.get("prometheus")).map(ContextYaml::prometheus));
+    }
+
+    private static Prometheus prometheus(Object item) {
+        if (item instanceof String url) {
+            return new Prometheus(url, Optional.empty());
+        }
+        Fields fields = new Fields(item, "prometheus", "url", "login_file");
+        return new Prometheus(fields.required("url"), fields.text("login_file").map(HomePath::of));
     }
 
     private static NamedRepository repository(Object item) {
@@ -188,6 +198,11 @@ final class ContextYaml {
             context.tls().key().ifPresent(file -> tls.put("key", file.toString()));
             map.put("tls", tls);
         }
+        context.prometheus().ifPresent(server -> {
+            Map<String, Object> prometheus = new LinkedHashMap<>(Map.of("url", server.url()));
+            server.loginFile().ifPresent(file -> prometheus.put("login_file", file.toString()));
+            map.put("prometheus", prometheus);
+        });
         if (!context.nodes().isEmpty()) {
             map.put("nodes", context.nodes().stream().map(ContextYaml::map).toList());
         }

@@ -174,7 +174,8 @@ public final class ClusterKind extends MembershipKind {
                     context.endpoints(),
                     context.tokenFile(),
                     context.tls(),
-                    context.nodes());
+                    context.nodes(),
+                    stored().flatMap(Context::prometheus));
             ContextFile file = invocation.contextStore().writable().with(written);
             (file.contexts().size() == 1 ? file.withCurrent(context.name()) : file).save();
         }

@@ -1,5 +1,8 @@
 package io.raftkv.ctl.monitor;
 
+import io.raftkv.ctl.context.Context.Prometheus;
+import io.raftkv.ctl.cli.PrometheusOptions;
+import picocli.CommandLine.Mixin;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -81,35 +84,23 @@ public final class MonitorCommand extends GroupCommand {
             name = "check",
             description = {
                 "Check that a running Prometheus scrapes every member of the cluster, and has all alerts.",
+                "If neither --prometheus nor the context names one, it is http://localhost:9090.",
                 "Exit 10 if something is missing."
             })
     static final class MonitorCheckCommand extends CtlCommand {
-        @Option(
-                names = "--prometheus",
-                paramLabel = "URL",
-                description = "The Prometheus server (default: ${DEFAULT-VALUE}).")
-        private String prometheus = "http://localhost:9090";
-
-        @Option(
-                names = "--login-file",
-                paramLabel = "FILE",
-                description = "File with USER:PASSWORD, if Prometheus wants a login.")
-        private Path loginFile;
+        @Mixin
+        private PrometheusOptions prometheus;
 
         private record Check(String prometheus, int members, int alerts, List<String> problems) {}
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            if (prometheus.matches("(?:\\w+://)?+[^/]*:.*@.*")) {
-                invocation.warn("other users can read the password in the list of processes: use --login-file");
-            }
-            Optional<String> login = login();
+            Prometheus server = prometheus.serverOrLocal(invocation);
             ClusterStatus status = invocation.survey().take();
             List<String> problems = new ArrayList<>();
             List<String> alerts = MonitoringFiles.alerts();
             String url;
-            try (PrometheusClient client =
-                    new PrometheusClient(prometheus, login, invocation.context().tls(), invocation.timeout())) {
+            try (PrometheusClient client = PrometheusOptions.client(server, invocation)) {
                 url = client.url();
                 List<JsonNode> rules = client.alertingRules();
                 compareTargets(status, client.targets(), rules, problems);
@@ -130,24 +121,10 @@ public final class MonitorCommand extends GroupCommand {
             return problems.isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY;
         }
 
-        private Optional<String> login() throws IOException {
-            if (loginFile == null) {
-                return Optional.empty();
-            }
-            String login = TextFile.read(loginFile).strip();
-            if (!login.matches("[^:\\n]+:.*")) {
-                throw new CtlException(ExitCode.USAGE, loginFile + " has to hold one line: USER:PASSWORD");
-            }
-            return Optional.of(login);
-        }
-
         private static void compareTargets(
                 ClusterStatus status, List<JsonNode> targets, List<JsonNode> rules, List<String> problems) {
             Map<String, JsonNode> byAddress = new TreeMap<>();
-            targets.forEach(target -> byAddress.put(
-                    Endpoint.parse(target.path("scrapeUrl").asText().replaceFirst("(?<=[^:/])/.*", ""))
-                            .authority(),
-                    target));
+            targets.forEach(target -> byAddress.put(PrometheusClient.addressOf(target), target));
             for (NodeStatus node : status.nodes()) {
                 if (node.suffrage() == null || node.http() == null) {
                     continue;

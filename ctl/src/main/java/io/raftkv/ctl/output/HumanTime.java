@@ -50,6 +50,10 @@ public final class HumanTime {
         }
     }
 
+    static boolean isAge(String text) {
+        return AGE.matcher(text.strip()).matches();
+    }
+
     /** A time of day is the last one of these; a date with dots has its day first, everywhere. */
     private static String dated(String given, LocalDateTime now) {
         Matcher day = DAY.matcher(given);

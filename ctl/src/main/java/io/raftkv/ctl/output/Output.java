@@ -62,6 +62,7 @@ public final class Output {
             case JSON -> console.out().println(Documents.json(report.kind(), report.data(), false));
             case YAML -> console.out().print(Documents.yaml(report.kind(), report.data()));
             case NAME -> printNames(report);
+            case MARKDOWN -> printLines(report.markdown());
             case TABLE, WIDE -> printLines(text(report));
         }
         console.out().flush();
@@ -82,6 +83,7 @@ public final class Output {
             case JSON -> console.out().println(Documents.json(report.kind(), report.data(), true));
             case YAML -> console.out().print("---\n" + Documents.yaml(report.kind(), report.data()));
             case NAME -> printNames(report);
+            case MARKDOWN -> console.out().println(String.join("\n", report.markdown()) + "\n");
             case TABLE, WIDE -> printLines(text(report));
         }
         console.out().flush();
@@ -180,7 +182,8 @@ public final class Output {
         WIDE,
         JSON,
         YAML,
-        NAME;
+        NAME,
+        MARKDOWN;
 
         @Override
         public String toString() {

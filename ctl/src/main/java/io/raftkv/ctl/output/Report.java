@@ -78,6 +78,18 @@ public final class Report {
         return this;
     }
 
+    /** @param level 1 for the title, 2 for a section; it matters in Markdown only */
+    public Report heading(int level, String text) {
+        parts.add(new Heading(level, Cell.of(text, Style.STRONG)));
+        return this;
+    }
+
+    /** One item of a list. */
+    public Report item(Object... pieces) {
+        parts.add(new Item(cells(pieces)));
+        return this;
+    }
+
     public Report table(Table table) {
         parts.add(new Rows(table, ""));
         return this;
@@ -118,6 +130,7 @@ public final class Report {
     List<String> text(boolean wide, Palette palette, IntSupplier columns) {
         boolean breaks = parts.stream()
                 .anyMatch(part -> part instanceof Prose
+                        || part instanceof Item
                         || part instanceof Rows rows && !rows.table().spare.isEmpty());
         Page page = new Page(wide, palette, breaks ? columns.getAsInt() : Integer.MAX_VALUE);
         List<String> lines = new ArrayList<>();
@@ -127,10 +140,59 @@ public final class Report {
         return lines;
     }
 
+    /** Each part is a block of its own, except that items form one list. */
+    List<String> markdown() {
+        List<String> lines = new ArrayList<>();
+        Part previous = null;
+        for (Part part : parts) {
+            List<String> block = part.markdown();
+            if (!block.equals(List.of(""))) {
+                if (previous != null && !(previous instanceof Item && part instanceof Item)) {
+                    lines.add("");
+                }
+                lines.addAll(block);
+                previous = part;
+            }
+        }
+        return lines;
+    }
+
+    private static String escaped(List<Cell> pieces) {
+        return Markdown.escape(pieces.stream().map(Cell::text).collect(Collectors.joining()));
+    }
+
     private record Page(boolean wide, Palette palette, int columns) {}
 
     private sealed interface Part {
         void addTo(List<String> lines, Page page);
+
+        List<String> markdown();
+    }
+
+    private record Heading(int level, Cell text) implements Part {
+        @Override
+        public void addTo(List<String> lines, Page page) {
+            new Line(List.of(text)).addTo(lines, page);
+        }
+
+        @Override
+        public List<String> markdown() {
+            return List.of("#".repeat(level) + " " + Markdown.escape(text.text()));
+        }
+    }
+
+    private record Item(List<Cell> pieces) implements Part {
+        @Override
+        public void addTo(List<String> lines, Page page) {
+            List<Cell> marked = new ArrayList<>(cells("- "));
+            marked.addAll(pieces);
+            new Prose(2, Integer.MAX_VALUE, marked).addTo(lines, page);
+        }
+
+        @Override
+        public List<String> markdown() {
+            return List.of("- " + escaped(pieces));
+        }
     }
 
     private record Line(List<Cell> pieces) implements Part {
@@ -139,6 +201,11 @@ public final class Report {
             StringBuilder line = new StringBuilder();
             pieces.forEach(piece -> line.append(page.palette().paint(piece.text(), piece.style())));
             lines.add(line.toString());
+        }
+
+        @Override
+        public List<String> markdown() {
+            return List.of(escaped(pieces));
         }
     }
 
@@ -165,6 +232,11 @@ public final class Report {
             }
             lines.add(line.toString());
         }
+
+        @Override
+        public List<String> markdown() {
+            return List.of(escaped(pieces));
+        }
     }
 
     private record Rows(Table table, String ofNothing) implements Part {
@@ -172,6 +244,11 @@ public final class Report {
         public void addTo(List<String> lines, Page page) {
             boolean nothing = table.isEmpty() && !ofNothing.isEmpty();
             lines.addAll(nothing ? List.of(ofNothing) : table.lines(page));
+        }
+
+        @Override
+        public List<String> markdown() {
+            return table.isEmpty() && !ofNothing.isEmpty() ? List.of(Markdown.escape(ofNothing)) : table.markdown();
         }
     }
 
@@ -294,6 +371,19 @@ public final class Report {
                         isRemark(row)
                                 ? palette.paint(row.get(0).text(), row.get(0).style())
                                 : line(row, widths, shown, palette));
+            }
+            return lines;
+        }
+
+        /** A remark is a row with one cell; Markdown leaves the others empty. */
+        private List<String> markdown() {
+            List<Integer> shown = shown(new int[columns.size()], new Page(false, Palette.NONE, Integer.MAX_VALUE));
+            List<String> lines = new ArrayList<>();
+            lines.add(Markdown.row(shown.stream().map(i -> columns.get(i).heading()).toList()));
+            lines.add(Markdown.row(shown.stream().map(i -> columns.get(i).alignRight() ? "--:" : "---").toList()));
+            for (List<Cell> row : rows) {
+                List<Cell> cells = isRemark(row) ? row : shown.stream().map(row::get).toList();
+                lines.add(Markdown.row(cells.stream().map(Cell::text).toList()));
             }
             return lines;
         }

@@ -2,7 +2,7 @@
  * What a command says, and how it ends.
  *
  * <p>A command makes one {@link io.raftkv.ctl.output.Report}; {@link io.raftkv.ctl.output.Output} prints it as a table,
- * a wide table, JSON, YAML or names. {@link io.raftkv.ctl.output.CtlException} carries the exit code
+ * a wide table, JSON, YAML, names or Markdown. {@link io.raftkv.ctl.output.CtlException} carries the exit code
  * ({@link io.raftkv.api.ExitCode}), and finds the one of any other exception (ADR 5).
  *
  * <p>Invariants: stdout carries the result and nothing else, stderr the conversation. Colour and moving lines appear

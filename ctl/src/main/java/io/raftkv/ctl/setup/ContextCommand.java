@@ -1,5 +1,6 @@
 package io.raftkv.ctl.setup;
 
+import io.raftkv.ctl.context.Context.Prometheus;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.raftkv.api.ExitCode;
 import io.raftkv.check.Check;
@@ -71,6 +72,18 @@ public final class ContextCommand extends GroupCommand {
                 })
         private List<String> nodes = List.of();
 
+        @Option(
+                names = "--prometheus",
+                paramLabel = "URL",
+                description = "The Prometheus server that watches the cluster. timeline and report show its alerts.")
+        private String prometheus;
+
+        @Option(
+                names = "--login-file",
+                paramLabel = "FILE",
+                description = "File with USER:PASSWORD, if Prometheus wants a login.")
+        private Path loginFile;
+
         @Option(names = "--replace", description = "Replace a context of this name.")
         private boolean replace;
 
@@ -108,6 +121,10 @@ public final class ContextCommand extends GroupCommand {
                 throw new CtlException(ExitCode.USAGE, "a context needs --endpoints or --node");
             }
             urls.forEach(Endpoint::parse);
+            if (prometheus == null && loginFile != null) {
+                throw new CtlException(ExitCode.USAGE, "--login-file needs --prometheus");
+            }
+            Optional<Path> login = Optional.ofNullable(loginFile).map(Path::toAbsolutePath);
             try {
                 return new Context(
                         name,
@@ -116,7 +133,8 @@ public final class ContextCommand extends GroupCommand {
                         urls,
                         given.givenTokenFile().map(Path::toAbsolutePath),
                         given.givenTls().absolute(),
-                        inventory);
+                        inventory,
+                        Optional.ofNullable(prometheus).map(url -> new Prometheus(url, login)));
             } catch (IllegalArgumentException e) {
                 throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
             }
@@ -224,6 +242,7 @@ public final class ContextCommand extends GroupCommand {
                 String clusterId,
                 List<String> endpoints,
                 String tokenFile,
+                String prometheus,
                 List<Node> nodes) {}
 
         @Override
@@ -237,6 +256,7 @@ public final class ContextCommand extends GroupCommand {
                     context.clusterId().orElse(null),
                     context.endpoints(),
                     context.tokenFile().map(Path::toString).orElse(null),
+                    context.prometheus().map(Prometheus::url).orElse(null),
                     context.nodes().stream().map(ContextShowCommand::node).toList());
             Report report = Report.of("Context", shown)
                     .line("name        ", shown.name())
@@ -247,6 +267,7 @@ public final class ContextCommand extends GroupCommand {
                             "token file  ",
                             context.tokenFile().map(Path::toString).orElse("none"))
                     .name(shown.name());
+            context.prometheus().ifPresent(server -> report.line("prometheus  ", server.url()));
             if (!shown.nodes().isEmpty()) {
                 Table table = Table.withHeadings("NODE", "HTTP", "SSH", "SERVICE", "DATA DIR", "SUDO");
                 shown.nodes()

@@ -1,0 +1,57 @@
+package io.raftkv.ctl.cli;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.client.PrometheusClient;
+import io.raftkv.ctl.context.Context.Prometheus;
+import io.raftkv.ctl.output.CtlException;
+import io.raftkv.disk.TextFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** For commands that ask a Prometheus: the context's, unless another is given. */
+public final class PrometheusOptions {
+    @Option(
+            names = "--prometheus",
+            paramLabel = "URL",
+            description = "The Prometheus server that watches the cluster (default: the context's).")
+    private String url;
+
+    @Option(
+            names = "--login-file",
+            paramLabel = "FILE",
+            description = "File with USER:PASSWORD, if Prometheus wants a login.")
+    private Path loginFile;
+
+    /** Empty if neither option nor context names one. The context's login goes to the context's server only. */
+    public Optional<Prometheus> server(Invocation invocation) {
+        Optional<Path> login = Optional.ofNullable(loginFile);
+        if (url == null) {
+            return invocation.context().prometheus().map(own -> new Prometheus(own.url(), login.or(own::loginFile)));
+        }
+        Prometheus given = new Prometheus(url, login);
+        if (given.hasPassword()) {
+            invocation.warn("other users can read the password in the list of processes: use --login-file");
+        }
+        return Optional.of(given);
+    }
+
+    /** As {@link #server}, with that of this machine if none is named. */
+    public Prometheus serverOrLocal(Invocation invocation) {
+        return server(invocation)
+                .orElseGet(() -> new Prometheus("http://localhost:9090", Optional.ofNullable(loginFile)));
+    }
+
+    public static PrometheusClient client(Prometheus server, Invocation invocation) throws IOException {
+        Optional<String> login = Optional.empty();
+        if (server.loginFile().isPresent()) {
+            Path file = server.loginFile().get();
+            login = Optional.of(TextFile.read(file).strip());
+            if (!login.get().matches("[^:\\n]+:.*")) {
+                throw new CtlException(ExitCode.USAGE, file + " has to hold one line: USER:PASSWORD");
+            }
+        }
+        return new PrometheusClient(server.url(), login, invocation.context().tls(), invocation.timeout());
+    }
+}

@@ -1,0 +1,139 @@
+package io.raftkv.ctl.monitor;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.PrometheusOptions;
+import io.raftkv.ctl.client.Endpoint;
+import io.raftkv.ctl.client.PrometheusClient;
+import io.raftkv.ctl.cluster.ClusterStatus;
+import io.raftkv.ctl.cluster.NodeStatus;
+import io.raftkv.ctl.context.Context.Prometheus;
+import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.output.Stretch;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Which alerts about one cluster fired in a stretch of time, from the series {@code ALERTS} of a Prometheus. */
+public final class FiredAlerts {
+    /** Prometheus refuses more than 11,000 for one series. */
+    private static final int POINTS_MAX = 10_000;
+
+    private static final long STEP_SECONDS_MIN = 15;
+
+    private FiredAlerts() {}
+
+    /**
+     * One alert from its start to its end, each as exact as a ten-thousandth of the stretch, or 15 seconds.
+     *
+     * @param severity empty if the rule names none
+     * @param subject a node's id, else the instance or repository that it is about; empty for the whole cluster
+     * @param since the start of the stretch if it fired already
+     * @param until {@code null} if it still fired at the end of the stretch
+     */
+    public record Episode(String name, String severity, String subject, Instant since, Instant until) {}
+
+    /**
+     * @param server see {@link PrometheusOptions#server}
+     * @return the oldest first
+     * @throws CtlException if it does not answer, or does not watch this cluster
+     * @throws IOException if the file with the login cannot be read
+     */
+    public static List<Episode> of(Invocation invocation, Prometheus server, ClusterStatus status, Stretch stretch)
+            throws IOException {
+        Map<String, String> nodeAt = new HashMap<>();
+        for (NodeStatus node : status.nodes()) {
+            if (node.http() != null) {
+                nodeAt.put(Endpoint.parse(node.http()).authority(), node.id());
+            }
+        }
+        try (PrometheusClient client = PrometheusOptions.client(server, invocation)) {
+            return of(client, invocation.context().name(), nodeAt, stretch);
+        }
+    }
+
+    /** @param nodeAt the id of each node by its host and port */
+    static List<Episode> of(PrometheusClient client, String context, Map<String, String> nodeAt, Stretch stretch) {
+        Labels ours = Labels.of(client, context, nodeAt);
+        Duration step = Duration.ofSeconds(
+                Math.max(STEP_SECONDS_MIN, stretch.length().toSeconds() / POINTS_MAX + 1));
+        // The second half finds what fired between two steps; the first bridges steps without an evaluation.
+        String firing = "ALERTS{alertstate=\"firing\"}";
+        String query = "max without () (" + firing + " or max_over_time(" + firing + "[" + step.toSeconds() + "s]))";
+        List<Episode> episodes = new ArrayList<>();
+        for (JsonNode series : client.query(query, stretch.since(), stretch.until(), step)) {
+            if (ours.include(series.path("metric"))) {
+                episodes.addAll(episodes(series, ours, step, stretch));
+            }
+        }
+        episodes.sort(Comparator.comparing(Episode::since).thenComparing(Episode::name));
+        return episodes;
+    }
+
+    private static List<Episode> episodes(JsonNode series, Labels ours, Duration step, Stretch stretch) {
+        JsonNode labels = series.path("metric");
+        String instance = labels.path("instance").asText(labels.path("repo").asText());
+        List<Episode> episodes = new ArrayList<>();
+        JsonNode points = series.path("values");
+        int first = 0;
+        for (int i = 0; i < points.size(); i++) {
+            Instant next = time(points.get(i)).plus(step);
+            if (i + 1 == points.size() || time(points.get(i + 1)).isAfter(next)) {
+                episodes.add(new Episode(
+                        labels.path("alertname").asText(),
+                        labels.path("severity").asText(),
+                        ours.nodeOfInstance().getOrDefault(instance, instance),
+                        time(points.get(first)),
+                        stretch.contains(next) ? next : null));
+                first = i + 1;
+            }
+        }
+        return episodes;
+    }
+
+    private static Instant time(JsonNode point) {
+        return Instant.ofEpochMilli(Math.round(point.path(0).asDouble() * 1000));
+    }
+
+    /** What tells this cluster's alerts from those of everything else that the same Prometheus watches. */
+    private record Labels(Set<String> clusters, Map<String, String> nodeOfInstance) {
+        static Labels of(PrometheusClient client, String context, Map<String, String> nodeAt) {
+            Set<String> clusters = new HashSet<>();
+            Set<String> others = new HashSet<>();
+            Map<String, String> instances = new HashMap<>();
+            for (JsonNode target : client.targets()) {
+                String node = nodeAt.get(PrometheusClient.addressOf(target));
+                JsonNode labels = target.path("labels");
+                (node == null ? others : clusters).add(labels.path("cluster").asText());
+                if (node != null) {
+                    instances.put(labels.path("instance").asText(), node);
+                }
+            }
+            if (instances.isEmpty() && !others.contains(context)) {
+                throw new CtlException(
+                        ExitCode.FAILURE,
+                        client.url() + " scrapes no node of this cluster",
+                        "raftkvctl monitor check");
+            }
+            // Generated targets have the context's name, also where Prometheus knows the nodes by other addresses.
+            if (instances.isEmpty() || !others.contains(context)) {
+                clusters.add(context);
+            }
+            clusters.remove("");
+            return new Labels(clusters, instances);
+        }
+
+        boolean include(JsonNode labels) {
+            return clusters.contains(labels.path("cluster").asText())
+                    || nodeOfInstance.containsKey(labels.path("instance").asText());
+        }
+    }
+}
