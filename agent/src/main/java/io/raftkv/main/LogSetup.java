@@ -1,5 +1,8 @@
 package io.raftkv.main;
 
+import ch.qos.logback.core.LayoutBase;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
@@ -31,8 +34,6 @@ final class LogSetup {
     // Libraries log exceptions and messages of several lines. Their text is kept on one line, without the stack frames.
     private static final String MESSAGE = "%replace(%replace(%msg %ex{short})"
             + "{'([\\r\\n]+\\s*at [^\\r\\n]*)|(\\s+$)', ''}){'\\s*[\\r\\n]+\\s*', ' | '}";
-    private static final String TEXT =
-            "%d{\"yyyy-MM-dd'T'HH:mm:ss.SSSXXX\"} %-5level %logger{0} " + MESSAGE + "%n%nopex";
     private static final String OWN = "io.raftkv";
     private static final List<String> QUIET =
             List.of("com.alipay", "org.eclipse.jetty", "io.netty", "com.codahale", "io.micrometer", "io.prometheus");
@@ -85,11 +86,38 @@ final class LogSetup {
             json.start();
             return json;
         }
-        PatternLayoutEncoder text = new PatternLayoutEncoder();
+        LayoutWrappingEncoder<ILoggingEvent> text = new LayoutWrappingEncoder<>();
         text.setContext(context);
-        text.setPattern(TEXT);
+        text.setLayout(new TextLine(context));
         text.start();
         return text;
+    }
+
+    /**
+     * One log event as one line of text. Whatever a library logs has the level {@code LIB}: most of it is chatter, which
+     * a reader wants to leave out. In JSON the name of the logger tells that.
+     */
+    private static final class TextLine extends LayoutBase<ILoggingEvent> {
+        private final PatternLayout own;
+        private final PatternLayout library;
+
+        TextLine(LoggerContext context) {
+            this.own = layout("%-5level", context);
+            this.library = layout("LIB  ", context);
+        }
+
+        private static PatternLayout layout(String level, LoggerContext context) {
+            PatternLayout layout = new PatternLayout();
+            layout.setContext(context);
+            layout.setPattern("%d{\"yyyy-MM-dd'T'HH:mm:ss.SSSXXX\"} " + level + " %logger{0} " + MESSAGE + "%n%nopex");
+            layout.start();
+            return layout;
+        }
+
+        @Override
+        public String doLayout(ILoggingEvent event) {
+            return (isOwn(event) ? own : library).doLayout(event);
+        }
     }
 
     /** One log event as one JSON object on one line: {@code time}, {@code level}, {@code logger}, {@code message}. */

@@ -1,5 +1,6 @@
 package io.raftkv.main;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -31,6 +32,17 @@ final class LogSetupTest {
         assertThat(line).endsWith("\n");
         assertThat(line.strip()).doesNotContain("\n", "\r").contains("Fail to do it,", "group=g", "outer");
         assertThat(line).contains("IllegalStateException").doesNotContain("LogSetupTest.java", "at io.raftkv");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"org.eclipse.jetty.Server, ' LIB   Server slow'", "io.raftkv.node.Agent, ' WARN  Agent slow'"})
+    void shouldGiveLibrariesALevelOfTheirOwn(String logger, String end) {
+        LoggerContext context = new LoggerContext();
+        LoggingEvent event =
+                new LoggingEvent(getClass().getName(), context.getLogger(logger), Level.WARN, "slow", null, null);
+
+        assertThat(new String(LogSetup.encoder("text", context).encode(event), StandardCharsets.UTF_8))
+                .endsWith(end + "\n");
     }
 
     /** Whoever looks for errors of a node, such as an upgrade, must not find that another node is down. */

@@ -27,6 +27,11 @@ public abstract class LeafCommand implements Callable<Integer> {
         }
     }
 
+    /** Whether the command line has this option: its value does not tell, if it has a default. */
+    protected final boolean isGiven(String option) {
+        return spec.commandLine().getParseResult().hasMatchedOption(option);
+    }
+
     /**
      * Does the work.
      *

@@ -26,6 +26,11 @@ public final class PrometheusOptions {
 
     /** Empty if neither option nor context names one. The context's login goes to the context's server only. */
     public Optional<Prometheus> server(Invocation invocation) {
+        return server(invocation, url, loginFile);
+    }
+
+    /** For a command with options of its own; each is {@code null} if it was not given. */
+    public static Optional<Prometheus> server(Invocation invocation, String url, Path loginFile) {
         Optional<Path> login = Optional.ofNullable(loginFile);
         if (url == null) {
             return invocation.context().prometheus().map(own -> new Prometheus(own.url(), login.or(own::loginFile)));
@@ -35,12 +40,6 @@ public final class PrometheusOptions {
             invocation.warn("other users can read the password in the list of processes: use --login-file");
         }
         return Optional.of(given);
-    }
-
-    /** As {@link #server}, with that of this machine if none is named. */
-    public Prometheus serverOrLocal(Invocation invocation) {
-        return server(invocation)
-                .orElseGet(() -> new Prometheus("http://localhost:9090", Optional.ofNullable(loginFile)));
     }
 
     public static PrometheusClient client(Prometheus server, Invocation invocation) throws IOException {

@@ -144,6 +144,7 @@ public final class SystemdService implements Service {
         List<String> arguments = new ArrayList<>(List.of(
                 "journalctl", "--no-pager", "--output=short-iso", "--unit=" + unit, "--lines=" + query.linesMax()));
         query.since().ifPresent(age -> arguments.add("--since=-" + Math.max(1, age.toSeconds()) + "s"));
+        query.until().ifPresent(age -> arguments.add("--until=-" + age.toSeconds() + "s"));
         if (query.follow()) {
             arguments.add("--follow");
         }

@@ -84,18 +84,27 @@ public final class MonitorCommand extends GroupCommand {
             name = "check",
             description = {
                 "Check that a running Prometheus scrapes every member of the cluster, and has all alerts.",
-                "If neither --prometheus nor the context names one, it is http://localhost:9090.",
                 "Exit 10 if something is missing."
             })
     static final class MonitorCheckCommand extends CtlCommand {
-        @Mixin
-        private PrometheusOptions prometheus;
+        @Option(
+                names = "--prometheus",
+                paramLabel = "URL",
+                description = "The Prometheus server (default: the context's, else ${DEFAULT-VALUE}).")
+        private String prometheus = "http://localhost:9090";
+
+        @Option(
+                names = "--login-file",
+                paramLabel = "FILE",
+                description = "File with USER:PASSWORD, if Prometheus wants a login.")
+        private Path loginFile;
 
         private record Check(String prometheus, int members, int alerts, List<String> problems) {}
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            Prometheus server = prometheus.serverOrLocal(invocation);
+            Prometheus server = PrometheusOptions.server(invocation, isGiven("--prometheus") ? prometheus : null, loginFile)
+.orElseGet(() -> new Prometheus(prometheus, Optional.ofNullable(loginFile)));
             ClusterStatus status = invocation.survey().take();
             List<String> problems = new ArrayList<>();
             List<String> alerts = MonitoringFiles.alerts();

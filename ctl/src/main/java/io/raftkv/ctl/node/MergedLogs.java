@@ -82,20 +82,20 @@ final class MergedLogs {
      * @return why nodes were left out, if any were
      */
     static List<CtlException> read(
-            Invocation invocation, List<NodeEntry> nodes, LogQuery query, Consumer<LogLine> lines) {
+            Invocation invocation, List<NodeEntry> nodes, LogSelection wanted, Consumer<LogLine> lines) {
         List<Source> sources = new ArrayList<>();
         Source together = new Source();
         List<Thread> threads = new ArrayList<>();
         for (NodeEntry node : nodes) {
-            Source source = query.follow() ? together : new Source();
+            Source source = wanted.query().follow() ? together : new Source();
             sources.add(source);
             Service service = invocation.hosts().service(node);
-            Thread thread = Daemon.of("log of " + node.id(), () -> read(node.id(), service, query, source));
+            Thread thread = Daemon.of("log of " + node.id(), () -> read(node.id(), service, wanted, source));
             threads.add(thread);
             thread.start();
         }
         try {
-            return query.follow() ? asTheyCome(together, nodes.size(), lines) : byTime(sources, lines);
+            return wanted.query().follow() ? asTheyCome(together, nodes.size(), lines) : byTime(sources, lines);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return List.of();
@@ -104,10 +104,10 @@ final class MergedLogs {
         }
     }
 
-    private static void read(String node, Service service, LogQuery query, Source source) {
+    private static void read(String node, Service service, LogSelection wanted, Source source) {
         CtlException failure = null;
         try {
-            service.log(query, line -> {
+            wanted.read(service, line -> {
                 put(source, new Read(new LogLine(node, line), source.time(line), null));
             });
         } catch (CtlException e) {

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.node;
 
+import io.raftkv.ctl.node.LogSelection.Level;
+import io.raftkv.ctl.output.Stretch;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GivenValue;
@@ -36,7 +38,8 @@ import picocli.CommandLine.Parameters;
             "With -o json, each line is one object."
         })
 final class NodeLogsCommand extends CtlCommand {
-    private static final int ALL_THAT_IS_RECENT = 1_000_000;
+    /** How far back from --until lines are looked for, without --since. */
+    private static final Duration BEFORE_UNTIL = Duration.ofHours(24);
 
     @Parameters(arity = "0..*", paramLabel = "ID", description = "Ids of the nodes (default: all).")
     private List<String> ids = List.of();
@@ -50,8 +53,21 @@ final class NodeLogsCommand extends CtlCommand {
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            description = "Show only lines since this time: an age such as 10m, or \"2026-01-02 03:04\".")
+            description = "Show only lines since this time: " + Stretch.FORMS + ".")
     private String since;
+
+    @Option(
+            names = "--until",
+            paramLabel = "TIME",
+            description = "Show only lines before this time; without --since, those of the 24 hours before it.")
+    private String until;
+
+    @Option(
+            names = "--level",
+            paramLabel = "LEVEL",
+            description = "Show only lines of this level or a more serious one: error, warn, info, debug or lib"
+                    + " (default: debug). lib adds what the libraries log.")
+    private String level = "debug";
 
     @Option(
             names = {"-f", "--follow"},
@@ -63,19 +79,17 @@ final class NodeLogsCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) {
         LogQuery query = query();
+        LogSelection wanted = new LogSelection(query, Level.named(level));
         List<NodeEntry> nodes = nodes(invocation.context());
         if (nodes.size() == 1) {
             NodeEntry node = nodes.get(0);
-            invocation
-                    .hosts()
-                    .service(node)
-                    .log(query, line -> print(invocation.output(), new LogLine(node.id(), line), ""));
+            wanted.read(invocation.hosts().service(node), line -> print(invocation.output(), new LogLine(node.id(), line), ""));
             return ExitCode.OK;
         }
         int width = nodes.stream().mapToInt(node -> node.id().length()).max().orElse(0);
         Deque<LogLine> newest = new ArrayDeque<>();
-        boolean all = query.follow() || query.linesMax() == ALL_THAT_IS_RECENT;
-        List<CtlException> failures = MergedLogs.read(invocation, nodes, query, line -> {
+        boolean all = query.follow() || query.linesMax() == LogSelection.ALL;
+        List<CtlException> failures = MergedLogs.read(invocation, nodes, wanted, line -> {
             if (all) {
                 print(invocation.output(), line, prefix(line, width));
             } else {
@@ -118,13 +132,21 @@ final class NodeLogsCommand extends CtlCommand {
         if (lines != null && lines < 0) {
             throw new CtlException(ExitCode.USAGE, "--lines must not be negative");
         }
-        int usual = since == null ? 100 : ALL_THAT_IS_RECENT;
-        return new LogQuery(Optional.ofNullable(since).map(this::age), lines == null ? usual : lines, follow);
-    }
-
-    private Duration age(String text) {
+        if (until != null && follow) {
+            throw new CtlException(ExitCode.USAGE, "--follow has no end, so it cannot be used with --until");
+        }
+        int linesMax = lines != null ? lines : since == null ? 100 : LogSelection.ALL;
         Instant now = Instant.now();
-        return GivenValue.parse(
-                "--since", () -> Duration.between(HumanTime.parse(text, now, ZoneId.systemDefault()), now));
+        ZoneId zone = ZoneId.systemDefault();
+        if (until == null) {
+            Optional<Instant> start = Optional.ofNullable(since).map(text -> Stretch.start(text, now, zone));
+            return new LogQuery(start.map(time -> Duration.between(time, now)), linesMax, follow);
+        }
+        Stretch stretch = Stretch.parse(since, until, BEFORE_UNTIL, now, zone);
+        return new LogQuery(
+                Optional.of(Duration.between(stretch.since(), now)),
+                Optional.of(Duration.between(stretch.until(), now)),
+                linesMax,
+                false);
     }
 }

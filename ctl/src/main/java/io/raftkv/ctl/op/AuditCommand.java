@@ -1,5 +1,6 @@
 package io.raftkv.ctl.op;
 
+import io.raftkv.ctl.output.Stretch;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.raftkv.api.AuditResponse;
 import io.raftkv.api.AuditResponse.AuditEntry;
@@ -57,15 +58,17 @@ public final class AuditCommand extends GroupCommand {
             })
     static final class AuditListCommand extends CtlCommand {
         private static final int LIMIT_MAX = 100_000;
-        private static final Duration PER_NODE = Duration.ofSeconds(10);
+        private static final String WEEK = "7d";
 
         @Option(
                 names = "--since",
                 paramLabel = "TIME",
-                defaultValue = "7d",
-                description =
-                        "Show events since this time: an age such as 12h or 30d, or \"2026-01-02 03:04\" (default: 7d).")
+                defaultValue = WEEK,
+                description = "Show events since this time: " + Stretch.FORMS + " (default: 7d).")
         private String since;
+
+        @Option(names = "--until", paramLabel = "TIME", description = "Show only events before this time.")
+        private String until;
 
         @Option(
                 names = "--limit",
@@ -95,14 +98,15 @@ public final class AuditCommand extends GroupCommand {
             if (limit < 1 || limit > LIMIT_MAX) {
                 throw new CtlException(ExitCode.USAGE, "--limit must be between 1 and " + LIMIT_MAX);
             }
-            Instant from =
-                    GivenValue.parse("--since", () -> HumanTime.parse(since, Instant.now(), ZoneId.systemDefault()));
+            Stretch stretch = stretch();
             List<AuditRow> local = where != null && where.cluster || nodes != null
                     ? List.of()
-                    : AuditRow.ofCommands(UserTrail.of(invocation.environment()).since(from));
+                    : AuditRow.ofCommands(UserTrail.of(invocation.environment()).since(stretch.since())).stream()
+                            .filter(row -> stretch.contains(Instant.parse(row.time())))
+                            .toList();
             List<String> missing = new ArrayList<>();
             List<AuditRow> agents =
-                    where != null && where.local ? List.of() : AuditRow.ofAgents(agents(invocation, from, missing));
+                    where != null && where.local ? List.of() : AuditRow.ofAgents(agents(invocation, stretch, missing));
             List<AuditRow> all = AuditRow.merged(local, agents);
             List<AuditRow> rows = all.subList(0, Math.min(limit, all.size()));
             invocation.print(Report.of("AuditList", new Listed(rows, all.size() > limit, missing))
@@ -113,23 +117,28 @@ public final class AuditCommand extends GroupCommand {
             return missing.isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
         }
 
-        private List<AuditEntry> agents(Invocation invocation, Instant from, List<String> missing) {
+        /** Without --until it has no end, so that nothing is lost of a node whose clock is ahead. */
+        private Stretch stretch() {
+            Instant now = Instant.now();
+            ZoneId zone = ZoneId.systemDefault();
+            return until == null
+                    ? new Stretch(Stretch.start(since, now, zone), Instant.MAX)
+                    : Stretch.parse(isGiven("--since") ? since : null, until, HumanDuration.parse(WEEK), now, zone);
+        }
+
+        private List<AuditEntry> agents(Invocation invocation, Stretch stretch, List<String> missing) {
             ClusterStatus status = invocation.survey().take();
             if (nodes != null) {
                 nodes.forEach(status::require);
             }
-            Duration patience = invocation.timeout().compareTo(PER_NODE) < 0 ? invocation.timeout() : PER_NODE;
+            Instant end = until == null ? null : stretch.until();
             List<AuditEntry> entries = new ArrayList<>();
             for (NodeStatus node : status.nodes()) {
                 if (nodes != null && !nodes.contains(node.id())) {
                     continue;
                 }
                 try {
-                    if (!node.isUp() || node.http() == null) {
-                        throw new CtlException(ExitCode.FAILURE, "it is down");
-                    }
-                    AgentClient agent = invocation.client().at(node.http()).withTimeout(patience);
-                    entries.addAll(AgentTrails.read(agent, from, limit));
+                    entries.addAll(AgentTrails.read(invocation, node, stretch.since(), end, limit));
                 } catch (CtlException e) {
                     if (e.exitCode() == ExitCode.ACCESS_DENIED) {
                         throw e;
@@ -185,7 +194,21 @@ public final class AuditCommand extends GroupCommand {
     public static final class AgentTrails {
         private static final int PAGE = 500;
 
+        private static final Duration PER_NODE = Duration.ofSeconds(10);
+
         private AgentTrails() {}
+
+        /**
+         * @param until exclusive; {@code null} for no end
+         * @throws io.raftkv.ctl.output.CtlException when the node is down, or does not answer
+         */
+        public static List<AuditEntry> read(Invocation invocation, NodeStatus node, Instant since, Instant until, int limit) {
+            if (!node.isUp() || node.http() == null) {
+                throw new CtlException(ExitCode.FAILURE, "it is down");
+            }
+            Duration patience = invocation.timeout().compareTo(PER_NODE) < 0 ? invocation.timeout() : PER_NODE;
+            return read(invocation.client().at(node.http()).withTimeout(patience), since, until, limit);
+        }
 
         /**
          * @param agent one node of the cluster
@@ -193,8 +216,12 @@ public final class AuditCommand extends GroupCommand {
          * @throws io.raftkv.ctl.output.CtlException when it does not answer
          */
         public static List<AuditEntry> read(AgentClient agent, Instant since, int limit) {
+            return read(agent, since, null, limit);
+        }
+
+        private static List<AuditEntry> read(AgentClient agent, Instant since, Instant end, int limit) {
             Set<AuditEntry> found = new LinkedHashSet<>();
-            Instant until = null;
+            Instant until = end;
             while (true) {
                 AuditResponse page = agent.audit(since, until, Math.min(PAGE, limit));
                 boolean news = found.addAll(page.entries());
@@ -290,27 +317,33 @@ public final class AuditCommand extends GroupCommand {
                     null);
         }
 
-        /** One row per command: the line of its end or, if it is still running or was killed, the line of its start. */
         public static List<AuditRow> ofCommands(List<CommandEntry> entries) {
+            return eachCommandOnce(entries).stream().map(AuditRow::of).toList();
+        }
+
+        /** The line of its end or, if it is still running or was killed, the line of its start. */
+        public static List<CommandEntry> eachCommandOnce(List<CommandEntry> entries) {
             Set<String> over = entries.stream()
                     .filter(entry -> entry.exitCode() != null)
                     .map(CommandEntry::id)
                     .collect(Collectors.toCollection(HashSet::new));
             return entries.stream()
                     .filter(entry -> entry.exitCode() != null || !over.contains(entry.id()))
-                    .map(AuditRow::of)
                     .toList();
         }
 
-        /** A request that a node forwarded appears once, as the leader's row if the leader has one. */
         public static List<AuditRow> ofAgents(List<AuditEntry> entries) {
+            return eachRequestOnce(entries).stream().map(AuditRow::of).toList();
+        }
+
+        /** A request that a node forwarded appears as the leader's line, if the leader has one. */
+        public static List<AuditEntry> eachRequestOnce(List<AuditEntry> entries) {
             Set<String> carriedOut = entries.stream()
                     .filter(entry -> entry.forwarded() == null && entry.requestId() != null)
                     .map(AuditEntry::requestId)
                     .collect(Collectors.toCollection(HashSet::new));
             return entries.stream()
                     .filter(entry -> entry.forwarded() == null || !carriedOut.contains(entry.requestId()))
-                    .map(AuditRow::of)
                     .toList();
         }
 

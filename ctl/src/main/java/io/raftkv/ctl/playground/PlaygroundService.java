@@ -117,6 +117,8 @@ public final class PlaygroundService implements Service {
         void read(LogQuery query, Consumer<String> lines) {
             Optional<Instant> oldest = query.since().map(age -> Instant.now().minus(age));
             boolean[] recent = {oldest.isEmpty()};
+            Optional<Instant> end = query.until().map(age -> Instant.now().minus(age));
+            boolean[] late = {false};
             List<String> arguments = new ArrayList<>(List.of("tail", "--lines=" + query.linesMax()));
             if (query.follow()) {
                 arguments.add("--follow=name");
@@ -125,7 +127,8 @@ public final class PlaygroundService implements Service {
             HostCommand command = HostCommand.of(arguments.toArray(new String[0]));
             Host.here(nodeId).read(query.follow() ? command.within(HostCommand.NO_LIMIT) : command, line -> {
                 recent[0] = recent[0] || isNotBefore(line, oldest.orElseThrow());
-                if (recent[0]) {
+                late[0] = late[0] || (end.isPresent() && isNotBefore(line, end.get()));
+                if (recent[0] && !late[0]) {
                     lines.accept(line);
                 }
             });

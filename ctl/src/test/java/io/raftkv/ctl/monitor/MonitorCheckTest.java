@@ -67,6 +67,20 @@ final class MonitorCheckTest {
     }
 
     @Test
+    void shouldAskThePrometheusOfTheContextAndKeepItsPasswordOutOfTheFile() throws IOException {
+        Path file = Files.writeString(home.resolve("login"), "me:100%");
+        String add = "context add prod --endpoints http://127.0.0.1:1 --prometheus ";
+
+        CtlRun inUrl = CtlRun.with(home).run((add + "http://me:hunter2@" + place).split(" "));
+        CtlRun.with(home).run((add + place + " --login-file " + file).split(" "));
+
+        assertThat(inUrl.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(inUrl.err()).doesNotContain("hunter2");
+        assertThat(CtlRun.with(home).run("monitor", "check").out()).contains(place, "no target was checked");
+        assertThat(check(place).err()).contains("wants a login");
+    }
+
+    @Test
     void shouldGiveNoAdviceThatIsMeantForAgents() {
         CtlRun refused = check(place);
 

@@ -166,7 +166,7 @@ final class NodeCommandTest {
         assertThat(run("node", "logs", "node3", "-o", "json").outLines().get(0))
                 .contains("\"kind\":\"LogLine\"")
                 .contains("\"node\":\"node3\"");
-        assertThat(run("node", "logs", "node3", "--since", "yesterday").code()).isEqualTo(ExitCode.USAGE);
+        assertThat(run("node", "logs", "node3", "--since", "lately").code()).isEqualTo(ExitCode.USAGE);
         assertThat(run("node", "logs", "node3", "--lines", "-1").code()).isEqualTo(ExitCode.USAGE);
     }
 
@@ -297,6 +297,34 @@ final class NodeCommandTest {
         assertThat(run("node", "stop", "node2", "--yes").err()).contains("(node3 is 480 entries behind)");
         cluster.node(3).applied(900);
         assertThat(run("node", "stop", "node2", "--dry-run").code()).isEqualTo(ExitCode.OK);
+    }
+
+    @Test
+    void shouldShowLogsFromALevelOnAndThoseOfLibrariesOnlyIfAsked() throws Exception {
+        Files.writeString(home.resolve("log.host1"), """
+                2026-01-01T00:00:01+0000 host1 raftkv-agent[7]: 2026-01-01T00:00:01.000Z WARN  Upkeep slow
+                2026-01-01T00:00:02+0000 host1 raftkv-agent[7]: 2026-01-01T00:00:02.000Z INFO  Agent started
+                2026-01-01T00:00:03+0000 host1 systemd[1]: Main process exited
+                2026-01-01T00:00:04+0000 host1 raftkv-agent[7]: 2026-01-01T00:00:04.000Z LIB   Server chatter
+                2026-01-01T00:00:05+0000 host1 raftkv-agent[7]: 2026-01-01T00:00:05.000Z WARN  log of an old agent
+                2026-01-01T00:00:06+0000 host1 raftkv-agent[7]: {"time":"2026-01-01T00:00:06Z","level":"WARN","logger":"com.alipay.X"}
+                """);
+
+        assertThat(run("node", "logs", "node1").outLines()).hasSize(3);
+        assertThat(run("node", "logs", "node1", "--level", "lib").outLines()).hasSize(6);
+        assertThat(run("node", "logs", "node1", "--level", "Warning").out())
+                .contains("slow", "exited")
+                .hasLineCount(2);
+        assertThat(run("node", "logs", "node1", "--level", "loud").code()).isEqualTo(ExitCode.USAGE);
+    }
+
+    @Test
+    void shouldShowTheLastLinesBeforeAnEnd() throws Exception {
+        assertThat(run("node", "logs", "node3", "--since", "2h", "--until", "1h", "--lines", "1").out())
+                .endsWith("token=[redacted]\n")
+                .hasLineCount(1);
+        assertThat(calls()).contains("--since=-7200s").contains("--until=-3600s");
+        assertThat(run("node", "logs", "node3", "--until", "1h", "--follow").code()).isEqualTo(ExitCode.USAGE);
     }
 
     @Test

@@ -107,6 +107,15 @@ final class AuditCommandTest {
     }
 
     @Test
+    void shouldListNothingAfterTheEnd() {
+        run("remove", "node3", "--yes");
+
+        assertThat(run("audit", "list", "--local", "--until", "2999-01-01").out()).contains("remove node3");
+        assertThat(run("audit", "list", "--local", "--until", "30d").out()).contains("TIME").doesNotContain("remove");
+        assertThat(run("audit", "list", "--since", "1h", "--until", "2h").code()).isEqualTo(ExitCode.USAGE);
+    }
+
+    @Test
     void shouldNotWriteDownWhatChangesNothing() {
         run("status");
         run("remove", "node3", "--dry-run");

@@ -1,0 +1,90 @@
+package io.raftkv.ctl.monitor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpServer;
+import io.raftkv.ctl.client.PrometheusClient;
+import io.raftkv.ctl.context.Context.TlsFiles;
+import io.raftkv.ctl.monitor.FiredAlerts.Episode;
+import io.raftkv.ctl.output.Stretch;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A Prometheus that watches two clusters. */
+final class FiredAlertsTest {
+    private static final String ANSWER = """
+            {"status":"success","data":{
+            "activeTargets":[
+              {"scrapeUrl":"http://a1:8080/metrics","labels":{"cluster":"a","instance":"a1:8080"}},
+              {"scrapeUrl":"http://b1:8080/metrics","labels":{"cluster":"b","instance":"b1:8080"}}],
+            "result":[
+              {"metric":{"alertname":"ServiceDown","severity":"critical","cluster":"a","instance":"a1:8080"},
+               "values":[[15,"1"],[30,"1"],[75,"1"],[90,"1"]]},
+              {"metric":{"alertname":"RaftNoLeader","cluster":"b"},"values":[[15,"1"]]},
+              {"metric":{"alertname":"Watchdog"},"values":[[15,"1"]]}]}}
+            """;
+
+    private HttpServer server;
+    private volatile String asked;
+
+    @BeforeEach
+    void start() throws IOException {
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 5);
+        server.createContext("/api", exchange -> {
+            try (exchange) {
+                asked = exchange.getRequestURI().getQuery();
+                byte[] answer = ANSWER.getBytes(StandardCharsets.UTF_8);
+                exchange.sendResponseHeaders(200, answer.length);
+                exchange.getResponseBody().write(answer);
+            }
+        });
+        server.start();
+    }
+
+    @AfterEach
+    void stop() {
+        server.stop(0);
+    }
+
+    private List<Episode> episodes(String address, long seconds) {
+        String url = "127.0.0.1:" + server.getAddress().getPort();
+        try (PrometheusClient client = new PrometheusClient(url, TlsFiles.NONE, Duration.ofSeconds(10))) {
+            return FiredAlerts.of(client, "prod", Map.of(address, "node1"), new Stretch(second(0), second(seconds)));
+        }
+    }
+
+    private static Instant second(long number) {
+        return Instant.ofEpochSecond(number);
+    }
+
+    @Test
+    void shouldTellTheEpisodesOfThisClusterOnly() {
+        assertThat(episodes("a1:8080", 100))
+                .containsExactly(
+                        new Episode("ServiceDown", "critical", "node1", second(15), second(45)),
+                        new Episode("ServiceDown", "critical", "node1", second(75), null));
+    }
+
+    @Test
+    void shouldAskForNoMorePointsThanPrometheusGives() {
+        long year = Duration.ofDays(365).toSeconds();
+        episodes("a1:8080", year);
+
+        assertThat(year / Long.parseLong(asked.replaceFirst(".*&step=", ""))).isBetween(5_000L, 11_000L);
+    }
+
+    @Test
+    void shouldNotCallItCalmIfNobodyWatches() {
+        assertThatThrownBy(() -> episodes("c1:8080", 100)).hasMessageContaining("scrapes no node of this cluster");
+    }
+}
