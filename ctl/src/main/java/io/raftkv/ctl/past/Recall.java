@@ -1,5 +1,6 @@
 package io.raftkv.ctl.past;
 
+import io.raftkv.ctl.hosts.Host.ClockOffset;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
@@ -32,8 +33,16 @@ public final class Recall {
         this.hosts = hosts;
     }
 
-    /** @param until exclusive */
-    public record Question(Step step, Instant since, Instant until) {}
+    /**
+     * Its times are by this machine's clock. Each node is asked for the same stretch by its own.
+     *
+     * @param until exclusive
+     */
+    public record Question(Step step, Instant since, Instant until) {
+        private Question byClockAhead(Duration ahead) {
+            return new Question(step, since.plus(ahead), until.plus(ahead));
+        }
+    }
 
     /** Asks all at once. A node that tells nothing is no error: {@link NodePast#missing} says why. */
     public List<NodePast> of(List<NodeStatus> nodes, Question question) {
@@ -59,17 +68,20 @@ public final class Recall {
 
     private NodePast ofAgent(NodeStatus node, Question question) {
         AgentClient agent = invocation.client().at(node.http()).withTimeout(ANSWER_MAX);
-        HistoryResponse told = agent.history(question.step(), question.since(), question.until());
         // Asked for nothing, it answers at once, so the time of that answer is known well.
         long before = System.currentTimeMillis();
         long there =
                 agent.history(question.step(), Instant.EPOCH, Instant.EPOCH).nowMillis();
         long after = System.currentTimeMillis();
-        long ahead = there >= before && there <= after ? 0 : there - (before + after) / 2;
-        return past(node.id(), told, Duration.ofMillis(ahead));
+        Duration ahead = Duration.ofMillis(there >= before && there <= after ? 0 : there - (before + after) / 2);
+        Question shifted = question.byClockAhead(ahead);
+        return past(node.id(), agent.history(shifted.step(), shifted.since(), shifted.until()), ahead);
     }
 
-    private NodePast ofFiles(NodeEntry node, Question question) {
+    private NodePast ofFiles(NodeEntry node, Question asked) {
+        ClockOffset clock = invocation.hosts().host(node).clock();
+        Duration ahead = Duration.ofMillis(Math.abs(clock.millis()) <= clock.errorMillis() ? 0 : clock.millis());
+        Question question = asked.byClockAhead(ahead);
         StringBuilder answer = new StringBuilder();
         StoppedNode.agent(invocation, node)
                 .run(
@@ -82,7 +94,7 @@ public final class Recall {
                                 node.dataDirectory().toString()),
                         answer::append);
         try {
-            return past(node.id(), Json.mapper().readValue(answer.toString(), HistoryResponse.class), Duration.ZERO);
+            return past(node.id(), Json.mapper().readValue(answer.toString(), HistoryResponse.class), ahead);
         } catch (JsonProcessingException e) {
             return NodePast.unknown(node.id(), "its machine gave an answer that cannot be read");
         }

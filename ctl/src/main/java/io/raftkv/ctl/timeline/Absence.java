@@ -1,0 +1,200 @@
+package io.raftkv.ctl.timeline;
+
+import io.raftkv.api.HistoryApi.Event;
+import io.raftkv.ctl.timeline.Entry.Kind;
+import io.raftkv.ctl.timeline.Entry.Weight;
+import io.raftkv.ctl.timeline.Leadership.Change;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** One time that a node was away, from what it remembers itself and what the leaders noticed. */
+final class Absence {
+    /** The last sign of life is at most a minute early, and a leader needs some seconds to notice. */
+    private static final Duration NOTICED_WITHIN = Duration.ofSeconds(90);
+
+    /** A new leader has found out by then who does not answer it. */
+    private static final Duration ROLL_CALL = Duration.ofSeconds(30);
+
+    private final String node;
+    private Instant since;
+    private Instant until;
+
+    // Each of these is null if there was no such event.
+    private NodeEvent end;
+    private NodeEvent silence;
+    private NodeEvent failedStart;
+    private NodeEvent start;
+    private NodeEvent startBefore;
+
+    private Absence(String node, Instant since) {
+        this.node = node;
+        this.since = since;
+    }
+
+    /** A start without a known end before it is an absence of no length. */
+    static List<Absence> of(List<NodeEvent> events, List<Change> changes) {
+        Roll roll = new Roll();
+        events.forEach(roll::hear);
+        roll.call(Instant.MAX);
+        NavigableMap<Instant, Change> byTime = new TreeMap<>();
+        changes.forEach(change -> byTime.put(change.time(), change));
+        roll.all.forEach(absence -> absence.placeBeforeElection(byTime));
+        return roll.all;
+    }
+
+    /** A leader that dies is missed only after its successor is elected, but it was gone before. */
+    private void placeBeforeElection(NavigableMap<Instant, Change> changes) {
+        if (silence != null && since.equals(silence.time())) {
+            Optional.ofNullable(changes.floorEntry(since))
+                    .map(Map.Entry::getValue)
+                    .filter(change -> change.won() != null && isWithin(change.time(), since, ROLL_CALL))
+                    .filter(change -> node.equals(change.before()) && !change.isOrderly())
+                    .ifPresent(change -> since = change.time());
+        }
+    }
+
+    private static boolean isWithin(Instant earlier, Instant later, Duration limit) {
+        return Duration.between(earlier, later).compareTo(limit) <= 0;
+    }
+
+    String node() {
+        return node;
+    }
+
+    Instant since() {
+        return since;
+    }
+
+    /** {@code null} while it is away. */
+    Instant until() {
+        return until;
+    }
+
+    /** Whether it came back by a start, and nothing is known to have gone wrong. */
+    boolean isOrderly() {
+        return start != null && failedStart == null && (end == null || end.is(Event.STOPPED));
+    }
+
+    boolean wasRunning() {
+        return end != null || silence != null;
+    }
+
+    /** What its start changed, in words that follow "started"; the version also if the one before is not known. */
+    String news() {
+        if (start == null) {
+            return "";
+        }
+        Optional<String> version = before("version");
+        String now = start.detail("version")
+                .filter(each -> !version.equals(Optional.of(each)))
+                .map(each -> " with version " + each + version.map(old -> " (was " + old + ")").orElse(""))
+                .orElse("");
+        boolean restored = before("epoch").isPresent() && !before("epoch").equals(start.detail("epoch"));
+        return now + start.detail("epoch").filter(epoch -> restored).map(epoch -> " in the new epoch " + epoch).orElse("");
+    }
+
+    private Optional<String> before(String detail) {
+        return Optional.ofNullable(startBefore).flatMap(event -> event.detail(detail));
+    }
+
+    Entry entry() {
+        NodeEvent cause = end != null ? end : silence != null ? silence : failedStart;
+        if (cause == null) {
+            return Entry.at(since, Kind.NODE, Weight.NOTICE, node, node + " started").adding(news());
+        }
+        Entry told = cause.entry();
+        Entry entry = cause.is(Event.MEMBER_SILENT)
+                ? Entry.at(since, Kind.NODE, Weight.FAILURE, node, node + " stopped answering the leader")
+                : Entry.at(since, Kind.NODE, told.weight(), node, told.gist()).saying(told.text());
+        if (failedStart != null && !cause.is(Event.NOT_STARTED)) {
+            entry = entry.adding("; " + failedStart.entry().text());
+        }
+        String back = until == null ? "; it is not back" : start == null ? "; it came back" : "; it started again";
+        return entry.adding(back + news()).lasting(until);
+    }
+
+    /** Who is away, event by event. */
+    private static final class Roll {
+        private final List<Absence> all = new ArrayList<>();
+        private final Map<String, Absence> away = new HashMap<>();
+        private final Map<String, NodeEvent> lastStart = new HashMap<>();
+        private NodeEvent elected;
+
+        void hear(NodeEvent event) {
+            call(event.time());
+            switch (event.code()) {
+                case Event.STOPPED, Event.FAILED, Event.VANISHED -> ended(event);
+                case Event.NOT_STARTED -> open(event.node(), event).failedStart = event;
+                case Event.STARTED -> started(event);
+                case Event.MEMBER_SILENT -> silent(event);
+                case Event.MEMBER_BACK -> answers(event.member(), event.time());
+                case Event.LEADER_WON -> {
+                    answers(event.node(), event.time());
+                    elected = event;
+                }
+                default -> {}
+            }
+        }
+
+        /** A new leader says nothing of a member that answers it, so its silence means that the member is back. */
+        void call(Instant now) {
+            if (elected != null && !isWithin(elected.time(), now, ROLL_CALL)) {
+                for (Absence absence : List.copyOf(away.values())) {
+                    if (absence.silence != null && absence.silence.time().isBefore(elected.time())) {
+                        answers(absence.node, elected.time());
+                    }
+                }
+                elected = null;
+            }
+        }
+
+        private Absence open(String node, NodeEvent event) {
+            return away.computeIfAbsent(node, unknown -> {
+                Absence absence = new Absence(node, event.time());
+                all.add(absence);
+                return absence;
+            });
+        }
+
+        private void ended(NodeEvent event) {
+            Absence earlier = away.get(event.node());
+            if (earlier != null && earlier.end == null && !isWithin(earlier.since, event.time(), NOTICED_WITHIN)) {
+                away.remove(event.node()).until = event.time(); // cut off first, and ended much later
+            }
+            Absence absence = open(event.node(), event);
+            absence.end = Objects.requireNonNullElse(absence.end, event);
+        }
+
+        private void started(NodeEvent event) {
+            Absence absence = open(event.node(), event);
+            absence.start = event;
+            absence.startBefore = lastStart.put(event.node(), event);
+            away.remove(event.node()).until = event.time();
+        }
+
+        private void silent(NodeEvent event) {
+            Absence absence = open(event.member(), event);
+            boolean vanished = absence.end != null && absence.end.is(Event.VANISHED);
+            if (vanished && absence.silence == null && isWithin(absence.since, event.time(), NOTICED_WITHIN)) {
+                absence.since = event.time();
+            }
+            absence.silence = event;
+        }
+
+        /** The leader may hear a node before that has noted its start, which then ends the absence. */
+        private void answers(String node, Instant time) {
+            Absence absence = away.get(node);
+            if (absence != null && absence.end == null && absence.failedStart == null) {
+                away.remove(node).until = time;
+            }
+        }
+    }
+}

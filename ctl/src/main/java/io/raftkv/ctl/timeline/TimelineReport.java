@@ -1,0 +1,160 @@
+package io.raftkv.ctl.timeline;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.ctl.output.HumanDuration;
+import io.raftkv.ctl.output.Palette.Style;
+import io.raftkv.ctl.output.Report;
+import io.raftkv.ctl.output.Report.Cell;
+import io.raftkv.ctl.output.Report.Table;
+import io.raftkv.ctl.output.Report.Table.Column;
+import io.raftkv.ctl.output.Stretch;
+import io.raftkv.ctl.past.NodePast;
+import io.raftkv.ctl.timeline.Inquiry.Gap;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** A story for people and for programs, with notes on what it lacks and on what was corrected. */
+record TimelineReport(String cluster, Stretch stretch, ZoneId zone, Sources sources, List<Gap> gaps) {
+    private static final Duration CLOCKS_APART_MIN = Duration.ofSeconds(1);
+
+    private record Document(
+            String cluster,
+            String since,
+            String until,
+            List<Item> entries,
+            @JsonProperty("clock_ahead_ms") Map<String, Long> clockAheadMillis,
+            List<Gap> missing,
+            List<String> notes) {}
+
+    private record Item(
+            String time, String until, boolean ongoing, String kind, String level, String node, String text, Long amount, int count) {
+        static Item of(Entry entry) {
+            return new Item(
+                    iso(entry.time()),
+                    entry.until() == null || entry.until().equals(entry.time()) ? null : iso(entry.until()),
+                    entry.until() == null,
+                    entry.kind().toString(),
+                    entry.weight().toString(),
+                    entry.node(),
+                    entry.text(),
+                    entry.amount() == 0 ? null : entry.amount(),
+                    entry.count());
+        }
+    }
+
+    Report of(List<Entry> entries) {
+        List<String> notes = notes();
+        Map<String, Long> clocks = new TreeMap<>();
+        sources.hours().stream()
+                .filter(past -> past.missing().isEmpty())
+                .forEach(past -> clocks.put(past.id(), past.clockAhead().toMillis()));
+        List<Item> items = entries.stream().map(Item::of).toList();
+        Report report = Report.of("Timeline", new Document(cluster, iso(stretch.since()), iso(stretch.until()), items, clocks, gaps, notes))
+                .heading(1, "Timeline of " + cluster + ", " + minute(stretch.since()) + " to " + minute(stretch.until()) + " "
+                        + format("zzz", stretch.until()))
+                .table(table(entries), "Nothing is known to have happened.");
+        if (!notes.isEmpty()) {
+            report.line();
+            notes.forEach(report::item);
+        }
+        return report;
+    }
+
+    private Table table(List<Entry> entries) {
+        Instant first = entries.stream().map(Entry::time).reduce(stretch.since(), (a, b) -> a.isBefore(b) ? a : b);
+        Instant last = stretch.until().minusMillis(1);
+        String day = LocalDate.ofInstant(first, zone).equals(LocalDate.ofInstant(last, zone)) ? "" : "MMM dd ";
+        boolean clocksChange = !zone.getRules().getOffset(first).equals(zone.getRules().getOffset(last));
+        Table table = Table.of(Column.left("TIME"), Column.right("FOR"), Column.left("KIND").wide(), Column.left("WHAT"));
+        for (Entry entry : entries) {
+            String time = format(day + (entry.grain().isZero() ? "HH:mm:ss" : "HH:mm") + (clocksChange ? " zzz" : ""), entry.time());
+            table.row(time, length(entry), entry.kind(), Cell.of(entry.text(), style(entry)));
+        }
+        return table;
+    }
+
+    private static String length(Entry entry) {
+        if (entry.until() == null) {
+            return "ongoing";
+        }
+        Duration length = Duration.between(entry.time(), entry.until());
+        return length.toSeconds() < 1 ? "" : HumanDuration.of(length);
+    }
+
+    private static Style style(Entry entry) {
+        return switch (entry.weight()) {
+            case ROUTINE -> Style.FAINT;
+            case NOTICE -> Style.PLAIN;
+            case WARNING -> Style.WARNING;
+            case FAILURE -> Style.BAD;
+        };
+    }
+
+    /** What is true of several nodes is said once. */
+    private List<String> notes() {
+        Map<String, List<String>> nodesByNote = new LinkedHashMap<>();
+        for (Gap gap : gaps) {
+            String note = gap.reason().equals(NodePast.TOO_OLD) ? gap.reason() : gap.part() + " missing: " + gap.reason();
+            nodesByNote.computeIfAbsent(note, any -> new ArrayList<>()).add(gap.source());
+        }
+        for (NodePast past : sources.hours()) {
+            for (String note : notesOn(past)) {
+                nodesByNote.computeIfAbsent(note, any -> new ArrayList<>()).add(past.id());
+            }
+        }
+        List<String> notes = new ArrayList<>();
+        nodesByNote.forEach((note, nodes) -> notes.add(String.join(", ", nodes) + ": " + note));
+        Instant border = Sources.minutesSince(sources.now());
+        if (stretch.since().isBefore(border)
+                && sources.hours().stream().anyMatch(past -> past.oldest().filter(border::isAfter).isPresent())) {
+            notes.add("before " + minute(border) + ", requests and deletions are known by the hour only");
+        }
+        return notes;
+    }
+
+    private List<String> notesOn(NodePast past) {
+        List<String> notes = new ArrayList<>();
+        Duration ahead = past.clockAhead();
+        if (ahead.abs().compareTo(CLOCKS_APART_MIN) >= 0) {
+            notes.add("clock is " + HumanDuration.of(ahead.abs()) + (ahead.isNegative() ? " behind" : " ahead of")
+                    + " this machine's; its times are corrected");
+        }
+        past.oldest()
+                .map(hour -> beginning(past, hour).minus(ahead))
+                .filter(stretch.since()::isBefore)
+                .ifPresent(time -> notes.add("history begins at " + minute(time)));
+        return notes;
+    }
+
+    /** The first thing that a node remembers is its start. */
+    private static Instant beginning(NodePast past, Instant oldestHour) {
+        return past.events().stream()
+                .map(event -> event.time())
+                .findFirst()
+                .filter(time -> Step.HOUR.startOf(time).equals(oldestHour))
+                .orElse(oldestHour);
+    }
+
+    private String minute(Instant time) {
+        return format("uuuu-MM-dd HH:mm", time);
+    }
+
+    private String format(String pattern, Instant time) {
+        return DateTimeFormatter.ofPattern(pattern, Locale.ENGLISH).format(time.atZone(zone));
+    }
+
+    private static String iso(Instant time) {
+        return time.truncatedTo(ChronoUnit.MILLIS).toString();
+    }
+}
