@@ -61,7 +61,8 @@ public record Context(
     }
 
     public static Context of(String name, List<String> endpoints) {
-        return new Context(name, false, Optional.empty(), endpoints, Optional.empty(), TlsFiles.NONE, List.of(), Optional.empty());
+        return new Context(
+                name, false, Optional.empty(), endpoints, Optional.empty(), TlsFiles.NONE, List.of(), Optional.empty());
     }
 
     public Context withEndpoints(List<String> urls) {

@@ -1,9 +1,9 @@
 package io.raftkv.ctl.context;
 
-import io.raftkv.ctl.context.Context.Prometheus;
 import io.raftkv.api.ExitCode;
 import io.raftkv.check.Check;
 import io.raftkv.config.Values;
+import io.raftkv.ctl.context.Context.Prometheus;
 import io.raftkv.ctl.context.Context.TlsFiles;
 import io.raftkv.ctl.context.ContextFile.NamedRepository;
 import io.raftkv.ctl.context.YamlValues.DuplicateKeyException;
@@ -95,7 +95,16 @@ final class ContextYaml {
 
     private static Context context(Object item) {
         Fields fields = new Fields(
-                item, "a context", "name", "protected", "cluster_id", "endpoints", "token_file", "tls", "nodes", "prometheus");
+                item,
+                "a context",
+                "name",
+                "protected",
+                "cluster_id",
+                "endpoints",
+                "token_file",
+                "tls",
+                "nodes",
+                "prometheus");
         List<NodeEntry> nodes = new ArrayList<>();
         for (Object node : fields.list("nodes")) {
             nodes.add(node(node));

@@ -15,9 +15,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,12 +29,13 @@ public final class FiredAlerts {
     /** Prometheus refuses more than 11,000 for one series. */
     private static final int POINTS_MAX = 10_000;
 
+    private static final int QUERIES_MAX = 20;
     private static final long STEP_SECONDS_MIN = 15;
 
     private FiredAlerts() {}
 
     /**
-     * One alert from its start to its end, each as exact as a ten-thousandth of the stretch, or 15 seconds.
+     * One alert from its start to its end, each exact to 15 seconds in a stretch of up to a month.
      *
      * @param severity empty if the rule names none
      * @param subject a node's id, else the instance or repository that it is about; empty for the whole cluster
@@ -64,34 +67,40 @@ public final class FiredAlerts {
     static List<Episode> of(PrometheusClient client, String context, Map<String, String> nodeAt, Stretch stretch) {
         Labels ours = Labels.of(client, context, nodeAt);
         Duration step = Duration.ofSeconds(
-                Math.max(STEP_SECONDS_MIN, stretch.length().toSeconds() / POINTS_MAX + 1));
+                Math.max(STEP_SECONDS_MIN, stretch.length().toSeconds() / POINTS_MAX / QUERIES_MAX + 1));
         // The second half finds what fired between two steps; the first bridges steps without an evaluation.
         String firing = "ALERTS{alertstate=\"firing\"}";
         String query = "max without () (" + firing + " or max_over_time(" + firing + "[" + step.toSeconds() + "s]))";
-        List<Episode> episodes = new ArrayList<>();
-        for (JsonNode series : client.query(query, stretch.since(), stretch.until(), step)) {
-            if (ours.include(series.path("metric"))) {
-                episodes.addAll(episodes(series, ours, step, stretch));
+        Map<JsonNode, List<Instant>> fired = new LinkedHashMap<>();
+        Duration part = step.multipliedBy(POINTS_MAX);
+        for (Instant start = stretch.since(); start.isBefore(stretch.until()); start = start.plus(part)) {
+            Instant end = Collections.min(List.of(start.plus(part).minus(step), stretch.until()));
+            for (JsonNode series : client.query(query, start, end, step)) {
+                if (ours.include(series.path("metric"))) {
+                    List<Instant> times = fired.computeIfAbsent(series.path("metric"), labels -> new ArrayList<>());
+                    series.path("values").forEach(point -> times.add(time(point)));
+                }
             }
         }
+        List<Episode> episodes = new ArrayList<>();
+        fired.forEach((labels, times) -> episodes.addAll(episodes(labels, times, ours, step, stretch)));
         episodes.sort(Comparator.comparing(Episode::since).thenComparing(Episode::name));
         return episodes;
     }
 
-    private static List<Episode> episodes(JsonNode series, Labels ours, Duration step, Stretch stretch) {
-        JsonNode labels = series.path("metric");
+    private static List<Episode> episodes(
+            JsonNode labels, List<Instant> times, Labels ours, Duration step, Stretch stretch) {
         String instance = labels.path("instance").asText(labels.path("repo").asText());
         List<Episode> episodes = new ArrayList<>();
-        JsonNode points = series.path("values");
         int first = 0;
-        for (int i = 0; i < points.size(); i++) {
-            Instant next = time(points.get(i)).plus(step);
-            if (i + 1 == points.size() || time(points.get(i + 1)).isAfter(next)) {
+        for (int i = 0; i < times.size(); i++) {
+            Instant next = times.get(i).plus(step);
+            if (i + 1 == times.size() || times.get(i + 1).isAfter(next)) {
                 episodes.add(new Episode(
                         labels.path("alertname").asText(),
                         labels.path("severity").asText(),
                         ours.nodeOfInstance().getOrDefault(instance, instance),
-                        time(points.get(first)),
+                        times.get(first),
                         stretch.contains(next) ? next : null));
                 first = i + 1;
             }
@@ -119,9 +128,7 @@ public final class FiredAlerts {
             }
             if (instances.isEmpty() && !others.contains(context)) {
                 throw new CtlException(
-                        ExitCode.FAILURE,
-                        client.url() + " scrapes no node of this cluster",
-                        "raftkvctl monitor check");
+                        ExitCode.FAILURE, client.url() + " scrapes no node of this cluster", "raftkvctl monitor check");
             }
             // Generated targets have the context's name, also where Prometheus knows the nodes by other addresses.
             if (instances.isEmpty() || !others.contains(context)) {

@@ -1,24 +1,22 @@
 package io.raftkv.ctl.monitor;
 
-import io.raftkv.ctl.context.Context.Prometheus;
-import io.raftkv.ctl.cli.PrometheusOptions;
-import picocli.CommandLine.Mixin;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.PrometheusOptions;
 import io.raftkv.ctl.client.Endpoint;
 import io.raftkv.ctl.client.PrometheusClient;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
+import io.raftkv.ctl.context.Context.Prometheus;
 import io.raftkv.ctl.monitor.MonitorCommand.MonitorCheckCommand;
 import io.raftkv.ctl.monitor.MonitorCommand.MonitorGenerateCommand;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.output.Report.Cell;
-import io.raftkv.disk.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,8 +101,9 @@ public final class MonitorCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            Prometheus server = PrometheusOptions.server(invocation, isGiven("--prometheus") ? prometheus : null, loginFile)
-.orElseGet(() -> new Prometheus(prometheus, Optional.ofNullable(loginFile)));
+            Prometheus server = PrometheusOptions.server(
+                            invocation, isGiven("--prometheus") ? prometheus : null, loginFile)
+                    .orElseGet(() -> new Prometheus(prometheus, Optional.ofNullable(loginFile)));
             ClusterStatus status = invocation.survey().take();
             List<String> problems = new ArrayList<>();
             List<String> alerts = MonitoringFiles.alerts();

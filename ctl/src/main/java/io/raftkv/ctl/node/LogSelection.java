@@ -29,8 +29,8 @@ record LogSelection(LogQuery query, Level level) {
         /** What the libraries log, whatever they call it. */
         LIB;
 
-        private static final Pattern TEXT =
-                Pattern.compile("\\d\\d:\\d\\d\\.\\d{3}(?:Z|[+-]\\d\\d:\\d\\d) (?<level>ERROR|WARN|INFO|DEBUG|TRACE|LIB) +(?<logger>\\S+)");
+        private static final Pattern TEXT = Pattern.compile(
+                "\\d\\d:\\d\\d\\.\\d{3}(?:Z|[+-]\\d\\d:\\d\\d) (?<level>ERROR|WARN|INFO|DEBUG|TRACE|LIB) +(?<logger>\\S+)");
         private static final Pattern JSON =
                 Pattern.compile("\"level\":\"(?<level>ERROR|WARN|INFO|DEBUG|TRACE)\",\"logger\":\"(?<logger>[^\"]*)");
 
@@ -47,7 +47,9 @@ record LogSelection(LogQuery query, Level level) {
                 case "lib", "all" -> LIB;
                 default ->
                     throw new CtlException(
-                            ExitCode.USAGE, "--level: '" + name + "' is not a level", "use error, warn, info, debug or lib");
+                            ExitCode.USAGE,
+                            "--level: '" + name + "' is not a level",
+                            "use error, warn, info, debug or lib");
             };
         }
 

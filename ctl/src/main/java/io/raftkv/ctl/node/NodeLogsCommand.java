@@ -1,21 +1,19 @@
 package io.raftkv.ctl.node;
 
-import io.raftkv.ctl.node.LogSelection.Level;
-import io.raftkv.ctl.output.Stretch;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.GivenValue;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.Service.LogQuery;
+import io.raftkv.ctl.node.LogSelection.Level;
 import io.raftkv.ctl.node.MergedLogs.LogLine;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.output.HumanTime;
 import io.raftkv.ctl.output.Output;
 import io.raftkv.ctl.output.Output.OutputFormat;
 import io.raftkv.ctl.output.Report;
+import io.raftkv.ctl.output.Stretch;
 import io.raftkv.ctl.output.VisibleText;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -83,7 +81,9 @@ final class NodeLogsCommand extends CtlCommand {
         List<NodeEntry> nodes = nodes(invocation.context());
         if (nodes.size() == 1) {
             NodeEntry node = nodes.get(0);
-            wanted.read(invocation.hosts().service(node), line -> print(invocation.output(), new LogLine(node.id(), line), ""));
+            wanted.read(
+                    invocation.hosts().service(node),
+                    line -> print(invocation.output(), new LogLine(node.id(), line), ""));
             return ExitCode.OK;
         }
         int width = nodes.stream().mapToInt(node -> node.id().length()).max().orElse(0);

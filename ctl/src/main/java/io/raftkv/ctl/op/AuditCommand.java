@@ -1,6 +1,5 @@
 package io.raftkv.ctl.op;
 
-import io.raftkv.ctl.output.Stretch;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.raftkv.api.AuditResponse;
 import io.raftkv.api.AuditResponse.AuditEntry;
@@ -9,7 +8,6 @@ import io.raftkv.ctl.cli.CommandAudit.CommandEntry;
 import io.raftkv.ctl.cli.CommandAudit.UserTrail;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
-import io.raftkv.ctl.cli.GivenValue;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.cluster.ClusterStatus;
@@ -17,12 +15,12 @@ import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.op.AuditCommand.AuditListCommand;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
-import io.raftkv.ctl.output.HumanTime;
 import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.output.Report.Cell;
 import io.raftkv.ctl.output.Report.Table;
 import io.raftkv.ctl.output.Report.Table.Column;
+import io.raftkv.ctl.output.Stretch;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -202,7 +200,8 @@ public final class AuditCommand extends GroupCommand {
          * @param until exclusive; {@code null} for no end
          * @throws io.raftkv.ctl.output.CtlException when the node is down, or does not answer
          */
-        public static List<AuditEntry> read(Invocation invocation, NodeStatus node, Instant since, Instant until, int limit) {
+        public static List<AuditEntry> read(
+                Invocation invocation, NodeStatus node, Instant since, Instant until, int limit) {
             if (!node.isUp() || node.http() == null) {
                 throw new CtlException(ExitCode.FAILURE, "it is down");
             }

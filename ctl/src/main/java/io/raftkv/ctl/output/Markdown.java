@@ -6,9 +6,8 @@ import java.util.regex.Pattern;
 /** Text for Markdown as GitHub reads it. Whatever a user or a node has put into it stays text. */
 public final class Markdown {
     /** An underscore within a word marks nothing, so names such as {@code NO_LEADER} stay readable. */
-    private static final Pattern MARKUP = Pattern.compile("[\\\\`*\\[\\]<>|~&$#@]"
-            + "|(?<![\\p{L}\\p{N}])_|_(?![\\p{L}\\p{N}])"
-            + "|:(?=//)|(?<=(?i:www))\\.");
+    private static final Pattern MARKUP = Pattern.compile(
+            "[\\\\`*\\[\\]<>|~&$#@]" + "|(?<![\\p{L}\\p{N}])_|_(?![\\p{L}\\p{N}])" + "|:(?=//)|(?<=(?i:www))\\.");
 
     /** What begins a list, a rule or the line under a heading. */
     private static final Pattern BLOCK = Pattern.compile("^(\\d{1,9}(?=[.)](?: |$))|(?=[-+=]))");

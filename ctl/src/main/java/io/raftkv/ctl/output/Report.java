@@ -379,10 +379,14 @@ public final class Report {
         private List<String> markdown() {
             List<Integer> shown = shown(new int[columns.size()], new Page(false, Palette.NONE, Integer.MAX_VALUE));
             List<String> lines = new ArrayList<>();
-            lines.add(Markdown.row(shown.stream().map(i -> columns.get(i).heading()).toList()));
-            lines.add(Markdown.row(shown.stream().map(i -> columns.get(i).alignRight() ? "--:" : "---").toList()));
+            lines.add(Markdown.row(
+                    shown.stream().map(i -> columns.get(i).heading()).toList()));
+            lines.add(Markdown.row(shown.stream()
+                    .map(i -> columns.get(i).alignRight() ? "--:" : "---")
+                    .toList()));
             for (List<Cell> row : rows) {
-                List<Cell> cells = isRemark(row) ? row : shown.stream().map(row::get).toList();
+                List<Cell> cells =
+                        isRemark(row) ? row : shown.stream().map(row::get).toList();
                 lines.add(Markdown.row(cells.stream().map(Cell::text).toList()));
             }
             return lines;

@@ -55,18 +55,23 @@ public record Stretch(Instant since, Instant until) {
 
     /** {@code --since} of a stretch without an end. */
     public static Instant start(String since, Instant now, ZoneId zone) {
-        return read("--since", () -> TimeOfDay.in(since, zone)
-                .map(time -> time.lastUntil(now).toInstant())
-                .or(() -> day(since, now, zone).map(day -> day.atStartOfDay(zone).toInstant()))
-                .orElseGet(() -> moment(since, now, zone)));
+        return read(
+                "--since",
+                () -> TimeOfDay.in(since, zone)
+                        .map(time -> time.lastUntil(now).toInstant())
+                        .or(() -> day(since, now, zone)
+                                .map(day -> day.atStartOfDay(zone).toInstant()))
+                        .orElseGet(() -> moment(since, now, zone)));
     }
 
     private static Instant end(String until, Instant now, ZoneId zone) {
-        return read("--until", () -> TimeOfDay.in(until, zone)
-                .map(time -> late(time.lastUntil(now)))
-                .or(() -> day(until, now, zone)
-                        .map(day -> day.plusDays(1).atStartOfDay(zone).toInstant()))
-                .orElseGet(() -> moment(until, now, zone)));
+        return read(
+                "--until",
+                () -> TimeOfDay.in(until, zone)
+                        .map(time -> late(time.lastUntil(now)))
+                        .or(() -> day(until, now, zone)
+                                .map(day -> day.plusDays(1).atStartOfDay(zone).toInstant()))
+                        .orElseGet(() -> moment(until, now, zone)));
     }
 
     private static Stretch closed(String since, String until, Duration usual, Instant now, ZoneId zone) {
@@ -175,7 +180,10 @@ public record Stretch(Instant since, Instant until) {
             boolean skipped = !moment.toLocalTime().equals(time);
             // In the hour that the clocks skip, every time is the moment of the change.
             return skipped
-                    ? zone.getRules().getTransition(day.atTime(time)).getInstant().atZone(zone)
+                    ? zone.getRules()
+                            .getTransition(day.atTime(time))
+                            .getInstant()
+                            .atZone(zone)
                     : moment;
         }
 

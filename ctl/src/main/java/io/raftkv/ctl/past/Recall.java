@@ -1,6 +1,5 @@
 package io.raftkv.ctl.past;
 
-import io.raftkv.ctl.hosts.Host.ClockOffset;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
@@ -14,6 +13,7 @@ import io.raftkv.ctl.client.AgentException;
 import io.raftkv.ctl.cluster.AtOnce;
 import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.hosts.Host.ClockOffset;
 import io.raftkv.ctl.output.CtlException;
 import java.time.Duration;
 import java.time.Instant;

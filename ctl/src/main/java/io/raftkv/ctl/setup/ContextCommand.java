@@ -1,6 +1,5 @@
 package io.raftkv.ctl.setup;
 
-import io.raftkv.ctl.context.Context.Prometheus;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.raftkv.api.ExitCode;
 import io.raftkv.check.Check;
@@ -11,6 +10,7 @@ import io.raftkv.ctl.cli.GlobalOptions.ContextNames;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.Endpoint;
 import io.raftkv.ctl.context.Context;
+import io.raftkv.ctl.context.Context.Prometheus;
 import io.raftkv.ctl.context.ContextFile;
 import io.raftkv.ctl.context.ContextStore;
 import io.raftkv.ctl.context.NodeEntry;

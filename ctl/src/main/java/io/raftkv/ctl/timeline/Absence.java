@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** One time that a node was away, from what it remembers itself and what the leaders noticed. */
@@ -22,6 +23,9 @@ final class Absence {
 
     /** A new leader has found out by then who does not answer it. */
     private static final Duration ROLL_CALL = Duration.ofSeconds(30);
+
+    /** A new leader may date a silence from a moment before it has noted its election. */
+    private static final Duration TAKING_OFFICE = Duration.ofSeconds(2);
 
     private final String node;
     private Instant since;
@@ -40,8 +44,8 @@ final class Absence {
     }
 
     /** A start without a known end before it is an absence of no length. */
-    static List<Absence> of(List<NodeEvent> events, List<Change> changes) {
-        Roll roll = new Roll();
+    static List<Absence> of(List<NodeEvent> events, List<Change> changes, Set<String> members) {
+        Roll roll = new Roll(members);
         events.forEach(roll::hear);
         roll.call(Instant.MAX);
         NavigableMap<Instant, Change> byTime = new TreeMap<>();
@@ -95,29 +99,42 @@ final class Absence {
         Optional<String> version = before("version");
         String now = start.detail("version")
                 .filter(each -> !version.equals(Optional.of(each)))
-                .map(each -> " with version " + each + version.map(old -> " (was " + old + ")").orElse(""))
+                .map(each -> " with version " + each
+                        + version.map(old -> " (was " + old + ")").orElse(""))
                 .orElse("");
         boolean restored = before("epoch").isPresent() && !before("epoch").equals(start.detail("epoch"));
-        return now + start.detail("epoch").filter(epoch -> restored).map(epoch -> " in the new epoch " + epoch).orElse("");
+        return now
+                + start.detail("epoch")
+                        .filter(epoch -> restored)
+                        .map(epoch -> " in the new epoch " + epoch)
+                        .orElse("");
     }
 
     private Optional<String> before(String detail) {
         return Optional.ofNullable(startBefore).flatMap(event -> event.detail(detail));
     }
 
-    Entry entry() {
+    /** @param down whether the node is a member that is away now */
+    Entry entry(boolean down) {
         NodeEvent cause = end != null ? end : silence != null ? silence : failedStart;
         if (cause == null) {
-            return Entry.at(since, Kind.NODE, Weight.NOTICE, node, node + " started").adding(news());
+            return Entry.at(since, Kind.NODE, Weight.NOTICE, node, node + " started")
+                    .adding(news());
         }
         Entry told = cause.entry();
         Entry entry = cause.is(Event.MEMBER_SILENT)
                 ? Entry.at(since, Kind.NODE, Weight.FAILURE, node, node + " stopped answering the leader")
                 : Entry.at(since, Kind.NODE, told.weight(), node, told.gist()).saying(told.text());
+        if (silence == null) {
+            entry = entry.adding(cause.doubt());
+        }
         if (failedStart != null && !cause.is(Event.NOT_STARTED)) {
             entry = entry.adding("; " + failedStart.entry().text());
         }
-        String back = until == null ? "; it is not back" : start == null ? "; it came back" : "; it started again";
+        if (until == null && !down) {
+            return entry.adding("; no return is recorded"); // it was removed, or only an old agent saw it
+        }
+        String back = until == null ? "; it is not back" : start == null ? "; it answered again" : "; it started again";
         return entry.adding(back + news()).lasting(until);
     }
 
@@ -126,7 +143,12 @@ final class Absence {
         private final List<Absence> all = new ArrayList<>();
         private final Map<String, Absence> away = new HashMap<>();
         private final Map<String, NodeEvent> lastStart = new HashMap<>();
+        private final Set<String> members;
         private NodeEvent elected;
+
+        Roll(Set<String> members) {
+            this.members = members;
+        }
 
         void hear(NodeEvent event) {
             call(event.time());
@@ -144,11 +166,13 @@ final class Absence {
             }
         }
 
-        /** A new leader says nothing of a member that answers it, so its silence means that the member is back. */
+        /** A member that a new leader does not miss was back when that leader was elected. */
         void call(Instant now) {
             if (elected != null && !isWithin(elected.time(), now, ROLL_CALL)) {
                 for (Absence absence : List.copyOf(away.values())) {
-                    if (absence.silence != null && absence.silence.time().isBefore(elected.time())) {
+                    if (members.contains(absence.node)
+                            && absence.silence != null
+                            && !isWithin(absence.silence.time(), elected.time(), TAKING_OFFICE)) {
                         answers(absence.node, elected.time());
                     }
                 }

@@ -81,16 +81,15 @@ final class Action {
     /** @param command the line of its end; that of its start if it has no end */
     static Action of(CommandEntry command, Optional<StoredOperation> journal) {
         Instant written = Instant.parse(command.time());
-        List<String> words = command.argv().stream()
-                .filter(word -> !word.equals("--yes"))
-                .toList();
-        String name = words.stream()
-                .limit(2)
-                .takeWhile(word -> !word.startsWith("-"))
-                .collect(Collectors.joining(" "));
+        List<String> words =
+                command.argv().stream().filter(word -> !word.equals("--yes")).toList();
+        String name =
+                words.stream().limit(2).takeWhile(word -> !word.startsWith("-")).collect(Collectors.joining(" "));
         Action action = new Action(
                 written.minusMillis(Objects.requireNonNullElse(command.durationMillis(), 0L)),
-                Objects.requireNonNullElse(command.operator().sudoUser(), command.operator().user()) + "@"
+                Objects.requireNonNullElse(
+                                command.operator().sudoUser(),
+                                command.operator().user()) + "@"
                         + command.operator().host(),
                 name,
                 String.join(" ", words),
@@ -98,7 +97,8 @@ final class Action {
                 ROUTINE.contains(name.split(" ", 2)[0]));
         action.until = written;
         if (command.exitCode() == null) {
-            boolean running = journal.filter(stored -> stored.state() == State.RUNNING).isPresent();
+            boolean running =
+                    journal.filter(stored -> stored.state() == State.RUNNING).isPresent();
             action.trouble = running ? "still running" : "not ended";
             journal.flatMap(StoredOperation::operation)
                     .ifPresent(known -> action.last(Instant.ofEpochMilli(known.lastMillis())));
@@ -108,12 +108,16 @@ final class Action {
         return action;
     }
 
-    /** Of somebody else, or by another program: all that is known of it are its requests. */
-    static Action of(AuditEntry first, Instant time) {
+    /**
+     * Of somebody else, or by another program: all that is known of it are its requests.
+     *
+     * @param whole whether it stands for the requests that follow, too, and so is named after what its lease is for
+     */
+    static Action of(AuditEntry first, Instant time, boolean whole) {
         Map<String, String> target = Objects.requireNonNullElse(first.target(), Map.of());
         String name = REQUESTS.getOrDefault(first.action(), first.action());
         String what = name + subject(first, target);
-        if (first.action().equals(TAKE_LEASE) && target.containsKey("operation")) {
+        if (whole && first.action().equals(TAKE_LEASE) && target.containsKey("operation")) {
             what = target.get("operation").replace(" (operation " + first.operation() + ")", "");
             name = what;
         }
@@ -207,7 +211,8 @@ final class Action {
                 .lasting(until);
         Map<String, Set<String>> nodesByNews = new LinkedHashMap<>();
         String verb = restarts.stream().anyMatch(Absence::wasRunning) ? "restarted " : "started ";
-        restarts.forEach(restart -> nodesByNews.computeIfAbsent(restart.news(), news -> new LinkedHashSet<>())
+        restarts.forEach(restart -> nodesByNews
+                .computeIfAbsent(restart.news(), news -> new LinkedHashSet<>())
                 .add(restart.node()));
         for (Map.Entry<String, Set<String>> alike : nodesByNews.entrySet()) {
             entry = entry.adding("; " + verb + String.join(", ", alike.getValue()) + alike.getKey());

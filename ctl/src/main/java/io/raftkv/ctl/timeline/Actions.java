@@ -47,7 +47,7 @@ final class Actions {
             } else if (folded) {
                 add(request.entry(), request.time());
             } else {
-                all.add(Action.of(request.entry(), request.time()));
+                all.add(Action.of(request.entry(), request.time(), false));
             }
         }
         all.stream().filter(Action::steers).forEach(action -> steering.put(action.since(), action));
@@ -57,7 +57,8 @@ final class Actions {
         Action action = Action.of(command, command.exitCode() == null ? journal(command, journals) : Optional.empty());
         all.add(action);
         commandsByOperator
-                .computeIfAbsent(command.operator().user() + "@" + command.operator().host(), name -> new TreeMap<>())
+                .computeIfAbsent(
+                        command.operator().user() + "@" + command.operator().host(), name -> new TreeMap<>())
                 .put(action.since(), action);
         if (action.isBackup()) {
             backups.put(action.since(), action);
@@ -68,20 +69,26 @@ final class Actions {
     static Optional<StoredOperation> journal(CommandEntry command, List<StoredOperation> journals) {
         long begun = Instant.parse(command.time()).toEpochMilli();
         return journals.stream()
-                .filter(stored -> begunMillis(stored) >= begun && begunMillis(stored) - begun < CONFIRMATION_MAX.toMillis())
+                .filter(stored ->
+                        begunMillis(stored) >= begun && begunMillis(stored) - begun < CONFIRMATION_MAX.toMillis())
                 .min(Comparator.comparing(Actions::begunMillis));
     }
 
     private static long begunMillis(StoredOperation stored) {
-        return stored.operation().map(Operation::begun).map(begun -> begun.atMillis()).orElse(0L);
+        return stored.operation()
+                .map(Operation::begun)
+                .map(begun -> begun.atMillis())
+                .orElse(0L);
     }
 
     private void add(AuditEntry request, Instant time) {
         NavigableMap<Instant, Action> commands = request.action().equals(Action.BACKUP)
                 ? backups
                 : commandsByOperator.getOrDefault(request.operator(), new TreeMap<>());
-        Optional<Action> command =
-                latest(commands, time, action -> action.covers(time) && Objects.equals(action.operation(), request.operation()));
+        Optional<Action> command = latest(
+                commands,
+                time,
+                action -> action.covers(time) && Objects.equals(action.operation(), request.operation()));
         if (command.isPresent()) {
             command.get().include(request);
             return;
@@ -94,14 +101,15 @@ final class Actions {
             action.continueWith(request, time);
             return;
         }
-        action = Action.of(request, time);
+        action = Action.of(request, time, true);
         all.add(action);
         if (takes || belongs) {
             underWay.put(thread, action);
         }
     }
 
-    private static Optional<Action> latest(NavigableMap<Instant, Action> actions, Instant time, Predicate<Action> fits) {
+    private static Optional<Action> latest(
+            NavigableMap<Instant, Action> actions, Instant time, Predicate<Action> fits) {
         List<Action> candidates = new ArrayList<>();
         for (Action action : actions.headMap(time, true).descendingMap().values()) {
             if (candidates.size() == OVERLAPPING_MAX) {

@@ -3,6 +3,7 @@ package io.raftkv.ctl.timeline;
 import io.raftkv.api.AuditResponse.AuditEntry;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.check.ProblemWords;
 import io.raftkv.ctl.cli.CommandAudit.CommandEntry;
 import io.raftkv.ctl.cli.CommandAudit.UserTrail;
 import io.raftkv.ctl.cli.Invocation;
@@ -22,7 +23,6 @@ import io.raftkv.ctl.past.NodePast;
 import io.raftkv.ctl.past.Recall;
 import io.raftkv.ctl.past.Recall.Question;
 import io.raftkv.ctl.timeline.Sources.Request;
-import io.raftkv.check.ProblemWords;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -96,7 +96,10 @@ final class Inquiry {
                 now,
                 told.stream().map(Testimony::hours).toList(),
                 told.stream().map(Testimony::minutes).toList(),
-                status.nodes().stream().filter(node -> !node.isUp()).map(NodeStatus::id).collect(Collectors.toSet()),
+                status.nodes().stream()
+                        .filter(node -> !node.isUp() || !node.answersLeader())
+                        .map(NodeStatus::id)
+                        .collect(Collectors.toSet()),
                 requests(told),
                 commands,
                 operations,
@@ -128,7 +131,10 @@ final class Inquiry {
         if (told.failure() != null) {
             gaps.add(new Gap(node, "audit trail", told.failure().getMessage().replace(node + ": ", "")));
         } else if (told.trail().size() == REQUESTS_MAX) {
-            gaps.add(new Gap(node, "audit trail", "only its newest " + Entry.many(REQUESTS_MAX, "line") + " were read; ask for a shorter time"));
+            gaps.add(new Gap(
+                    node,
+                    "audit trail",
+                    "only its newest " + Entry.many(REQUESTS_MAX, "line") + " were read; ask for a shorter time"));
         }
     }
 
@@ -136,7 +142,9 @@ final class Inquiry {
         Map<String, Duration> ahead = told.stream()
                 .map(Testimony::hours)
                 .collect(Collectors.toMap(NodePast::id, NodePast::clockAhead, (one, other) -> one));
-        return AuditRow.eachRequestOnce(told.stream().flatMap(each -> each.trail().stream()).toList()).stream()
+        return AuditRow.eachRequestOnce(
+                        told.stream().flatMap(each -> each.trail().stream()).toList())
+                .stream()
                 .map(entry -> new Request(
                         Instant.parse(entry.time()).minus(ahead.getOrDefault(entry.node(), Duration.ZERO)), entry))
                 .sorted(Comparator.comparing(Request::time))
@@ -145,7 +153,8 @@ final class Inquiry {
 
     private List<CommandEntry> commands() {
         try {
-            List<CommandEntry> all = UserTrail.of(invocation.environment()).since(stretch.since().minus(ACTIONS_AROUND));
+            List<CommandEntry> all =
+                    UserTrail.of(invocation.environment()).since(stretch.since().minus(ACTIONS_AROUND));
             return AuditRow.eachCommandOnce(all);
         } catch (IOException e) {
             gaps.add(new Gap(AuditRow.LOCAL, "audit trail", ProblemWords.of(e)));
@@ -177,7 +186,10 @@ final class Inquiry {
             return Operations.store(invocation.environment()).list().stream()
                     .filter(stored -> !named.contains(stored.id()))
                     .filter(stored -> stored.operation()
-                            .filter(known -> invocation.context().name().equals(known.begun().context()))
+                            .filter(known -> invocation
+                                    .context()
+                                    .name()
+                                    .equals(known.begun().context()))
                             .isPresent())
                     .toList();
         } catch (IOException e) {
@@ -193,7 +205,8 @@ final class Inquiry {
             if (e instanceof CtlException wrong && wrong.exitCode() == ExitCode.USAGE) {
                 throw wrong;
             }
-            gaps.add(new Gap("prometheus", "alerts", e instanceof IOException file ? ProblemWords.of(file) : e.getMessage()));
+            gaps.add(new Gap(
+                    "prometheus", "alerts", e instanceof IOException file ? ProblemWords.of(file) : e.getMessage()));
             return List.of();
         }
     }

@@ -40,7 +40,9 @@ final class Leadership {
             Entry entry = Entry.at(won.time(), Kind.LEADER, Weight.WARNING, won.node(), "a leader was elected")
                     .saying(won.node() + " became leader"
                             + (before == null ? "" : again ? " again" : " in place of " + before)
-                            + won.detail("term").map(term -> " (term " + term + ")").orElse(""));
+                            + won.detail("term")
+                                    .map(term -> " (term " + term + ")")
+                                    .orElse(""));
             if (end == null || end.is(Event.VANISHED) || !everyNode) {
                 return List.of(entry);
             }
@@ -48,7 +50,8 @@ final class Leadership {
             if (gap.compareTo(ELECTION_MAX) > 0) {
                 return List.of(leaderless(), entry);
             }
-            return List.of(gap.toSeconds() < 1 ? entry : entry.adding(", after " + HumanDuration.of(gap) + " without one"));
+            return List.of(
+                    gap.toSeconds() < 1 ? entry : entry.adding(", after " + HumanDuration.of(gap) + " without one"));
         }
 
         private Entry leaderless() {

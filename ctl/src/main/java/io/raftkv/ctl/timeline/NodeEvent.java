@@ -46,6 +46,11 @@ record NodeEvent(Instant time, String node, String code, Map<String, String> det
         return Entry.at(time, kind, weight(), node, node + " " + gist()).adding(particulars());
     }
 
+    /** What a line has to add if this is all that tells the time. */
+    String doubt() {
+        return is(Event.VANISHED) ? ", up to a minute after this time" : "";
+    }
+
     private Weight weight() {
         return switch (code) {
             case Event.STARTED,
@@ -94,7 +99,7 @@ record NodeEvent(Instant time, String node, String code, Map<String, String> det
             case Event.FAILED, Event.NOT_STARTED -> part(": %s", "reason") + part(" (exit %s)", "exit_code");
             case Event.VANISHED -> "true".equals(details.get("rebooted")) ? "" : " (killed or crashed)";
             case Event.LEADER_WON, Event.LEADER_LOST -> part(" (term %s)", "term");
-            case Event.MEMBER_SILENT, Event.MEMBER_BACK -> "";
+            case Event.STOPPED, Event.MEMBER_SILENT, Event.MEMBER_BACK, Event.FILES_GONE, Event.DATA_DIFFERS -> "";
             case Event.ROOM_LOW, Event.ROOM_BACK ->
                 size(": %s free", "free_bytes") + size(", below the reserve of %s", "reserve_bytes");
             case Event.FENCED -> part(": %s", "problem");

@@ -26,7 +26,10 @@ final class Repeats {
     private record Likeness(String gist, Weight weight, int size) {
         static Likeness of(Entry entry) {
             boolean routine = entry.weight() == Weight.ROUTINE;
-            return new Likeness(entry.gist(), entry.weight(), routine ? 0 : Long.toString(entry.amount()).length());
+            return new Likeness(
+                    entry.gist(),
+                    entry.weight(),
+                    routine ? 0 : Long.toString(entry.amount()).length());
         }
     }
 
@@ -66,13 +69,15 @@ final class Repeats {
     private static boolean repeats(Entry earlier, Entry later, Duration pause) {
         return earlier.until() != null
                 && later.until() != null
-                && (later.weight() == Weight.ROUTINE || !later.time().isAfter(earlier.until().plus(pause)));
+                && (later.weight() == Weight.ROUTINE
+                        || !later.time().isAfter(earlier.until().plus(pause)));
     }
 
     private static Entry asOne(List<Entry> group) {
         Entry first = group.get(0);
         Entry last = group.get(group.size() - 1);
-        Instant until = group.stream().map(Entry::until).max(Comparator.naturalOrder()).orElseThrow();
+        Instant until =
+                group.stream().map(Entry::until).max(Comparator.naturalOrder()).orElseThrow();
         long amount = group.stream().mapToLong(Entry::amount).sum();
         String text = first.gist() + ", " + Entry.many(group.size(), "time");
         if (amount > group.size()) {

@@ -15,7 +15,7 @@ import java.util.Set;
  *
  * @param hours of each node, with its events
  * @param minutes of each node, as far as minutes are kept
- * @param down ids of the nodes that do not answer now
+ * @param down ids of the nodes that answer nobody now, or not the leader
  * @param requests the oldest first, each once
  * @param commands of this user for this cluster, each once
  * @param operations of this user that no finished command names

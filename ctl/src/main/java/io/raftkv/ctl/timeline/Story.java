@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** What happened in a stretch of time, oldest first. A function of its {@link Sources}. */
 final class Story {
@@ -45,12 +46,16 @@ final class Story {
         Actions actions = new Actions(sources, true);
         List<Change> changes = Leadership.of(events);
         List<Entry> entries = new ArrayList<>(troubles(events));
-        for (Absence absence : Absence.of(events, changes)) {
+        Set<String> members = sources.hours().stream().map(NodePast::id).collect(Collectors.toSet());
+        for (Absence absence : Absence.of(events, changes, members)) {
             actions.steering(absence.since(), absence.until())
                     .filter(action -> absence.isOrderly())
-                    .ifPresentOrElse(action -> action.explain(absence), () -> entries.add(absence.entry()));
+                    .ifPresentOrElse(
+                            action -> action.explain(absence),
+                            () -> entries.add(absence.entry(sources.down().contains(absence.node()))));
         }
-        boolean everyNode = sources.hours().stream().allMatch(past -> past.missing().isEmpty());
+        boolean everyNode =
+                sources.hours().stream().allMatch(past -> past.missing().isEmpty());
         for (Change change : changes) {
             actions.steering(change.end() == null ? change.time() : change.end().time(), change.time())
                     .filter(action -> change.won() != null && change.isOrderly())
@@ -63,7 +68,7 @@ final class Story {
     /** Each event, command and request in a line of its own. */
     static List<Entry> unfolded(Sources sources, Stretch stretch) {
         List<Entry> entries = new ArrayList<>(new Actions(sources, false).entries());
-        withUnnoticedEnds(sources).forEach(event -> entries.add(event.entry()));
+        withUnnoticedEnds(sources).forEach(event -> entries.add(event.entry().adding(event.doubt())));
         return completed(entries, sources, stretch, false);
     }
 
@@ -73,8 +78,11 @@ final class Story {
             entries.addAll(traffic.failures(folded));
             entries.addAll(traffic.deletions());
         }
-        sources.alerts().forEach(alert -> entries.add(entry(alert, stretch)));
-        return entries.stream().filter(entry -> entry.touches(stretch)).sorted(Entry.ORDER).toList();
+        sources.alerts().forEach(alert -> entries.add(entry(alert, stretch, sources.now())));
+        return entries.stream()
+                .filter(entry -> entry.touches(stretch))
+                .sorted(Entry.ORDER)
+                .toList();
     }
 
     private static List<Traffic> traffic(Sources sources, Stretch stretch) {
@@ -103,7 +111,8 @@ final class Story {
                     && !past.samples().isEmpty()
                     && last.map(event -> event.is(Event.STARTED)).orElse(true)) {
                 Sample sample = past.samples().get(past.samples().size() - 1);
-                Instant alive = sample.time().plusSeconds(sample.get(Measure.SECONDS)).minus(past.clockAhead());
+                Instant alive =
+                        sample.time().plusSeconds(sample.get(Measure.SECONDS)).minus(past.clockAhead());
                 Instant end = last.map(NodeEvent::time).filter(alive::isBefore).orElse(alive);
                 if (end.plus(UNWRITTEN_MAX).isBefore(sources.now())) {
                     events.add(new NodeEvent(end, past.id(), Event.VANISHED, Map.of()));
@@ -114,16 +123,16 @@ final class Story {
         return events;
     }
 
-    /** The other events. A disk is full until there is room, or until the process ends: the next one looks again. */
+    /** The other events. A full disk and the room that follows are one line. */
     private static List<Entry> troubles(List<NodeEvent> events) {
         List<Entry> entries = new ArrayList<>();
         Map<String, Entry> full = new HashMap<>();
         for (NodeEvent event : events) {
             if (event.is(Event.ROOM_LOW)) {
                 full.putIfAbsent(event.node(), event.entry());
-            } else if (full.containsKey(event.node()) && (event.is(Event.ROOM_BACK) || event.endsProcess())) {
+            } else if (full.containsKey(event.node()) && event.is(Event.ROOM_BACK)) {
                 entries.add(full.remove(event.node())
-                        .adding(event.endsProcess() ? "; still so when it went down" : "; then it had room again")
+                        .adding("; then it had room again")
                         .lasting(event.time()));
             } else if (!COMINGS_AND_GOINGS.contains(event.code())) {
                 entries.add(event.entry());
@@ -133,12 +142,14 @@ final class Story {
         return entries;
     }
 
-    private static Entry entry(Episode alert, Stretch stretch) {
+    private static Entry entry(Episode alert, Stretch stretch, Instant now) {
         Weight weight = alert.severity().equals("critical") ? Weight.FAILURE : Weight.WARNING;
         String gist = "alert " + alert.name() + (alert.subject().isEmpty() ? "" : " for " + alert.subject());
         boolean already = !alert.since().isAfter(stretch.since());
+        boolean cutOff = alert.until() == null && stretch.until().isBefore(now);
         return Entry.at(already ? stretch.since() : alert.since(), Kind.ALERT, weight, null, gist)
-                .adding(already ? ", firing since before this time" : "")
-                .lasting(alert.until());
+                .adding(already ? ", already firing" : "")
+                .adding(cutOff ? ", still firing at the end of the timeline" : "")
+                .lasting(cutOff ? stretch.until() : alert.until());
     }
 }

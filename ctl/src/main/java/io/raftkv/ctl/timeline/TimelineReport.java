@@ -38,7 +38,15 @@ record TimelineReport(String cluster, Stretch stretch, ZoneId zone, Sources sour
             List<String> notes) {}
 
     private record Item(
-            String time, String until, boolean ongoing, String kind, String level, String node, String text, Long amount, int count) {
+            String time,
+            String until,
+            boolean ongoing,
+            String kind,
+            String level,
+            String node,
+            String text,
+            Long amount,
+            int count) {
         static Item of(Entry entry) {
             return new Item(
                     iso(entry.time()),
@@ -60,9 +68,13 @@ record TimelineReport(String cluster, Stretch stretch, ZoneId zone, Sources sour
                 .filter(past -> past.missing().isEmpty())
                 .forEach(past -> clocks.put(past.id(), past.clockAhead().toMillis()));
         List<Item> items = entries.stream().map(Item::of).toList();
-        Report report = Report.of("Timeline", new Document(cluster, iso(stretch.since()), iso(stretch.until()), items, clocks, gaps, notes))
-                .heading(1, "Timeline of " + cluster + ", " + minute(stretch.since()) + " to " + minute(stretch.until()) + " "
-                        + format("zzz", stretch.until()))
+        Report report = Report.of(
+                        "Timeline",
+                        new Document(cluster, iso(stretch.since()), iso(stretch.until()), items, clocks, gaps, notes))
+                .heading(
+                        1,
+                        "Timeline of " + cluster + ", " + minute(stretch.since()) + " to " + minute(stretch.until())
+                                + " " + format("zzz", stretch.until()))
                 .table(table(entries), "Nothing is known to have happened.");
         if (!notes.isEmpty()) {
             report.line();
@@ -75,10 +87,13 @@ record TimelineReport(String cluster, Stretch stretch, ZoneId zone, Sources sour
         Instant first = entries.stream().map(Entry::time).reduce(stretch.since(), (a, b) -> a.isBefore(b) ? a : b);
         Instant last = stretch.until().minusMillis(1);
         String day = LocalDate.ofInstant(first, zone).equals(LocalDate.ofInstant(last, zone)) ? "" : "MMM dd ";
-        boolean clocksChange = !zone.getRules().getOffset(first).equals(zone.getRules().getOffset(last));
-        Table table = Table.of(Column.left("TIME"), Column.right("FOR"), Column.left("KIND").wide(), Column.left("WHAT"));
+        boolean clocksChange =
+                !zone.getRules().getOffset(first).equals(zone.getRules().getOffset(last));
+        Table table = Table.of(
+                Column.left("TIME"), Column.right("FOR"), Column.left("KIND").wide(), Column.left("WHAT"));
         for (Entry entry : entries) {
-            String time = format(day + (entry.grain().isZero() ? "HH:mm:ss" : "HH:mm") + (clocksChange ? " zzz" : ""), entry.time());
+            String time = format(
+                    day + (entry.grain().isZero() ? "HH:mm:ss" : "HH:mm") + (clocksChange ? " zzz" : ""), entry.time());
             table.row(time, length(entry), entry.kind(), Cell.of(entry.text(), style(entry)));
         }
         return table;
@@ -102,10 +117,11 @@ record TimelineReport(String cluster, Stretch stretch, ZoneId zone, Sources sour
     }
 
     /** What is true of several nodes is said once. */
-    private List<String> notes() {
+    List<String> notes() {
         Map<String, List<String>> nodesByNote = new LinkedHashMap<>();
         for (Gap gap : gaps) {
-            String note = gap.reason().equals(NodePast.TOO_OLD) ? gap.reason() : gap.part() + " missing: " + gap.reason();
+            String note =
+                    gap.reason().equals(NodePast.TOO_OLD) ? gap.reason() : gap.part() + " missing: " + gap.reason();
             nodesByNote.computeIfAbsent(note, any -> new ArrayList<>()).add(gap.source());
         }
         for (NodePast past : sources.hours()) {
@@ -117,7 +133,8 @@ record TimelineReport(String cluster, Stretch stretch, ZoneId zone, Sources sour
         nodesByNote.forEach((note, nodes) -> notes.add(String.join(", ", nodes) + ": " + note));
         Instant border = Sources.minutesSince(sources.now());
         if (stretch.since().isBefore(border)
-                && sources.hours().stream().anyMatch(past -> past.oldest().filter(border::isAfter).isPresent())) {
+                && sources.hours().stream()
+                        .anyMatch(past -> past.oldest().filter(border::isAfter).isPresent())) {
             notes.add("before " + minute(border) + ", requests and deletions are known by the hour only");
         }
         return notes;

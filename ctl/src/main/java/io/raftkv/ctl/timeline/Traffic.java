@@ -87,7 +87,9 @@ final class Traffic {
         this.stretch = stretch;
         for (NodePast past : pasts) {
             for (Sample sample : past.samples()) {
-                Instant middle = sample.time().minus(past.clockAhead()).plus(step.length().dividedBy(2));
+                Instant middle = sample.time()
+                        .minus(past.clockAhead())
+                        .plus(step.length().dividedBy(2));
                 slots.computeIfAbsent(step.startOf(middle), Slot::new).add(sample);
             }
         }
@@ -103,14 +105,16 @@ final class Traffic {
         List<Entry> entries = new ArrayList<>();
         NavigableMap<Instant, Slot> scattered = new TreeMap<>();
         told().stream().filter(slot -> slot.failed() > 0).forEach(slot -> scattered.put(slot.time, slot));
-        for (List<Slot> run : runs(slot -> slot.failed() > 0 && (!folded || slot.failed() * OUTAGE_ONE_IN >= slot.served))) {
+        for (List<Slot> run :
+                runs(slot -> slot.failed() > 0 && (!folded || slot.failed() * OUTAGE_ONE_IN >= slot.served))) {
             long failed = sum(run, Slot::failed);
             long served = sum(run, slot -> slot.served);
             if (!folded || failed >= OUTAGE_REQUESTS_MIN || failed >= served) {
                 run.forEach(slot -> scattered.remove(slot.time));
                 long percent = 100 * failed / (failed + served);
                 entries.add(entry(run, Kind.CLIENTS, Weight.FAILURE, "requests of clients failed", failed)
-                        .saying("clients: " + failures(run) + " (" + (percent == 0 ? "under 1" : percent) + "% of all)"));
+                        .saying("clients: " + failures(run) + " (" + (percent == 0 ? "under 1" : percent)
+                                + "% of all)"));
             }
         }
         if (!scattered.isEmpty()) {
@@ -135,7 +139,8 @@ final class Traffic {
         long usualDeletes = usual(slot -> slot.deletes);
         long usualFall = usual(Slot::fall);
         List<Entry> entries = new ArrayList<>();
-        for (List<Slot> run : runs(slot -> isFarAbove(slot.deletes, usualDeletes) || isFarAbove(slot.fall(), usualFall))) {
+        for (List<Slot> run :
+                runs(slot -> isFarAbove(slot.deletes, usualDeletes) || isFarAbove(slot.fall(), usualFall))) {
             long deletes = sum(run, slot -> slot.deletes);
             long fall = sum(run, Slot::fall);
             long unusual = Math.max(deletes - usualDeletes * run.size(), fall - usualFall * run.size());
@@ -145,11 +150,15 @@ final class Traffic {
                 continue;
             }
             String text = 2 * deletes >= fall
-                    ? many(deletes, "key") + " deleted (usually " + (usualDeletes == 0 ? "none" : number(usualDeletes) + " per " + step) + ")"
+                    ? many(deletes, "key") + " deleted (usually "
+                            + (usualDeletes == 0 ? "none" : number(usualDeletes) + " per " + step) + ")"
                     : many(fall, "key") + " gone without being deleted, as by expiry or a restore";
             entries.add(entry(run, Kind.DELETION, Weight.WARNING, "many keys were removed", Math.max(deletes, fall))
                     .saying(text)
-                    .adding(before < 0 || after < 0 ? "" : "; the count of keys went from " + number(before) + " to " + number(after)));
+                    .adding(
+                            before < 0 || after < 0
+                                    ? ""
+                                    : "; the count of keys went from " + number(before) + " to " + number(after)));
         }
         return entries;
     }
@@ -165,7 +174,8 @@ final class Traffic {
     }
 
     private List<Slot> told() {
-        return List.copyOf(slots.subMap(step.startOf(stretch.since()), stretch.until()).values());
+        return List.copyOf(
+                slots.subMap(step.startOf(stretch.since()), stretch.until()).values());
     }
 
     private List<List<Slot>> runs(Predicate<Slot> belongs) {

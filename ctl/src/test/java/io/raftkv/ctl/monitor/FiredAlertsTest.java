@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,14 +36,14 @@ final class FiredAlertsTest {
             """;
 
     private HttpServer server;
-    private volatile String asked;
+    private final List<String> asked = new CopyOnWriteArrayList<>();
 
     @BeforeEach
     void start() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 5);
         server.createContext("/api", exchange -> {
             try (exchange) {
-                asked = exchange.getRequestURI().getQuery();
+                asked.add(exchange.getRequestURI().getQuery());
                 byte[] answer = ANSWER.getBytes(StandardCharsets.UTF_8);
                 exchange.sendResponseHeaders(200, answer.length);
                 exchange.getResponseBody().write(answer);
@@ -80,7 +81,17 @@ final class FiredAlertsTest {
         long year = Duration.ofDays(365).toSeconds();
         episodes("a1:8080", year);
 
-        assertThat(year / Long.parseLong(asked.replaceFirst(".*&step=", ""))).isBetween(5_000L, 11_000L);
+        long next = 0;
+        for (String query : asked.subList(1, asked.size())) {
+            assertThat(number(query, "start")).isEqualTo(next);
+            assertThat((number(query, "end") - next) / number(query, "step")).isLessThan(11_000);
+            next = number(query, "end") + number(query, "step");
+        }
+        assertThat(next).isGreaterThanOrEqualTo(year);
+    }
+
+    private static long number(String query, String name) {
+        return Long.parseLong(query.replaceFirst(".*&" + name + "=(\\d+).*", "$1"));
     }
 
     @Test

@@ -320,11 +320,13 @@ final class NodeCommandTest {
 
     @Test
     void shouldShowTheLastLinesBeforeAnEnd() throws Exception {
-        assertThat(run("node", "logs", "node3", "--since", "2h", "--until", "1h", "--lines", "1").out())
+        assertThat(run("node", "logs", "node3", "--since", "2h", "--until", "1h", "--lines", "1")
+                        .out())
                 .endsWith("token=[redacted]\n")
                 .hasLineCount(1);
         assertThat(calls()).contains("--since=-7200s").contains("--until=-3600s");
-        assertThat(run("node", "logs", "node3", "--until", "1h", "--follow").code()).isEqualTo(ExitCode.USAGE);
+        assertThat(run("node", "logs", "node3", "--until", "1h", "--follow").code())
+                .isEqualTo(ExitCode.USAGE);
     }
 
     @Test

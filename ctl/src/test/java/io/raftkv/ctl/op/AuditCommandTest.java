@@ -110,9 +110,13 @@ final class AuditCommandTest {
     void shouldListNothingAfterTheEnd() {
         run("remove", "node3", "--yes");
 
-        assertThat(run("audit", "list", "--local", "--until", "2999-01-01").out()).contains("remove node3");
-        assertThat(run("audit", "list", "--local", "--until", "30d").out()).contains("TIME").doesNotContain("remove");
-        assertThat(run("audit", "list", "--since", "1h", "--until", "2h").code()).isEqualTo(ExitCode.USAGE);
+        assertThat(run("audit", "list", "--local", "--until", "2999-01-01").out())
+                .contains("remove node3");
+        assertThat(run("audit", "list", "--local", "--until", "30d").out())
+                .contains("TIME")
+                .doesNotContain("remove");
+        assertThat(run("audit", "list", "--since", "1h", "--until", "2h").code())
+                .isEqualTo(ExitCode.USAGE);
     }
 
     @Test
@@ -166,7 +170,7 @@ final class AuditCommandTest {
         assertThat(run("audit", "list", "--since", "2026-01-01 00:00").outLines())
                 .hasSize(5);
         assertThat(run("audit", "list", "--since", "2h ago").outLines()).hasSize(5);
-        assertThat(run("audit", "list", "--since", "yesterday").code()).isEqualTo(ExitCode.USAGE);
+        assertThat(run("audit", "list", "--since", "lately").code()).isEqualTo(ExitCode.USAGE);
     }
 
     @Test

@@ -42,11 +42,13 @@ final class Night {
 
     Night() {
         for (String node : List.of("node1", "node2", "node3")) {
-            Event started = new Event(at("00:00").minus(Duration.ofDays(2)).toEpochMilli(), Event.STARTED, Map.of("version", "1.2.0"));
+            Event started = new Event(
+                    at("00:00").minus(Duration.ofDays(2)).toEpochMilli(), Event.STARTED, Map.of("version", "1.2.0"));
             events.put(node, new ArrayList<>(List.of(started)));
             minutes.put(node, new TreeMap<>());
         }
-        events.get("node1").add(new Event(at("00:00").minus(Duration.ofDays(1)).toEpochMilli(), Event.LEADER_WON, Map.of()));
+        events.get("node1")
+                .add(new Event(at("00:00").minus(Duration.ofDays(1)).toEpochMilli(), Event.LEADER_WON, Map.of()));
     }
 
     static Instant at(String time) {
@@ -72,7 +74,14 @@ final class Night {
     Night count(String since, String until, String node, Measure measure, long figure) {
         for (Instant time = at(since); time.isBefore(at(until)); time = time.plusSeconds(60)) {
             Sample before = minutes.get(node).getOrDefault(time, Sample.of(time, Map.of()));
-            minutes.get(node).put(time, Sample.of(time, each -> each == measure ? each.kind().of(before.get(each), figure) : before.get(each)));
+            minutes.get(node)
+                    .put(
+                            time,
+                            Sample.of(
+                                    time,
+                                    each -> each == measure
+                                            ? each.kind().of(before.get(each), figure)
+                                            : before.get(each)));
         }
         return this;
     }
@@ -87,16 +96,45 @@ final class Night {
 
     /** @param operation {@code null} for a request that belongs to none */
     Night request(String time, String operator, String operation, String action, int status, String... target) {
-        requests.add(new Request(at(time), new AuditEntry(
-                1, at(time).toString(), "node1", "id" + requests.size(), "anonymous", operator, "192.0.2.7", null, null, null,
-                action, map(target), null, operation, status, status < 400 ? null : "UNAUTHENTICATED", 5, null)));
+        requests.add(new Request(
+                at(time),
+                new AuditEntry(
+                        1,
+                        at(time).toString(),
+                        "node1",
+                        "id" + requests.size(),
+                        "anonymous",
+                        operator,
+                        "192.0.2.7",
+                        null,
+                        null,
+                        null,
+                        action,
+                        map(target),
+                        null,
+                        operation,
+                        status,
+                        status < 400 ? null : "UNAUTHENTICATED",
+                        5,
+                        null)));
         return this;
     }
 
     Night command(String since, String until, String operation, int exitCode, String words) {
         commands.add(new CommandEntry(
-                1, at(until).toString(), Phase.ENDED, "id" + commands.size(), new Operator("eva", null, "ops1", null), 7, "1.2.0",
-                "prod", null, List.of(words.split(" ")), operation, exitCode, Duration.between(at(since), at(until)).toMillis()));
+                1,
+                at(until).toString(),
+                Phase.ENDED,
+                "id" + commands.size(),
+                new Operator("eva", null, "ops1", null),
+                7,
+                "1.2.0",
+                "prod",
+                null,
+                List.of(words.split(" ")),
+                operation,
+                exitCode,
+                Duration.between(at(since), at(until)).toMillis()));
         return this;
     }
 
@@ -106,9 +144,12 @@ final class Night {
         events.forEach((node, told) -> {
             Duration ahead = clockAhead.getOrDefault(node, Duration.ZERO);
             Map<Instant, Sample> sums = new TreeMap<>();
-            minutes.get(node).forEach((time, sample) -> sums.merge(Step.HOUR.startOf(time), sample.at(Step.HOUR.startOf(time)), Sample::and));
+            minutes.get(node)
+                    .forEach((time, sample) ->
+                            sums.merge(Step.HOUR.startOf(time), sample.at(Step.HOUR.startOf(time)), Sample::and));
             hours.add(new NodePast(node, List.copyOf(sums.values()), told, Optional.empty(), ahead, Optional.empty()));
-            byMinute.add(new NodePast(node, List.copyOf(minutes.get(node).values()), told, Optional.empty(), ahead, Optional.empty()));
+            byMinute.add(new NodePast(
+                    node, List.copyOf(minutes.get(node).values()), told, Optional.empty(), ahead, Optional.empty()));
         });
         requests.sort(Comparator.comparing(Request::time));
         return new Sources(at("12:00"), hours, byMinute, down, requests, commands, List.of(), alerts);
@@ -121,7 +162,9 @@ final class Night {
     static List<String> lines(List<Entry> entries) {
         return entries.stream()
                 .map(entry -> clock(entry.time())
-                        + (entry.until() == null ? "-" : entry.until().equals(entry.time()) ? "" : "-" + clock(entry.until()))
+                        + (entry.until() == null
+                                ? "-"
+                                : entry.until().equals(entry.time()) ? "" : "-" + clock(entry.until()))
                         + " " + entry.text())
                 .toList();
     }

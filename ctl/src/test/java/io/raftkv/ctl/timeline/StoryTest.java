@@ -9,6 +9,7 @@ import io.raftkv.ctl.monitor.FiredAlerts.Episode;
 import io.raftkv.ctl.output.Stretch;
 import java.time.Duration;
 import java.time.LocalTime;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,14 @@ final class StoryTest {
 
     /** By somebody else: only the nodes know of it. node3 leads before. */
     private void upgrade() {
-        night.request("05:00:00", "bob@ops2", "9f2c", "POST /admin/lease", 200, "operation", "Upgrade to 1.2.1 (operation 9f2c)");
+        night.request(
+                "05:00:00",
+                "bob@ops2",
+                "9f2c",
+                "POST /admin/lease",
+                200,
+                "operation",
+                "Upgrade to 1.2.1 (operation 9f2c)");
         for (int i = 1; i <= 3; i++) {
             String start = "05:0" + i;
             night.request(start, "bob@ops2", "9f2c", "POST /admin/drain", 200)
@@ -49,7 +57,8 @@ final class StoryTest {
     void shouldTellABadNightInAFewLines() {
         night.ordinaryLoad();
         leaderDies();
-        night.count("02:14", "02:15", "node2", Measure.REFUSALS, 140).count("02:14", "02:15", "node3", Measure.ERRORS, 3);
+        night.count("02:14", "02:15", "node2", Measure.REFUSALS, 140)
+                .count("02:14", "02:15", "node3", Measure.ERRORS, 3);
         night.alerts.add(new Episode("ServiceDown", "critical", "node1", at("02:16"), at("02:41")));
         night.event("03:10", "node2", Event.ROOM_LOW, "free_bytes", "1048576", "reserve_bytes", "1073741824")
                 .event("03:10:03", "node2", Event.LEADER_LOST)
@@ -64,23 +73,27 @@ final class StoryTest {
                     .count(plus("00:45", hour * 3600L), plus("00:46", hour * 3600L), "node3", Measure.ERRORS, 1);
         }
 
-        assertThat(night.told()).containsExactly(
-                "00:29:59-11:30 anonymous at 192.0.2.7: backup, 12 times",
-                "00:45-11:46 clients: 12 requests failed, scattered over 12 minutes",
-                "02:14:02-02:40:01 node1 died (killed or crashed); it started again",
-                "02:14:02 node2 became leader in place of node1 (term 5)",
-                "02:14-02:15 clients: 140 requests refused, 3 failed (2% of all)",
-                "02:16-02:41 alert ServiceDown for node1",
-                "03:10-03:55 node2 ran out of disk space: 1MiB free, below the reserve of 1GiB; then it had room again",
-                "03:10:05 node3 became leader in place of node2 (term 6), after 2.0s without one",
-                "04:59:59-05:04 bob@ops2: Upgrade to 1.2.1 (operation 9f2c); restarted node1, node2, node3 with version 1.2.1 (was 1.2.0); node1 became leader",
-                "06:30-06:32 208 keys deleted (usually 4 per minute); the count of keys went from 5,000 to 4,800");
+        assertThat(night.told())
+                .containsExactly(
+                        "00:29:59-11:30 anonymous at 192.0.2.7: backup, 12 times",
+                        "00:45-11:46 clients: 12 requests failed, scattered over 12 minutes",
+                        "02:14:02-02:40:01 node1 died (killed or crashed); it started again",
+                        "02:14:02 node2 became leader in place of node1 (term 5)",
+                        "02:14-02:15 clients: 140 requests refused, 3 failed (2% of all)",
+                        "02:16-02:41 alert ServiceDown for node1",
+                        "03:10-03:55 node2 ran out of disk space: 1.0MiB free, below the reserve of 1.0GiB; then it had room again",
+                        "03:10:05 node3 became leader in place of node2 (term 6), after 2.0s without one",
+                        "04:59:59-05:04 bob@ops2: Upgrade to 1.2.1 (operation 9f2c); restarted node1, node2, node3 with version 1.2.1 (was 1.2.0); node1 became leader",
+                        "06:30-06:32 208 keys deleted (usually 4 per minute); the count of keys went from 5,000 to 4,800");
         assertThat(Story.unfolded(night.sources(), Night.STRETCH)).hasSizeGreaterThan(50);
     }
 
     @Test
     void shouldTellNothingOfAnOrdinaryDay() {
-        assertThat(night.ordinaryLoad().count("00:00", "12:00", "node1", Measure.DELETES, 900).told()).isEmpty();
+        assertThat(night.ordinaryLoad()
+                        .count("00:00", "12:00", "node1", Measure.DELETES, 900)
+                        .told())
+                .isEmpty();
     }
 
     @Test
@@ -88,10 +101,11 @@ final class StoryTest {
         night.command("02:10", "02:45", "9f2c", 12, "node restart --all --yes");
         leaderDies();
 
-        assertThat(night.told()).containsExactly(
-                "02:10-02:45 eva@ops1: node restart --all (operation 9f2c), failed with exit 12",
-                "02:14:02-02:40:01 node1 died (killed or crashed); it started again",
-                "02:14:02 node2 became leader in place of node1 (term 5)");
+        assertThat(night.told())
+                .containsExactly(
+                        "02:10-02:45 eva@ops1: node restart --all (operation 9f2c), failed with exit 12",
+                        "02:14:02-02:40:01 node1 died (killed or crashed); it started again",
+                        "02:14:02 node2 became leader in place of node1 (term 5)");
     }
 
     @Test
@@ -111,7 +125,10 @@ final class StoryTest {
         night.event("00:01", "node1", Event.SNAPSHOT_FAILED).event("00:02", "node2", Event.FILES_GONE);
 
         assertThat(night.told())
-                .containsExactly("00:01 node1 could not take a snapshot", "00:02 node2 lost files of its data directory");
+                .containsExactly(
+                        "00:01 node1 could not take a snapshot", "00:02 node2 lost files of its data directory");
+        assertThat(new TimelineReport("prod", Night.STRETCH, ZoneOffset.UTC, night.sources(), List.of()).notes())
+                .containsExactly("node2: clock is 7m behind this machine's; its times are corrected");
     }
 
     @Test
@@ -130,10 +147,18 @@ final class StoryTest {
                 .event("01:00:05", "node1", Event.LEADER_LOST)
                 .event("01:10", "node2", Event.LEADER_WON);
 
-        assertThat(night.told()).containsExactly(
-                "01:00-01:10 node3 stopped answering the leader; it came back",
-                "01:00:05-01:10 the cluster had no leader after node1 stopped leading",
-                "01:10 node2 became leader in place of node1");
+        assertThat(night.told())
+                .containsExactly(
+                        "01:00-01:10 node3 stopped answering the leader; it answered again",
+                        "01:00:05-01:10 the cluster had no leader after node1 stopped leading",
+                        "01:10 node2 became leader in place of node1");
+    }
+
+    @Test
+    void shouldNotMissARemovedMemberForEver() {
+        night.event("01:00", "node1", Event.MEMBER_SILENT, "member", "node4").event("03:00", "node2", Event.LEADER_WON);
+
+        assertThat(night.told()).startsWith("01:00 node4 stopped answering the leader; no return is recorded");
     }
 
     @Test
@@ -144,33 +169,49 @@ final class StoryTest {
                     .request(plus("03:00", i * 60L), null, null, "GET /keys", 401);
         }
 
-        assertThat(night.told()).containsExactly(
-                "01:00-01:33:10 node3 failed, 100 times; the last: node3 failed: out of memory; it started again",
-                "03:00-04:39 anonymous at 192.0.2.7 was denied access (UNAUTHENTICATED), 100 times");
+        assertThat(night.told())
+                .containsExactly(
+                        "01:00-01:33:10 node3 failed, 100 times; the last: node3 failed: out of memory; it started again",
+                        "03:00-04:39 anonymous at 192.0.2.7 was denied access (UNAUTHENTICATED), 100 times");
     }
 
     @Test
     void shouldNotLoseALargeDeletionAmongRegularOnes() {
         night.ordinaryLoad();
         for (int i = 0; i < 70; i++) {
-            night.count(plus("00:00", i * 600L), plus("00:01", i * 600L), "node1", Measure.DELETES, i == 30 ? 49_996 : 496);
+            night.count(
+                    plus("00:00", i * 600L), plus("00:01", i * 600L), "node1", Measure.DELETES, i == 30 ? 49_996 : 496);
         }
 
-        assertThat(night.told()).hasSizeLessThan(5).anyMatch(line -> line.startsWith("05:00-05:01 50,000 keys deleted"));
+        assertThat(night.told())
+                .hasSizeLessThan(5)
+                .anyMatch(line -> line.startsWith("05:00-05:01 50,000 keys deleted"));
     }
 
     @Test
     void shouldTellOfKeysThatWentWithoutADelete() {
         night.ordinaryLoad().count("04:00", "12:00", "node1", Measure.KEYS, 1000);
 
-        assertThat(night.told()).singleElement().asString().startsWith("04:00-04:01 4,000 keys gone without being deleted");
+        assertThat(night.told())
+                .singleElement()
+                .asString()
+                .startsWith("04:00-04:01 4,000 keys gone without being deleted");
     }
 
     @Test
     void shouldGoByHoursWhereMinutesAreForgotten() {
-        Sources then = night.ordinaryLoad().count("02:14", "02:30", "node2", Measure.REFUSALS, 1000).sources();
+        Sources then = night.ordinaryLoad()
+                .count("02:14", "02:30", "node2", Measure.REFUSALS, 1000)
+                .sources();
         Sources later = new Sources(
-                then.now().plus(Duration.ofDays(20)), then.hours(), List.of(), Set.of(), List.of(), List.of(), List.of(), List.of());
+                then.now().plus(Duration.ofDays(20)),
+                then.hours(),
+                List.of(),
+                Set.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of());
 
         assertThat(Night.lines(Story.folded(later, Night.STRETCH)))
                 .containsExactly("02:00-03:00 clients: 16,000 requests refused (4% of all)");
