@@ -166,7 +166,9 @@ final class Inquiry {
     private boolean isForThisCluster(CommandEntry command, List<StoredOperation> operations) {
         if (command.exitCode() == null) {
             return Actions.journal(command, operations).isPresent()
-                    || invocation.contextStore().contexts().size() <= 1;
+                    || invocation.contextStore().contexts().stream()
+                            .allMatch(other ->
+                                    other.name().equals(invocation.context().name()));
         }
         return command.cluster() != null && status.clusterId() != null
                 ? command.cluster().startsWith(status.clusterId())
