@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -94,6 +95,24 @@ public final class PrometheusClient implements Closeable {
     public List<JsonNode> query(String expression) {
         String encoded = URLEncoder.encode(expression, StandardCharsets.UTF_8);
         return items(data("/api/v1/query?query=" + encoded).path("result"));
+    }
+
+    /** The series of an expression over time, each with {@code metric} and {@code values}. */
+    public List<JsonNode> query(String expression, Instant since, Instant until, Duration step) {
+        return items(data("/api/v1/query_range?query=" + URLEncoder.encode(expression, StandardCharsets.UTF_8)
+                        + "&start=" + since.getEpochSecond() + "&end=" + until.getEpochSecond() + "&step="
+                        + step.toSeconds())
+                .path("result"));
+    }
+
+    /** The host and port at which one of the {@link #targets} is scraped. */
+    public static String addressOf(JsonNode target) {
+        String url = target.path("scrapeUrl").asText().replaceFirst("(?<=[^:/])/.*", "");
+        try {
+            return Endpoint.parse(url).authority();
+        } catch (CtlException notOfAnAgent) {
+            return url;
+        }
     }
 
     private JsonNode data(String target) {

@@ -5,17 +5,18 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.PrometheusOptions;
 import io.raftkv.ctl.client.Endpoint;
 import io.raftkv.ctl.client.PrometheusClient;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
+import io.raftkv.ctl.context.Context.Prometheus;
 import io.raftkv.ctl.monitor.MonitorCommand.MonitorCheckCommand;
 import io.raftkv.ctl.monitor.MonitorCommand.MonitorGenerateCommand;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.output.Report.Cell;
-import io.raftkv.disk.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,7 +88,7 @@ public final class MonitorCommand extends GroupCommand {
         @Option(
                 names = "--prometheus",
                 paramLabel = "URL",
-                description = "The Prometheus server (default: ${DEFAULT-VALUE}).")
+                description = "The Prometheus server (default: the context's, else ${DEFAULT-VALUE}).")
         private String prometheus = "http://localhost:9090";
 
         @Option(
@@ -100,16 +101,14 @@ public final class MonitorCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            if (prometheus.matches("(?:\\w+://)?+[^/]*:.*@.*")) {
-                invocation.warn("other users can read the password in the list of processes: use --login-file");
-            }
-            Optional<String> login = login();
+            Prometheus server = PrometheusOptions.server(
+                            invocation, isGiven("--prometheus") ? prometheus : null, loginFile)
+                    .orElseGet(() -> new Prometheus(prometheus, Optional.ofNullable(loginFile)));
             ClusterStatus status = invocation.survey().take();
             List<String> problems = new ArrayList<>();
             List<String> alerts = MonitoringFiles.alerts();
             String url;
-            try (PrometheusClient client =
-                    new PrometheusClient(prometheus, login, invocation.context().tls(), invocation.timeout())) {
+            try (PrometheusClient client = PrometheusOptions.client(server, invocation)) {
                 url = client.url();
                 List<JsonNode> rules = client.alertingRules();
                 compareTargets(status, client.targets(), rules, problems);
@@ -130,24 +129,10 @@ public final class MonitorCommand extends GroupCommand {
             return problems.isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY;
         }
 
-        private Optional<String> login() throws IOException {
-            if (loginFile == null) {
-                return Optional.empty();
-            }
-            String login = TextFile.read(loginFile).strip();
-            if (!login.matches("[^:\\n]+:.*")) {
-                throw new CtlException(ExitCode.USAGE, loginFile + " has to hold one line: USER:PASSWORD");
-            }
-            return Optional.of(login);
-        }
-
         private static void compareTargets(
                 ClusterStatus status, List<JsonNode> targets, List<JsonNode> rules, List<String> problems) {
             Map<String, JsonNode> byAddress = new TreeMap<>();
-            targets.forEach(target -> byAddress.put(
-                    Endpoint.parse(target.path("scrapeUrl").asText().replaceFirst("(?<=[^:/])/.*", ""))
-                            .authority(),
-                    target));
+            targets.forEach(target -> byAddress.put(PrometheusClient.addressOf(target), target));
             for (NodeStatus node : status.nodes()) {
                 if (node.suffrage() == null || node.http() == null) {
                     continue;
