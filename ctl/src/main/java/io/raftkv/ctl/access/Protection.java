@@ -37,7 +37,7 @@ public record Protection(Stage http, Stage raft, Stage tokens) {
      */
     public record Certificates(String own, String ca, String peerName) {}
 
-    static Protection of(ConfigResponse config) {
+    public static Protection of(ConfigResponse config) {
         Stage tokens = Stage.OPEN;
         if (is(config, AUTH, "true")) {
             tokens = is(config, ANONYMOUS, "admin") ? Stage.CHANGING : Stage.CLOSED;

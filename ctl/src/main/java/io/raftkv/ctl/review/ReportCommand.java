@@ -1,15 +1,159 @@
 package io.raftkv.ctl.review;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.check.ProblemWords;
+import io.raftkv.ctl.backup.RepositoryOption;
 import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.GivenValue;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.PrometheusOptions;
+import io.raftkv.ctl.cluster.ClusterStatus;
+import io.raftkv.ctl.context.Context.Prometheus;
+import io.raftkv.ctl.journal.Operator;
+import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.output.HumanDuration;
+import io.raftkv.ctl.output.Progress;
+import io.raftkv.ctl.output.Report;
+import io.raftkv.ctl.output.Stretch;
+import io.raftkv.ctl.review.Facts.SignOff;
+import io.raftkv.disk.AtomicFile;
+import io.raftkv.disk.LocalDisk;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** {@code raftkvctl report}. */
-@Command(name = "report", description = "Go through the maintenance lists.")
+@Command(
+        name = "report",
+        description = {
+            "Go through the daily, weekly, monthly and quarterly maintenance, and say what is due.",
+            "Each item has a figure, a trend and a verdict. What only a person can do is named with its runbook page.",
+            "Exit 10 if something is due; otherwise exit 3 if a node, a repository or Prometheus could not be asked."
+        })
 public final class ReportCommand extends CtlCommand {
+    private static final Duration USUAL = Duration.ofDays(30);
+
+    @Option(names = "--since", paramLabel = "TIME", description = "Start of the period that figures and plots cover: " + Stretch.FORMS + " (default: 30d).")
+    private String since;
+
+    @Option(names = "--html", paramLabel = "FILE", description = "Also write the report, with plots, into one file that needs no network.")
+    private Path html;
+
+    @Option(names = "--only-if-due", description = "Print nothing if the exit code is 0, so that cron sends no mail.")
+    private boolean onlyIfDue;
+
+    @Option(names = "--done", paramLabel = "ITEM", split = ",", completionCandidates = Chore.Ids.class,
+            description = "Make no report, but record that you have done these items, or looked into what they reported: ${COMPLETION-CANDIDATES}.")
+    private List<String> done;
+
+    @Option(names = "--max-backup-age", paramLabel = "TIME", defaultValue = "26h", description = "A backup is due if the newest verified one is older (default: 26h).")
+    private String maxBackupAge;
+
+    @Option(names = "--no-hosts", description = "Do not read the history of a node that is down from its machine.")
+    private boolean noHosts;
+
+    @Mixin
+    private RepositoryOption repository;
+
+    @Mixin
+    private PrometheusOptions prometheus;
+
+    private record SignedOff(List<Chore> items, long atMillis, String by) {}
+
     @Override
-    protected ExitCode run(Invocation invocation) {
-        return ExitCode.FAILURE;
+    protected ExitCode run(Invocation invocation) throws IOException {
+        return done == null ? report(invocation) : signOff(invocation);
+    }
+
+    private ExitCode report(Invocation invocation) throws IOException {
+        Stretch period = period();
+        Duration maxAge = GivenValue.parse("--max-backup-age", () -> HumanDuration.parse(maxBackupAge));
+        Optional<Path> page = Optional.ofNullable(html).map(ReportCommand::target);
+        Optional<Prometheus> server = prometheus.server(invocation);
+        Facts facts;
+        try (Progress progress = invocation.output().waiting("looking at " + invocation.context().name())) {
+            progress.tick();
+            ClusterStatus status = invocation.survey().takeTwice();
+            Optional<String> id = clusterId(invocation, status);
+            facts = new Inquiry(invocation, status, period)
+                    .facts(
+                            !noHosts,
+                            server,
+                            new Shelves(invocation, id, maxAge).of(repository),
+                            id.map(known -> new SignOffs(invocation.environment(), known).read(invocation::warn))
+                                    .orElse(Map.of()));
+        }
+        Review review = Review.of(
+                facts, invocation.givenOptions().contextName().map(name -> " --context " + name).orElse(""));
+        boolean silent = onlyIfDue && review.exitCode() == ExitCode.OK;
+        if (!silent) {
+            invocation.print(review.report(facts.zone(), invocation.output().format()));
+        }
+        if (page.isPresent()) {
+            new AtomicFile(new LocalDisk(), page.get()).write(Page.of(review, facts).getBytes(StandardCharsets.UTF_8));
+            if (!silent) {
+                invocation.say("with plots: " + page.get());
+            }
+        }
+        return review.exitCode();
+    }
+
+    /** Nothing is remembered of a time before the oldest history. */
+    private Stretch period() {
+        Instant now = Instant.now();
+        Stretch asked = Stretch.parse(since, null, USUAL, now, ZoneId.systemDefault());
+        return new Stretch(Collections.max(List.of(asked.since(), now.minus(Step.HOUR.kept()))), now);
+    }
+
+    /** The file that is replaced: a link stays a link, and a device stays a device. */
+    private static Path target(Path given) {
+        Path file = given.toAbsolutePath();
+        if (given.toString().equals("-") || (Files.exists(file) && !Files.isRegularFile(file))) {
+            throw new CtlException(ExitCode.USAGE, "--html needs an ordinary file, and " + given + " is not one", "--html report.html");
+        }
+        try {
+            file = Files.exists(file) ? file.toRealPath() : file;
+        } catch (IOException e) {
+            throw new CtlException(ExitCode.USAGE, "--html: " + ProblemWords.of(e), null, e);
+        }
+        if (!Files.isDirectory(file.getParent())) {
+            throw new CtlException(ExitCode.NOT_FOUND, "--html: there is no directory " + file.getParent());
+        }
+        return file;
+    }
+
+    private ExitCode signOff(Invocation invocation) throws IOException {
+        if (html != null) {
+            throw new CtlException(ExitCode.USAGE, "--done makes no report, so it cannot be given with --html");
+        }
+        List<Chore> chores = GivenValue.parse("--done", () -> done.stream().map(Chore::named).distinct().toList());
+        String id = clusterId(invocation, invocation.survey().take())
+                .orElseThrow(() -> new CtlException(ExitCode.FAILURE, "no node told the cluster's id, so nothing was recorded", "raftkvctl status"));
+        Operator self = Operator.of(invocation.environment());
+        SignOff signOff = new SignOff(System.currentTimeMillis(), Objects.requireNonNullElse(self.sudoUser(), self.user()));
+        Report report = Report.of("SignOff", new SignedOff(chores, signOff.atMillis(), signOff.by()));
+        for (Chore chore : chores) {
+            new SignOffs(invocation.environment(), id).record(chore, signOff);
+            report.line(chore.title(), ": signed off for ", invocation.context().name()).name(chore.toString());
+        }
+        invocation.print(report);
+        return ExitCode.OK;
+    }
+
+    private static Optional<String> clusterId(Invocation invocation, ClusterStatus status) {
+        return Optional.ofNullable(status.clusterId()).or(invocation::pinnedCluster);
     }
 }

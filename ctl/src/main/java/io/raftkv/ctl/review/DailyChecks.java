@@ -1,0 +1,134 @@
+package io.raftkv.ctl.review;
+
+import io.raftkv.api.HistoryApi.Measure;
+import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.ctl.cluster.ClusterStatus.Finding;
+import io.raftkv.ctl.cluster.NodeStatus;
+import io.raftkv.ctl.hosts.Host.Redaction;
+import io.raftkv.ctl.monitor.FiredAlerts.Episode;
+import io.raftkv.ctl.review.Item.Draft;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.NavigableMap;
+
+/** Alerts, errors and disk space. */
+final class DailyChecks extends Checks {
+    /** As in the alert {@code HighErrorRate}. */
+    private static final double FAILING_SHARE = 0.05;
+    /** Fewer in an hour are what an ordinary change of leader costs. */
+    private static final int FAILURES_MIN = 100;
+
+    DailyChecks(Facts facts) {
+        super(facts);
+    }
+
+    @Override
+    List<Item> items() {
+        return List.of(alerts(), errors(), disk());
+    }
+
+    private Item alerts() {
+        Draft item = new Draft(Chore.ALERTS);
+        item.figure("the cluster is " + facts.status().verdict().name().toLowerCase(Locale.ROOT) + " now");
+        facts.status().findings().stream()
+                .filter(finding -> finding.isFailure() && !isAboutDisk(finding))
+                .forEach(finding -> item.due(words(finding), "raftkvctl doctor"));
+        item.notSeen(facts.alerts().gaps());
+        if (facts.alerts().isBlind()) {
+            return item.item();
+        }
+        List<Episode> all = facts.alerts().found();
+        List<Episode> fired = firedSince(facts.period().since());
+        item.figure(Words.count(fired.size(), "alert") + " fired"
+                + (fired.isEmpty() ? "" : ": " + Words.tally(fired.stream().map(Episode::name))));
+        compare(item, "alert", all.stream().map(Episode::since).toList());
+        all.stream()
+                .filter(alert -> alert.until() == null)
+                .forEach(alert -> item.due(
+                        alert.name() + (alert.subject().isEmpty() ? "" : " of " + alert.subject())
+                                + " has been firing since " + facts.minute(alert.since()),
+                        "raftkvctl doctor"));
+        firedSince(lookBack(Chore.ALERTS)).stream()
+                .filter(alert -> alert.until() != null)
+                .max(Comparator.comparing(Episode::until))
+                .ifPresent(last -> happened(
+                        item,
+                        last.until(),
+                        last.name() + " fired until " + facts.minute(last.until()),
+                        timeline(last.since())));
+        return item.item();
+    }
+
+    private List<Episode> firedSince(Instant time) {
+        return facts.alerts().found().stream()
+                .filter(alert -> alert.until() == null || alert.until().isAfter(time))
+                .toList();
+    }
+
+    private Item errors() {
+        Draft item = new Draft(Chore.ERRORS);
+        happened(item, Happening.Kind.FAULT);
+        if (!hasHistory(item)) {
+            return item.item();
+        }
+        History current = facts.current();
+        item.figure(Words.count(current.sum(List.of(Measure.REFUSALS)), "request") + " refused and "
+                + Words.number(current.sum(List.of(Measure.ERRORS))) + " failed");
+        facts.before()
+                .ifPresent(before -> item.trend(Words.number(before.sum(List.of(Measure.REFUSALS))) + " refused and "
+                        + Words.number(before.sum(List.of(Measure.ERRORS))) + " failed in the period before"));
+        History hours = facts.hours().from(Step.HOUR.startOf(lookBack(Chore.ERRORS)));
+        NavigableMap<Instant, Long> served = hours.sums(History.REQUESTS);
+        hours.sums(History.FAILURES).descendingMap().entrySet().stream()
+                .filter(hour -> hour.getValue() >= FAILURES_MIN
+                        && hour.getValue() > FAILING_SHARE * (hour.getValue() + served.get(hour.getKey())))
+                .findFirst()
+                .ifPresent(hour -> happened(
+                        item,
+                        hour.getKey(),
+                        Words.number(hour.getValue()) + " requests were not served in the hour from "
+                                + facts.minute(hour.getKey()),
+                        timeline(hour.getKey())));
+        return item.item();
+    }
+
+    private Item disk() {
+        Draft item = new Draft(Chore.DISK);
+        List<NodeStatus> nodes = facts.status().nodes();
+        item.notSeen(nodes.stream()
+                .filter(node -> node.diskFreeBytes() == null)
+                .map(node -> node.id() + ": its free space is not known")
+                .toList());
+        nodes.stream()
+                .filter(node -> node.diskFreeBytes() != null)
+                .min(Comparator.comparing(NodeStatus::diskFreeBytes))
+                .ifPresent(node -> {
+                    item.figure(node.id() + " has " + Words.bytes(node.diskFreeBytes()) + " free (" + node.diskUsedPercent()
+                            + "% used)" + (nodes.size() > 1 ? ", the least of all nodes" : ""));
+                    facts.current()
+                            .ofNode(node.id())
+                            .perWeek(Measure.FREE_BYTES)
+                            .ifPresent(change -> item.trend(
+                                    Words.bytes(Math.abs(change)) + (change > 0 ? " more" : " less") + " free each week"));
+                });
+        for (Finding finding : facts.status().findings()) {
+            if (isAboutDisk(finding) && finding.isFailure()) {
+                item.due(words(finding), "raftkvctl doctor");
+            } else if (isAboutDisk(finding)) {
+                item.note(words(finding));
+            }
+        }
+        happened(item, Happening.Kind.ROOM);
+        return item.item();
+    }
+
+    private static boolean isAboutDisk(Finding finding) {
+        return finding.code().equals("DISK") || finding.code().equals("DISK_RESERVE");
+    }
+
+    private static String words(Finding finding) {
+        return (finding.node() == null ? "" : finding.node() + ": ") + Redaction.of(finding.evidence());
+    }
+}

@@ -1,0 +1,207 @@
+package io.raftkv.ctl.review;
+
+import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.ctl.access.Protection;
+import io.raftkv.ctl.backup.ScheduledRuns;
+import io.raftkv.ctl.cluster.ClusterStatus;
+import io.raftkv.ctl.cluster.NodeStatus;
+import io.raftkv.ctl.monitor.FiredAlerts.Episode;
+import io.raftkv.ctl.output.HumanDuration;
+import io.raftkv.ctl.output.Stretch;
+import io.raftkv.ctl.past.Forecast;
+import io.raftkv.ctl.past.NodePast;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * All that a report is made from. It holds no secret, no value and no name of a key, so no form of the report can.
+ *
+ * @param period that the figures are about; it ends now
+ * @param pasts by the hour, and far enough back for every comparison
+ * @param detail the period and as much time before it, by the minute if it is short
+ * @param requests from the nodes' audit trails
+ * @param commands that this user ran on this machine
+ */
+record Facts(
+        Stretch period,
+        ZoneId zone,
+        ClusterStatus status,
+        Seen<NodePast> pasts,
+        History detail,
+        Seen<Episode> alerts,
+        Seen<Request> requests,
+        Seen<Run> commands,
+        Seen<Snapshots> snapshots,
+        Seen<Guard> guards,
+        Seen<Credential> tokens,
+        Seen<Shelf> shelves,
+        Map<Chore, SignOff> signOffs) {
+
+    /**
+     * A line of an audit trail.
+     *
+     * @param denials how many requests were answered with 401 or 403; one line can stand for many
+     */
+    record Request(Instant time, String who, String address, String route, boolean succeeded, int denials) {}
+
+    /**
+     * A command that ended well.
+     *
+     * @param name one of {@link #KNOWN}, without arguments
+     * @param ours whether it was about this cluster
+     */
+    record Run(Instant time, String name, boolean ours) {
+        static final List<String> CHANGES = List.of("config apply", "access close", "access open", "restore run", "recover quorum");
+        static final List<String> RECOVERIES = List.of("restore run", "recover quorum");
+        static final List<String> BENCHMARKS = List.of("bench run", "bench compare");
+        static final Set<String> KNOWN =
+                Stream.of(CHANGES, RECOVERIES, BENCHMARKS).flatMap(List::stream).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** @param logEntries since the newest snapshot */
+    record Snapshots(String node, Optional<Instant> newest, long logEntries) {}
+
+    /** What protects one node. */
+    record Guard(String node, Protection protection, Optional<Instant> certificateEnd) {}
+
+    /**
+     * A token, as one node knows it.
+     *
+     * @param renewed when it got its secret
+     * @param forBackups whether that is all it may do, as with the token of a schedule
+     */
+    record Credential(
+            String name, Instant renewed, Optional<Instant> end, boolean used, boolean admin, boolean forBackups) {}
+
+    /**
+     * This cluster's part of a repository.
+     *
+     * @param option that names the repository in a command, with a blank before it; empty if none is needed
+     * @param copy whether it only gets copies of another one
+     * @param lost the id of the newest backup, if that cannot be restored
+     * @param maxAge of the newest verified backup
+     */
+    record Shelf(
+            String name,
+            String option,
+            boolean copy,
+            List<Backup> verified,
+            Optional<String> lost,
+            boolean lastRunFailed,
+            Optional<Instant> goodDrill,
+            Optional<Instant> failedDrill,
+            ScheduledRuns scheduled,
+            Duration maxAge) {}
+
+    record Backup(Instant time, long sizeBytes, boolean full) {}
+
+    /** Somebody said that an item is done. */
+    record SignOff(long atMillis, String by) {
+        Instant time() {
+            return Instant.ofEpochMilli(atMillis);
+        }
+    }
+
+    Instant now() {
+        return period.until();
+    }
+
+    /** The start of the equally long time before the period. */
+    Instant earlier() {
+        return period.since().minus(period.length());
+    }
+
+    History hours() {
+        return History.of(Step.HOUR, pasts.found());
+    }
+
+    History current() {
+        return detail.from(detail.step().startOf(period.since()));
+    }
+
+    /** The equally long time before the period, if the nodes remember all of it. */
+    Optional<History> before() {
+        return oldest().filter(oldest -> !oldest.isAfter(earlier()))
+                .map(oldest -> detail.from(detail.step().startOf(earlier()))
+                        .before(detail.step().startOf(period.since())))
+                .filter(before -> !before.isEmpty());
+    }
+
+    private Optional<Instant> oldest() {
+        return pasts.found().stream().flatMap(past -> past.oldest().stream()).min(Comparator.naturalOrder());
+    }
+
+    /** The cluster is at least as old as this. */
+    Instant begun() {
+        return Stream.concat(
+                        oldest().stream(),
+                        status.nodes().stream()
+                                .map(NodeStatus::uptimeSeconds)
+                                .filter(Objects::nonNull)
+                                .map(now()::minusSeconds))
+                .min(Comparator.naturalOrder())
+                .orElse(now());
+    }
+
+    /** What happened before this does not make the item due: it is too long ago, or somebody has signed it off. */
+    Instant openSince(Chore chore) {
+        Instant round = now().minus(chore.cadence().length());
+        SignOff last = signOffs.get(chore);
+        return last != null && last.time().isAfter(round) ? last.time() : round;
+    }
+
+    /** Of all nodes, the oldest first. */
+    List<Happening> happenings(Instant since) {
+        return pasts.found().stream()
+                .flatMap(past -> Happening.of(past).stream())
+                .filter(each -> !each.time().isBefore(since))
+                .sorted(Comparator.comparing(Happening::time))
+                .toList();
+    }
+
+    /** Of each node that remembers anything. */
+    SortedMap<String, Forecast> diskForecasts() {
+        SortedMap<String, Forecast> forecasts = new TreeMap<>();
+        pasts.found().forEach(past -> forecasts.put(past.id(), Forecast.ofDisk(past.samples(), reserveBytes(past.id()))));
+        return forecasts;
+    }
+
+    long reserveBytes(String node) {
+        return status.node(node)
+                .map(NodeStatus::diskReserveBytes)
+                .or(() -> status.nodes().stream()
+                        .map(NodeStatus::diskReserveBytes)
+                        .filter(Objects::nonNull)
+                        .findFirst())
+                .orElse(0L);
+    }
+
+    /** Whether a source that should have answered did not. */
+    boolean isIncomplete() {
+        return Stream.of(pasts, alerts, requests, commands, snapshots, guards, tokens, shelves)
+                .anyMatch(Seen::failed);
+    }
+
+    String day(Instant time) {
+        return Words.day(time, zone);
+    }
+
+    String minute(Instant time) {
+        return Words.minute(time, zone);
+    }
+
+    String ago(Instant time) {
+        return HumanDuration.of(Duration.ofSeconds(Math.max(1, Duration.between(time, now()).toSeconds()))).replace(".0s", "s") + " ago";
+    }
+}

@@ -1,0 +1,246 @@
+package io.raftkv.ctl.review;
+
+import io.raftkv.api.AuditResponse.AuditEntry;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.api.NodeApi.StatsResponse;
+import io.raftkv.api.Role;
+import io.raftkv.api.TokenApi.Grant;
+import io.raftkv.api.TokenApi.SecretHash;
+import io.raftkv.api.TokenApi.Token;
+import io.raftkv.api.TokenApi.TokensResponse;
+import io.raftkv.check.ProblemWords;
+import io.raftkv.ctl.access.Protection;
+import io.raftkv.ctl.cli.CommandAudit.CommandEntry;
+import io.raftkv.ctl.cli.CommandAudit.UserTrail;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.client.AgentClient;
+import io.raftkv.ctl.client.AgentException;
+import io.raftkv.ctl.client.MetricsSample;
+import io.raftkv.ctl.cluster.AtOnce;
+import io.raftkv.ctl.cluster.ClusterStatus;
+import io.raftkv.ctl.cluster.NodeStatus;
+import io.raftkv.ctl.context.Context.Prometheus;
+import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.hosts.Host.Redaction;
+import io.raftkv.ctl.monitor.FiredAlerts.Episode;
+import io.raftkv.ctl.monitor.FiredAlerts;
+import io.raftkv.ctl.op.AuditCommand.AgentTrails;
+import io.raftkv.ctl.op.AuditCommand.AuditRow;
+import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.output.Stretch;
+import io.raftkv.ctl.past.NodePast;
+import io.raftkv.ctl.past.Recall.Question;
+import io.raftkv.ctl.past.Recall;
+import io.raftkv.ctl.review.Chore.Cadence;
+import io.raftkv.ctl.review.Facts.Credential;
+import io.raftkv.ctl.review.Facts.Guard;
+import io.raftkv.ctl.review.Facts.Request;
+import io.raftkv.ctl.review.Facts.Run;
+import io.raftkv.ctl.review.Facts.Shelf;
+import io.raftkv.ctl.review.Facts.SignOff;
+import io.raftkv.ctl.review.Facts.Snapshots;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+
+/** Collects the {@link Facts}. A source that does not answer is a gap in them, never an error. */
+final class Inquiry {
+    /** Up to this length a period is shown by the minute. */
+    private static final Duration SHORT = Duration.ofDays(3);
+    /** Two quarters, which is also enough for a forecast. */
+    private static final Duration LOOKS_BACK = Cadence.QUARTERLY.length().multipliedBy(2);
+
+    private static final int AUDIT_LINES_MAX = 20_000;
+
+    private final Invocation invocation;
+    private final ClusterStatus status;
+    private final Stretch period;
+    private final Instant earlier;
+    private final Instant earliest;
+
+    Inquiry(Invocation invocation, ClusterStatus status, Stretch period) {
+        this.invocation = invocation;
+        this.status = status;
+        this.period = period;
+        this.earlier = period.since().minus(period.length());
+        this.earliest = Step.HOUR.startOf(Collections.min(List.of(earlier, period.until().minus(LOOKS_BACK))));
+    }
+
+    /** @param hosts whether to read the history of a node that is down from its machine */
+    Facts facts(boolean hosts, Optional<Prometheus> prometheus, Seen<Shelf> shelves, Map<Chore, SignOff> signOffs) {
+        Recall recall = new Recall(invocation, hosts);
+        Seen<NodePast> hours = pasts(recall, status.nodes(), Step.HOUR, earliest);
+        return new Facts(
+                period,
+                ZoneId.systemDefault(),
+                status,
+                hours,
+                detail(recall, hours.found()),
+                prometheus.map(this::alerts).orElse(Seen.absent("the context names no Prometheus (--prometheus)")),
+                requests(),
+                commands(),
+                ofAgents(Inquiry::snapshots),
+                ofAgents(Inquiry::guard),
+                tokens(),
+                shelves,
+                signOffs);
+    }
+
+    static String words(Exception problem) {
+        return Redaction.of(ProblemWords.of(problem));
+    }
+
+    private Seen<NodePast> pasts(Recall recall, List<NodeStatus> nodes, Step step, Instant since) {
+        SortedMap<String, Seen<NodePast>> told = new TreeMap<>();
+        // A node whose clock is ahead has its newest samples in our future.
+        Question question = new Question(step, step.startOf(since), period.until().plus(Duration.ofDays(1)));
+        for (NodePast past : recall.of(nodes, question)) {
+            told.put(
+                    past.id(),
+                    past.missing()
+                            .<Seen<NodePast>>map(why -> why.equals(NodePast.TOO_OLD) ? Seen.absent(why) : Seen.failure(Redaction.of(why)))
+                            .orElse(Seen.of(List.of(past))));
+        }
+        return Seen.ofNodes(told);
+    }
+
+    /** By the minute also for a long period, if the cluster is young. */
+    private History detail(Recall recall, List<NodePast> hours) {
+        Instant recently = period.until().minus(SHORT);
+        boolean young = hours.stream().flatMap(past -> past.oldest().stream()).allMatch(recently::isBefore);
+        if (young || period.length().compareTo(SHORT) <= 0) {
+            List<NodeStatus> nodes = hours.stream().map(past -> status.require(past.id())).toList();
+            Seen<NodePast> minutes = pasts(recall, nodes, Step.MINUTE, earlier);
+            if (minutes.gaps().isEmpty()) {
+                return History.of(Step.MINUTE, minutes.found());
+            }
+        }
+        return History.of(Step.HOUR, hours);
+    }
+
+    private Seen<Episode> alerts(Prometheus server) {
+        Instant since = Collections.min(List.of(earlier, period.until().minus(Cadence.DAILY.length())));
+        try {
+            return Seen.of(FiredAlerts.of(invocation, server, status, new Stretch(since, period.until())));
+        } catch (IOException | CtlException e) {
+            return Seen.failure("Prometheus: " + words(e));
+        }
+    }
+
+    private Seen<Request> requests() {
+        Seen<AuditEntry> lines = ofAgents((id, agent) -> {
+            List<AuditEntry> entries = AgentTrails.read(agent, earliest, AUDIT_LINES_MAX);
+            String oldest = entries.size() < AUDIT_LINES_MAX ? null : entries.get(entries.size() - 1).time();
+            return oldest != null && period.contains(Instant.parse(oldest))
+                    ? new Seen<>(entries, List.of("its audit trail is so long that it was read back to " + oldest + " only"), false, true)
+                    : Seen.of(entries);
+        });
+        return lines.with(AuditRow.ofAgents(lines.found()).stream().map(Inquiry::request).toList());
+    }
+
+    private static Request request(AuditRow row) {
+        boolean denied = row.result().equals(ErrorCode.UNAUTHENTICATED.name()) || row.result().equals(ErrorCode.FORBIDDEN.name());
+        return new Request(
+                Instant.parse(row.time()),
+                Redaction.of(String.valueOf(row.who())),
+                String.valueOf(row.from()).replaceFirst(" via .*", ""),
+                row.what(),
+                row.succeeded(),
+                denied ? 1 + Objects.requireNonNullElse(row.suppressed(), 0) : 0);
+    }
+
+    /** This trail has names of keys, so nothing is taken from it but the names of a few commands. */
+    private Seen<Run> commands() {
+        try {
+            List<Run> runs = new ArrayList<>();
+            for (CommandEntry entry : UserTrail.of(invocation.environment()).since(Instant.EPOCH)) {
+                String name = entry.argv().stream().limit(2).collect(Collectors.joining(" "));
+                if (Run.KNOWN.contains(name) && Objects.equals(entry.exitCode(), 0)) {
+                    boolean ours = entry.cluster() == null || status.clusterId() == null
+                            ? status.name().equals(entry.context())
+                            : entry.cluster().startsWith(status.clusterId());
+                    runs.add(new Run(Instant.parse(entry.time()), name, ours));
+                }
+            }
+            return Seen.of(runs);
+        } catch (IOException e) {
+            return Seen.failure("your own audit trail: " + words(e));
+        }
+    }
+
+    private static Seen<Snapshots> snapshots(String id, AgentClient agent) {
+        StatsResponse stats = agent.stats();
+        Optional<Instant> newest = Optional.of(stats.snapshot().lastTimestampMillis())
+                .filter(millis -> millis > 0)
+                .map(Instant::ofEpochMilli);
+        return Seen.of(List.of(new Snapshots(id, newest, stats.raft().logEntries())));
+    }
+
+    private static Seen<Guard> guard(String id, AgentClient agent) {
+        Protection protection = Protection.of(agent.config());
+        Optional<Instant> end = MetricsSample.parse(agent.metrics())
+                .smallest("raftkv_tls_certificate_not_after_timestamp_seconds")
+                .filter(seconds -> seconds > 0)
+                .map(seconds -> Instant.ofEpochSecond(Math.round(seconds)));
+        return Seen.of(List.of(new Guard(id, protection, end)));
+    }
+
+    /** Each node knows all tokens, but only their use on itself. */
+    private Seen<Credential> tokens() {
+        Seen<TokensResponse> answers = ofAgents((id, agent) -> Seen.of(List.of(agent.tokens(true))));
+        Set<String> used = answers.found().stream()
+                .flatMap(answer -> answer.tokens().stream())
+                .filter(token -> token.lastUsedMs() != null)
+                .map(Token::name)
+                .collect(Collectors.toSet());
+        return answers.with(answers.found().stream()
+                .max(Comparator.comparingLong(TokensResponse::revision))
+                .stream()
+                .flatMap(newest -> newest.tokens().stream())
+                .map(token -> new Credential(
+                        token.name(),
+                        Instant.ofEpochMilli(token.secrets().stream().mapToLong(SecretHash::sinceMs).max().orElse(token.createdMs())),
+                        Optional.ofNullable(token.expiresMs()).map(Instant::ofEpochMilli),
+                        used.contains(token.name()),
+                        token.grants().contains(Grant.of(Role.ADMIN)),
+                        token.grants().equals(List.of(Grant.of(Role.BACKUP)))))
+                .toList());
+    }
+
+    private <T> Seen<T> ofAgents(BiFunction<String, AgentClient, Seen<T>> question) {
+        AgentClient agents = invocation.client();
+        SortedMap<String, Seen<T>> told = new TreeMap<>();
+        AtOnce.each(status.nodes(), node -> Map.entry(node.id(), ask(agents, node, question)))
+                .forEach(answer -> told.put(answer.getKey(), answer.getValue()));
+        return Seen.ofNodes(told);
+    }
+
+    /** The context's address comes first: the one that a node advertises may not be reachable from here. */
+    private <T> Seen<T> ask(AgentClient agents, NodeStatus node, BiFunction<String, AgentClient, Seen<T>> question) {
+        if (!node.isUp() || node.http() == null) {
+            return Seen.failure("it is down");
+        }
+        try {
+            String url = invocation.context().node(node.id()).map(NodeEntry::http).orElse(node.http());
+            return question.apply(node.id(), status.nodes().size() == 1 ? agents : agents.at(url));
+        } catch (CtlException e) {
+            return e instanceof AgentException refusal && refusal.errorCode() == ErrorCode.UNKNOWN_PATH
+                    ? Seen.absent("its version is too old to tell")
+                    : Seen.failure(words(e).replace(node.id() + ": ", ""));
+        }
+    }
+}

@@ -1,0 +1,229 @@
+package io.raftkv.ctl.review;
+
+import io.raftkv.api.HistoryApi.Measure;
+import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.ctl.past.Forecast;
+import io.raftkv.ctl.review.Checks.Cause;
+import io.raftkv.ctl.review.Facts.Credential;
+import io.raftkv.ctl.review.Facts.Request;
+import io.raftkv.ctl.review.Facts.Run;
+import io.raftkv.ctl.review.Facts.Shelf;
+import io.raftkv.ctl.review.Item.Draft;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Audit trails, tokens, documentation, test restores and capacity. */
+final class MonthlyChecks extends Checks {
+    /** The alert {@code AuthFailures} takes one a second for ten minutes. */
+    private static final int DENIALS_AN_HOUR = 600;
+    /** As in the alert {@code TokenExpiresSoon}. */
+    private static final Duration TOKEN_NOTICE = Duration.ofDays(14);
+    /** What a token lives by default. */
+    private static final Duration SECRET_AGE_MAX = Duration.ofDays(366);
+    /** As in the alert {@code DrillTooOld}. */
+    private static final Duration DRILL_AGE_MAX = Duration.ofDays(35);
+
+    private static final Duration PLANNING = Duration.ofDays(180);
+    private static final Map<String, String> MEMBERSHIP =
+            Map.of("POST /cluster/join", "a node joined", "POST /cluster/remove", "a node was removed");
+
+    MonthlyChecks(Facts facts) {
+        super(facts);
+    }
+
+    @Override
+    List<Item> items() {
+        return List.of(audit(), tokens(), docs(), restore(), capacity());
+    }
+
+    private Item audit() {
+        Draft item = new Draft(Chore.AUDIT);
+        item.notSeen(facts.requests().gaps());
+        if (facts.requests().isBlind()) {
+            return item.item();
+        }
+        List<Request> done = facts.requests().found().stream().filter(Request::succeeded).toList();
+        List<Request> lately = since(done, facts.period().since());
+        item.figure(Words.count(lately.size(), "administrative request")
+                + (lately.isEmpty() ? "" : " by " + Words.tally(lately.stream().map(Request::who))));
+        compare(item, "administrative request", done.stream().map(Request::time).toList());
+        List<Request> denied = facts.requests().found().stream().filter(each -> each.denials() > 0).toList();
+        List<Request> deniedLately = since(denied, facts.period().since());
+        item.figure(Words.count(deniedLately.stream().mapToLong(Request::denials).sum(), "request") + " denied"
+                + (deniedLately.isEmpty() ? "" : ", from " + addresses(deniedLately)));
+        String list = "raftkvctl audit list --since " + lookBack(Chore.AUDIT).truncatedTo(ChronoUnit.SECONDS);
+        since(denied, lookBack(Chore.AUDIT)).stream()
+                .collect(Collectors.groupingBy(each -> Step.HOUR.startOf(each.time()), TreeMap::new, Collectors.toList()))
+                .descendingMap()
+                .entrySet()
+                .stream()
+                .filter(hour -> hour.getValue().stream().mapToLong(Request::denials).sum() >= DENIALS_AN_HOUR)
+                .findFirst()
+                .ifPresent(hour -> happened(
+                        item,
+                        hour.getValue().stream().map(Request::time).max(Comparator.naturalOrder()).orElseThrow(),
+                        "many requests from " + addresses(hour.getValue()) + " were denied in the hour from "
+                                + facts.minute(hour.getKey()),
+                        list));
+        Set<String> known = done.stream()
+                .filter(each -> each.time().isBefore(facts.period().since()))
+                .map(Request::who)
+                .collect(Collectors.toSet());
+        List<String> unknown = lately.stream().map(Request::who).filter(who -> !known.contains(who)).distinct().toList();
+        if (!known.isEmpty() && !unknown.isEmpty()) {
+            item.note("new in this period: " + Words.some(unknown), list);
+        }
+        return item.item();
+    }
+
+    private static List<Request> since(List<Request> requests, Instant time) {
+        return requests.stream().filter(each -> !each.time().isBefore(time)).toList();
+    }
+
+    private static String addresses(List<Request> requests) {
+        return Words.some(requests.stream().map(Request::address).distinct().toList());
+    }
+
+    private Item tokens() {
+        Draft item = new Draft(Chore.TOKENS);
+        item.notSeen(facts.tokens().gaps());
+        if (facts.tokens().isBlind()) {
+            return item.item();
+        }
+        List<Credential> tokens = facts.tokens().found();
+        item.figure(Words.count(tokens.size(), "token"));
+        tokens.stream().min(Comparator.comparing(Credential::renewed)).ifPresent(oldest -> {
+            item.figure("the oldest secret is that of " + oldest.name() + ", made " + facts.ago(oldest.renewed()));
+            item.trend(Words.count(tokens.stream().map(Credential::renewed).filter(facts.period()::contains).count(), "secret")
+                    + " made in this period");
+        });
+        Predicate<Credential> ended = token -> token.end().filter(facts.now()::isAfter).isPresent();
+        Predicate<Credential> ending = ended.negate()
+                .and(token -> token.end().filter(facts.now().plus(TOKEN_NOTICE)::isAfter).isPresent());
+        // One that was made for a few days is meant to end.
+        Predicate<Credential> lasting = token -> token.end().filter(token.renewed().plus(TOKEN_NOTICE)::isAfter).isEmpty();
+        Predicate<Credential> old = ended.negate()
+                .and(token -> !token.forBackups() && token.renewed().plus(SECRET_AGE_MAX).isBefore(facts.now()));
+        String rotate = "raftkvctl token rotate NAME";
+        names(ending.and(lasting).and(Credential::used))
+                .ifPresent(names -> item.due("in use and expiring within two weeks: " + names, rotate));
+        names(old).ifPresent(names -> item.due("not rotated for more than a year: " + names, rotate));
+        names(ending.and(lasting).and(token -> !token.used()))
+                .ifPresent(names -> item.note("expiring within two weeks, not seen in use: " + names, "raftkvctl token list"));
+        names(ended).ifPresent(names -> item.note("expired: " + names, "raftkvctl token revoke NAME"));
+        return item.item();
+    }
+
+    private Optional<String> names(Predicate<Credential> wanted) {
+        List<String> names = facts.tokens().found().stream().filter(wanted).map(Credential::name).toList();
+        return names.isEmpty() ? Optional.empty() : Optional.of(Words.some(names));
+    }
+
+    private Item docs() {
+        Draft item = new Draft(Chore.DOCS);
+        item.notSeen(facts.pasts().gaps());
+        item.notSeen(facts.requests().gaps());
+        item.notSeen(facts.commands().gaps());
+        List<Cause> changes = new ArrayList<>();
+        facts.requests().found().stream()
+                .filter(request -> request.succeeded() && MEMBERSHIP.containsKey(request.route()))
+                .forEach(request -> changes.add(new Cause(request.time(), MEMBERSHIP.get(request.route()))));
+        facts.happenings(Instant.EPOCH).stream()
+                .filter(each -> each.kind() == Happening.Kind.UPGRADE)
+                .forEach(each -> changes.add(new Cause(each.time(), "a node changed its version")));
+        facts.commands().found().stream()
+                .filter(run -> run.ours() && Run.CHANGES.contains(run.name()))
+                .forEach(run -> changes.add(new Cause(run.time(), run.name())));
+        afterCauses(item, "change", changes, "bring your description of the cluster up to date");
+        return item.item();
+    }
+
+    private Item restore() {
+        Draft item = new Draft(Chore.RESTORE);
+        Optional<Shelf> first = facts.shelves().found().stream().filter(shelf -> !shelf.copy()).findFirst();
+        if (first.isEmpty()) {
+            item.notSeen(facts.shelves().gaps());
+            return item.item();
+        }
+        Shelf shelf = first.get();
+        String drill = "raftkvctl backup drill" + shelf.option();
+        item.figure(shelf.goodDrill()
+                .map(time -> "a backup was last restored for a test " + facts.ago(time))
+                .orElse("no backup has been restored for a test"));
+        item.figure((shelf.scheduled().drills() ? "scheduled" : "no schedule") + " on this machine");
+        Instant next = shelf.goodDrill().orElse(facts.begun()).plus(DRILL_AGE_MAX);
+        if (shelf.failedDrill().filter(shelf.goodDrill().orElse(Instant.EPOCH)::isBefore).isPresent()) {
+            item.due(
+                    "the test on " + facts.day(shelf.failedDrill().get()) + " failed",
+                    "raftkvctl backup status" + shelf.option(),
+                    drill);
+        } else if (next.isBefore(facts.now())) {
+            item.due("a test has been due since " + facts.day(next), drill);
+        } else if (shelf.goodDrill().isEmpty()) {
+            item.next("by " + facts.day(next) + ", run " + drill);
+            item.later();
+        }
+        return item.item();
+    }
+
+    private Item capacity() {
+        Draft item = new Draft(Chore.CAPACITY);
+        if (!hasHistory(item)) {
+            return item.item();
+        }
+        History current = facts.current();
+        item.figure(Words.count(current.highest(Measure.KEYS).lastEntry().getValue(), "key") + " with "
+                + Words.bytes(current.highest(Measure.DATA_BYTES).lastEntry().getValue()) + " of data");
+        current.perWeek(Measure.KEYS).ifPresent(keys -> {
+            long bytes = current.perWeek(Measure.DATA_BYTES).orElseThrow();
+            item.trend((keys < 0 ? "" : "+") + Words.number(keys) + " keys and " + (bytes < 0 ? "" : "+")
+                    + Words.bytes(bytes) + " a week");
+        });
+        SortedMap<String, Forecast> memory = new TreeMap<>();
+        facts.pasts().found().forEach(past -> memory.put(past.id(), Forecast.ofMemory(past.samples())));
+        forecast(item, "disk", facts.diskForecasts());
+        forecast(item, "memory", memory);
+        return item.item();
+    }
+
+    private void forecast(Draft item, String what, SortedMap<String, Forecast> nodes) {
+        List<String> young = nodes.keySet().stream()
+                .filter(id -> nodes.get(id) instanceof Forecast.TooFewDays)
+                .toList();
+        if (!young.isEmpty()) {
+            item.notSeen(List.of(String.join(", ", young) + ": a forecast takes " + Forecast.DAYS_NEEDED + " days of history"));
+        }
+        Optional<Map.Entry<String, Forecast.Full>> first = nodes.entrySet().stream()
+                .flatMap(node -> node.getValue() instanceof Forecast.Full full
+                        ? Stream.of(Map.entry(node.getKey(), full))
+                        : Stream.empty())
+                .min(Comparator.comparing(node -> node.getValue().likely()));
+        if (first.isEmpty()) {
+            if (young.size() < nodes.size()) {
+                item.figure("no node's " + what + " is filling up");
+            }
+            return;
+        }
+        Forecast.Full full = first.get().getValue();
+        String words = "the " + what + " of " + first.get().getKey() + " " + full.inWords(facts.zone());
+        if (full.isSoon(facts.now())) {
+            item.due(words);
+        } else if (full.likely().isBefore(facts.now().plus(PLANNING))) {
+            item.note(words);
+        } else {
+            item.figure(words);
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package io.raftkv.ctl.review;
+
+import io.raftkv.api.HistoryApi.Measure;
+import io.raftkv.ctl.access.Protection;
+import io.raftkv.ctl.access.Stage;
+import io.raftkv.ctl.review.Checks.Cause;
+import io.raftkv.ctl.review.Facts.Credential;
+import io.raftkv.ctl.review.Facts.Guard;
+import io.raftkv.ctl.review.Facts.Run;
+import io.raftkv.ctl.review.Item.Draft;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** The four tasks that need a person, each with what the cluster can contribute. */
+final class QuarterlyChecks extends Checks {
+    /** From here on {@code status} reminds of it. */
+    private static final Duration CERTIFICATE_NOTICE = Duration.ofDays(60);
+    /** As in the alert {@code CertificateExpiresSoon}. */
+    private static final Duration CERTIFICATE_DUE = Duration.ofDays(14);
+
+    QuarterlyChecks(Facts facts) {
+        super(facts);
+    }
+
+    @Override
+    List<Item> items() {
+        return List.of(security(), performance(), recovery(), runbooks());
+    }
+
+    private Item security() {
+        Draft item = new Draft(Chore.SECURITY);
+        item.notSeen(facts.guards().gaps());
+        item.notSeen(facts.tokens().gaps());
+        List<String> open = nodes(protection -> protection.tokens() != Stage.CLOSED);
+        List<String> plain = nodes(protection ->
+                protection.http() != Stage.CLOSED || (protection.raft() != null && protection.raft() != Stage.CLOSED));
+        if (!open.isEmpty()) {
+            item.note("no token is needed on " + Words.some(open), "raftkvctl access close");
+        }
+        if (!plain.isEmpty()) {
+            item.note("connections without TLS are accepted on " + Words.some(plain), "raftkvctl access close");
+        }
+        if (open.isEmpty() && plain.isEmpty() && !facts.guards().isBlind()) {
+            item.figure("only TLS, and only with a token");
+        }
+        List<String> admins = facts.tokens().found().stream()
+                .filter(token -> token.admin() && token.end().filter(facts.now()::isAfter).isEmpty())
+                .map(Credential::name)
+                .toList();
+        if (!admins.isEmpty()) {
+            item.figure("administrators: " + Words.some(admins));
+        }
+        facts.guards().found().stream()
+                .filter(guard -> guard.certificateEnd().isPresent())
+                .min(Comparator.comparing(guard -> guard.certificateEnd().get()))
+                .ifPresent(first -> certificate(item, first.node(), first.certificateEnd().get()));
+        recurring(item, lastDone(item, Optional.empty()), "check who has access, and whether they still need it", "raftkvctl token list");
+        return item.item();
+    }
+
+    private List<String> nodes(Predicate<Protection> wanted) {
+        return facts.guards().found().stream()
+                .filter(guard -> wanted.test(guard.protection()))
+                .map(Guard::node)
+                .toList();
+    }
+
+    private void certificate(Draft item, String node, Instant end) {
+        String words = "the certificate of " + node + (end.isBefore(facts.now()) ? " expired on " : " expires on ") + facts.day(end);
+        if (end.isBefore(facts.now().plus(CERTIFICATE_DUE))) {
+            item.due(words, "raftkvctl tls renew");
+        } else if (end.isBefore(facts.now().plus(CERTIFICATE_NOTICE))) {
+            item.note(words, "raftkvctl tls renew");
+        } else {
+            item.figure("certificates last until " + facts.day(end));
+        }
+    }
+
+    private Item performance() {
+        Draft item = new Draft(Chore.PERFORMANCE);
+        if (hasHistory(item)) {
+            History current = facts.current();
+            long busiest = busiest(current);
+            item.figure(Words.count(busiest, "request") + " in the busiest " + current.step());
+            facts.before().ifPresent(before -> item.trend("the busiest " + current.step() + " " + Words.change(busiest(before), busiest)));
+            current.peak(Measure.CPU_PERCENT).ifPresent(peak -> item.figure("an agent used up to " + peak.getValue() + "% of one processor"));
+        }
+        Optional<Instant> measured = last(item, run -> run.ours() && Run.BENCHMARKS.contains(run.name()));
+        measured.ifPresent(time -> item.figure("last measured on " + facts.day(time)));
+        recurring(item, lastDone(item, measured), "measure the cluster, and compare that with its load", "raftkvctl bench run");
+        return item.item();
+    }
+
+    private static long busiest(History history) {
+        return history.sums(History.REQUESTS).values().stream().max(Comparator.naturalOrder()).orElse(0L);
+    }
+
+    /** Nobody rehearses on the cluster itself, so any cluster counts. */
+    private Item recovery() {
+        Draft item = new Draft(Chore.RECOVERY);
+        Optional<Instant> rehearsed = last(item, run -> Run.RECOVERIES.contains(run.name()));
+        item.figure(rehearsed
+                .map(time -> "a cluster was last restored or recovered from here on " + facts.day(time))
+                .orElse("no cluster has been restored or recovered from here"));
+        recurring(item, lastDone(item, rehearsed), "restore a cluster for practice; a playground will do");
+        return item.item();
+    }
+
+    private Optional<Instant> last(Draft item, Predicate<Run> wanted) {
+        item.notSeen(facts.commands().gaps());
+        return facts.commands().found().stream().filter(wanted).map(Run::time).max(Comparator.naturalOrder());
+    }
+
+    private Item runbooks() {
+        Draft item = new Draft(Chore.RUNBOOKS);
+        item.notSeen(facts.pasts().gaps());
+        List<Cause> incidents = facts.happenings(Instant.EPOCH).stream()
+                .filter(Happening::isTrouble)
+                .map(each -> new Cause(each.time(), each.words()))
+                .toList();
+        afterCauses(item, "incident", incidents, "add what you have learnt to your own runbooks");
+        compare(item, "incident", incidents.stream().map(Cause::time).toList());
+        return item.item();
+    }
+}

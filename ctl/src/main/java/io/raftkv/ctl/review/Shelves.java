@@ -1,0 +1,98 @@
+package io.raftkv.ctl.review;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.backup.RepositoryOption;
+import io.raftkv.ctl.backup.ScheduledCopies;
+import io.raftkv.ctl.backup.ScheduledRuns;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.context.ContextFile.NamedRepository;
+import io.raftkv.ctl.hosts.HostCommand;
+import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.repository.CatalogueEntry;
+import io.raftkv.ctl.repository.Repository.LastDrills.Drill;
+import io.raftkv.ctl.repository.Repository.LastDrills;
+import io.raftkv.ctl.repository.Repository;
+import io.raftkv.ctl.review.Facts.Backup;
+import io.raftkv.ctl.review.Facts.Shelf;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads what a repository, and those that get its copies, hold of one cluster. */
+final class Shelves {
+    private final Invocation invocation;
+    private final Optional<String> cluster;
+    private final Duration maxAge;
+
+    Shelves(Invocation invocation, Optional<String> cluster, Duration maxAge) {
+        this.invocation = invocation;
+        this.cluster = cluster;
+        this.maxAge = maxAge;
+    }
+
+    /** @throws CtlException if the option names no repository */
+    Seen<Shelf> of(RepositoryOption option) {
+        NamedRepository first;
+        try {
+            first = option.location(invocation);
+        } catch (CtlException e) {
+            if (option.isGiven() || e.exitCode() != ExitCode.USAGE) {
+                throw e;
+            }
+            String why = e.getMessage() + " (--repo)";
+            return invocation.contextStore().repositories().isEmpty() ? Seen.absent(why) : Seen.failure(why);
+        }
+        if (cluster.isEmpty()) {
+            return Seen.failure("no node told the cluster's id, so its backups cannot be told from others");
+        }
+        List<NamedRepository> all = new ArrayList<>(List.of(first));
+        all.addAll(ScheduledCopies.of(invocation, first));
+        List<Shelf> found = new ArrayList<>();
+        List<String> gaps = new ArrayList<>();
+        for (NamedRepository each : all) {
+            try {
+                found.add(read(each, option.isGiven() ? " --repo " + typed(first) : "", !each.equals(first)));
+            } catch (IOException | CtlException e) {
+                gaps.add("repository " + each.name() + ": " + Inquiry.words(e));
+            }
+        }
+        return new Seen<>(found, gaps, !gaps.isEmpty(), !found.isEmpty());
+    }
+
+    /** Without the settings of its address. */
+    private String typed(NamedRepository repository) {
+        boolean named = invocation.contextStore().repositories().contains(repository);
+        return named ? repository.name() : HostCommand.of(repository.address().key()).line();
+    }
+
+    /** Why a run or a drill failed is left out: that may name a key. */
+    private Shelf read(NamedRepository location, String option, boolean copy) throws IOException {
+        Repository repository = RepositoryOption.open(invocation, location);
+        String id = cluster.orElseThrow();
+        LastDrills.OfCluster drills = repository.lastDrills().of(cluster);
+        return new Shelf(
+                location.name(),
+                option,
+                copy,
+                repository.proven().stream()
+                        .filter(entry -> entry.clusterId().equals(id))
+                        .map(entry -> new Backup(
+                                Instant.ofEpochMilli(entry.createdMillis()), entry.sizeBytes(), entry.parent() == null))
+                        .toList(),
+                CatalogueEntry.newest(repository.ofCluster(id))
+                        .map(CatalogueEntry::id)
+                        .filter(repository.flaws()::containsKey),
+                repository.lastRun().filter(run -> run.exitCode() != 0).isPresent(),
+                time(drills.good()),
+                time(drills.failed()),
+                ScheduledRuns.of(invocation, location),
+                maxAge);
+    }
+
+    private static Optional<Instant> time(Drill drill) {
+        return Optional.ofNullable(drill).map(known -> Instant.ofEpochMilli(known.outcome().atMillis()));
+    }
+}

@@ -1,0 +1,151 @@
+package io.raftkv.ctl.review;
+
+import io.raftkv.api.HistoryApi.Event;
+import io.raftkv.api.HistoryApi.Measure;
+import io.raftkv.api.HistoryApi.Sample;
+import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.ctl.access.Protection;
+import io.raftkv.ctl.backup.ScheduledRuns;
+import io.raftkv.ctl.cluster.ClusterStatus.Finding;
+import io.raftkv.ctl.cluster.ClusterStatus;
+import io.raftkv.ctl.cluster.NodeStatus;
+import io.raftkv.ctl.monitor.FiredAlerts.Episode;
+import io.raftkv.ctl.output.Stretch;
+import io.raftkv.ctl.past.NodePast;
+import io.raftkv.ctl.review.Facts.Backup;
+import io.raftkv.ctl.review.Facts.Credential;
+import io.raftkv.ctl.review.Facts.Guard;
+import io.raftkv.ctl.review.Facts.Request;
+import io.raftkv.ctl.review.Facts.Run;
+import io.raftkv.ctl.review.Facts.Shelf;
+import io.raftkv.ctl.review.Facts.SignOff;
+import io.raftkv.ctl.review.Facts.Snapshots;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The facts of a well-kept cluster of three nodes, for a test to spoil. */
+final class MadeUp {
+    static final Instant NOW = Instant.parse("2026-04-10T07:20:00Z");
+    static final List<String> NODES = List.of("node1", "node2", "node3");
+    static final long GIB = 1L << 30;
+
+    Duration period = Duration.ofDays(30);
+    Duration age = Duration.ofDays(70);
+    ZoneId zone = ZoneId.of("Europe/Berlin");
+    /** Changes the figures of an hour; an hour whose figures it clears is left out. */
+    Spoiler spoiler = (node, time, figures) -> {};
+
+    final Map<String, String> silent = new HashMap<>();
+    final Map<String, List<Event>> events = new HashMap<>();
+    final List<Finding> findings = new ArrayList<>();
+    final List<Request> requests = new ArrayList<>();
+    final List<Run> commands = new ArrayList<>();
+    final Map<Chore, SignOff> signOffs = new EnumMap<>(Chore.class);
+    Seen<Episode> alerts = Seen.of(List.of());
+    Seen<Credential> tokens = Seen.of(List.of(token("ada", 40, 325)));
+    Seen<Shelf> shelves = shelf(ago(5), Optional.of(daysAgo(9)), Optional.empty());
+    Protection protection = Protection.CLOSED;
+    Instant certificateEnd = daysAgo(-300);
+    Instant snapshot = ago(2);
+
+    interface Spoiler {
+        void spoil(String node, Instant time, Map<Measure, Long> figures);
+    }
+
+    static Instant ago(long hours) {
+        return NOW.minus(Duration.ofHours(hours));
+    }
+
+    static Instant daysAgo(long days) {
+        return ago(24 * days);
+    }
+
+    static Credential token(String name, int daysOld, int daysLeft) {
+        return new Credential(name, daysAgo(daysOld), Optional.of(daysAgo(-daysLeft)), true, true, false);
+    }
+
+    static Seen<Shelf> shelf(Instant newest, Optional<Instant> goodDrill, Optional<Instant> failedDrill) {
+        List<Backup> backups = List.of(new Backup(daysAgo(28), 400 << 20, true), new Backup(newest, 440 << 20, true));
+        return Seen.of(List.of(new Shelf("main", "", false, backups, Optional.empty(), false, goodDrill, failedDrill,
+                new ScheduledRuns(true, true), Duration.ofHours(26))));
+    }
+
+    void event(String node, Instant time, String code, String... detail) {
+        events.computeIfAbsent(node, first -> new ArrayList<>())
+                .add(new Event(time.toEpochMilli(), code, detail.length == 0 ? Map.of() : Map.of(detail[0], detail[1])));
+    }
+
+    void signOff(Chore chore, Instant time) {
+        signOffs.put(chore, new SignOff(time.toEpochMilli(), "ada"));
+    }
+
+    Review review() {
+        return Review.of(facts(), "");
+    }
+
+    Item item(Chore chore) {
+        return review().items().get(chore.ordinal());
+    }
+
+    String html() throws IOException {
+        Facts facts = facts();
+        return Page.of(Review.of(facts, ""), facts);
+    }
+
+    Facts facts() {
+        SortedMap<String, Seen<NodePast>> told = new TreeMap<>();
+        NODES.forEach(id -> told.put(id, silent.containsKey(id) ? Seen.absent(silent.get(id)) : Seen.of(List.of(past(id)))));
+        Seen<NodePast> pasts = Seen.ofNodes(told);
+        return new Facts(
+                new Stretch(NOW.minus(period), NOW),
+                zone,
+                new ClusterStatus("prod", "c0ffee", 1L, ClusterStatus.Verdict.HEALTHY, "node1", 3L, 3, 1,
+                        NODES.stream().map(MadeUp::status).toList(), findings),
+                pasts,
+                History.of(Step.HOUR, pasts.found()),
+                alerts,
+                Seen.of(requests),
+                Seen.of(commands),
+                Seen.of(NODES.stream().map(id -> new Snapshots(id, Optional.of(snapshot), 4120)).toList()),
+                Seen.of(NODES.stream().map(id -> new Guard(id, protection, Optional.of(certificateEnd))).toList()),
+                tokens,
+                shelves,
+                signOffs);
+    }
+
+    private static NodeStatus status(String id) {
+        return new NodeStatus(id, "follower", "Voter", "up", "1.2.0", 9L, 0L, 0L, 1, 60, 40 * GIB, GIB, 1000L, 1L, 600L,
+                "1", false, true, true, id + ":7000", "http://" + id, "c0ffee/1", List.of(), null);
+    }
+
+    private NodePast past(String id) {
+        List<Sample> hours = new ArrayList<>();
+        for (Instant time = Step.HOUR.startOf(NOW.minus(age)); time.isBefore(NOW); time = time.plusSeconds(3600)) {
+            Map<Measure, Long> figures = new EnumMap<>(Measure.class);
+            figures.putAll(Map.of(
+                    Measure.SECONDS, 3600L,
+                    Measure.GETS, 1000L,
+                    Measure.PUT_P99_MICROS, 3000L,
+                    Measure.KEYS, 1000L,
+                    Measure.FREE_BYTES, 40 * GIB,
+                    Measure.DISK_BYTES, 100 * GIB,
+                    Measure.HEAP_BYTES, GIB / 4,
+                    Measure.HEAP_MAX_BYTES, 2 * GIB));
+            spoiler.spoil(id, time, figures);
+            if (!figures.isEmpty()) {
+                hours.add(Sample.of(time, figures));
+            }
+        }
+        return NodePast.of(id, hours, events.getOrDefault(id, List.of()));
+    }
+}

@@ -1,0 +1,197 @@
+package io.raftkv.ctl.review;
+
+import static io.raftkv.ctl.review.MadeUp.GIB;
+import static io.raftkv.ctl.review.MadeUp.NOW;
+import static io.raftkv.ctl.review.MadeUp.ago;
+import static io.raftkv.ctl.review.MadeUp.daysAgo;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.HistoryApi.Event;
+import io.raftkv.api.HistoryApi.Measure;
+import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.api.Problem;
+import io.raftkv.ctl.access.Protection;
+import io.raftkv.ctl.cluster.ClusterStatus.Finding.Severity;
+import io.raftkv.ctl.cluster.ClusterStatus.Finding;
+import io.raftkv.ctl.monitor.FiredAlerts.Episode;
+import io.raftkv.ctl.past.NodePast;
+import io.raftkv.ctl.review.Chore.Cadence;
+import io.raftkv.ctl.review.Facts.Credential;
+import io.raftkv.ctl.review.Facts.Request;
+import io.raftkv.ctl.review.Facts.Run;
+import io.raftkv.ctl.review.Item.Verdict;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class ReviewTest {
+    private final MadeUp cluster = new MadeUp();
+
+    private Verdict verdict(Chore chore) {
+        return cluster.item(chore).verdict();
+    }
+
+    private List<Chore> due() {
+        return cluster.review().with(Verdict.DUE).stream().map(Item::id).toList();
+    }
+
+    @Test
+    void shouldHaveEveryItemOfTheFourListsAndNothingDueInAWellKeptCluster() {
+        Review review = cluster.review();
+
+        assertThat(review.items()).extracting(Item::id).containsExactly(Chore.values());
+        assertThat(Stream.of(Cadence.values()).map(list -> review.of(list).size())).containsExactly(3, 3, 5, 4);
+        assertThat(review.items()).allMatch(item -> item.figure() != null);
+        assertThat(review.items()).extracting(Item::verdict).containsOnly(Verdict.GOOD, Verdict.LATER);
+        assertThat(review.exitCode()).isEqualTo(ExitCode.OK);
+    }
+
+    @Test
+    void shouldNameOnlyPagesThatExist() {
+        assertThat(Chore.values())
+                .allMatch(chore -> Stream.of("../runbooks", "../runbooks/alerts")
+                        .anyMatch(directory -> Files.exists(Path.of(directory, chore.page() + ".md"))));
+    }
+
+    @Test
+    void shouldAskNothingOfAClusterThatIsAnHourOldAndShowNoTrend() {
+        cluster.age = Duration.ofHours(1);
+        cluster.shelves = MadeUp.shelf(ago(1), Optional.empty(), Optional.empty());
+
+        assertThat(due()).isEmpty();
+        assertThat(cluster.item(Chore.SPEED).trend()).isNull();
+        assertThat(verdict(Chore.RESTORE)).isEqualTo(Verdict.LATER);
+        assertThat(cluster.item(Chore.CAPACITY).notSeen()).containsExactly("node1, node2, node3: a forecast takes 8 days of history");
+    }
+
+    @Test
+    void shouldCallNothingGoodThatWasNotSeen() {
+        cluster.silent.put("node2", NodePast.TOO_OLD);
+        cluster.shelves = Seen.absent("no repository was given");
+        cluster.alerts = Seen.absent("no Prometheus");
+
+        assertThat(cluster.review().with(Verdict.UNKNOWN))
+                .extracting(Item::id)
+                .contains(Chore.ALERTS, Chore.ERRORS, Chore.SPEED, Chore.BACKUPS, Chore.RESTORE, Chore.CAPACITY);
+        assertThat(cluster.item(Chore.ERRORS).notSeen()).containsExactly("node2: no history before 1.2");
+        assertThat(cluster.review().exitCode()).isEqualTo(ExitCode.OK);
+
+        cluster.tokens = Seen.failure("forbidden");
+        assertThat(cluster.review().exitCode()).isEqualTo(ExitCode.PARTIAL);
+    }
+
+    @Test
+    void shouldKeepACrashDueForADayOrUntilItIsSignedOff() {
+        cluster.event("node2", ago(25), Event.VANISHED);
+        assertThat(verdict(Chore.ERRORS)).isEqualTo(Verdict.NOTE);
+
+        cluster.event("node2", ago(5), Event.VANISHED);
+        cluster.signOff(Chore.ERRORS, ago(6));
+        assertThat(cluster.item(Chore.ERRORS).reasons())
+                .containsExactly("node2 died 2 times, last on 2026-04-10 04:20");
+        assertThat(cluster.review().exitCode()).isEqualTo(ExitCode.UNHEALTHY);
+
+        cluster.signOff(Chore.ERRORS, ago(4));
+        assertThat(due()).isEmpty();
+    }
+
+    @Test
+    void shouldLetNobodySignOffWhatIsStillWrong() {
+        cluster.alerts = Seen.of(List.of(new Episode("FollowerLag", "warning", "node3", daysAgo(3), null)));
+        cluster.shelves = MadeUp.shelf(ago(27), Optional.of(daysAgo(9)), Optional.of(daysAgo(2)));
+        cluster.certificateEnd = daysAgo(-13);
+        cluster.tokens = Seen.of(List.of(MadeUp.token("billing", 352, 13)));
+        cluster.findings.add(new Finding(Severity.FAILURE, "node1", new Problem("DISK_RESERVE", "no room")));
+        cluster.event("node3", ago(1), Event.SNAPSHOT_FAILED);
+        Stream.of(Chore.values()).forEach(chore -> cluster.signOff(chore, NOW));
+
+        assertThat(due()).containsExactly(Chore.ALERTS, Chore.DISK, Chore.BACKUPS, Chore.SNAPSHOTS, Chore.TOKENS, Chore.RESTORE, Chore.SECURITY);
+
+        cluster.snapshot = NOW;
+        assertThat(verdict(Chore.SNAPSHOTS)).isEqualTo(Verdict.NOTE);
+    }
+
+    @Test
+    void shouldEndAPersonsTaskWithASignOffOrWithTheCommandThatDoesIt() {
+        cluster.age = Duration.ofDays(100);
+        cluster.event("node1", daysAgo(99), Event.STARTED, "version", "1.2.0");
+        cluster.event("node1", daysAgo(93), Event.FAILED);
+        cluster.event("node1", daysAgo(40), Event.STARTED, "version", "1.3.0");
+        cluster.commands.add(new Run(daysAgo(2), "bench run", false));
+        assertThat(due()).containsExactly(Chore.DOCS, Chore.SECURITY, Chore.PERFORMANCE, Chore.RECOVERY, Chore.RUNBOOKS);
+
+        cluster.signOff(Chore.DOCS, daysAgo(39));
+        cluster.signOff(Chore.RUNBOOKS, daysAgo(39));
+        cluster.signOff(Chore.SECURITY, daysAgo(91));
+        cluster.commands.add(new Run(daysAgo(2), "bench run", true));
+        cluster.commands.add(new Run(daysAgo(2), "restore run", false));
+        assertThat(due()).isEmpty();
+
+        cluster.signOff(Chore.SECURITY, daysAgo(93));
+        assertThat(due()).containsExactly(Chore.SECURITY);
+    }
+
+    @Test
+    void shouldCompareWithTheEquallyLongTimeBefore() {
+        cluster.spoiler = (node, time, figures) -> {
+            if (time.isAfter(ago(30 * 24 + 1))) {
+                figures.putAll(Map.of(Measure.GETS, 1500L, Measure.PUT_P99_MICROS, 150_000L));
+            }
+        };
+
+        assertThat(cluster.item(Chore.SPEED).trend()).isEqualTo("requests up 50%; p99 of puts up 4,900%");
+        assertThat(due()).containsExactly(Chore.SPEED);
+    }
+
+    @Test
+    void shouldTellAnOutageFromAChangeOfLeader() {
+        Instant hour = Step.HOUR.startOf(ago(3));
+        cluster.spoiler = (node, time, figures) -> figures.put(Measure.REFUSALS, time.equals(hour) ? 10L : 0);
+        assertThat(verdict(Chore.ERRORS)).isEqualTo(Verdict.GOOD);
+
+        cluster.spoiler = (node, time, figures) -> figures.put(Measure.REFUSALS, time.equals(hour) ? 400L : 0);
+        assertThat(cluster.item(Chore.ERRORS).reasons()).containsExactly("1,200 requests were not served in the hour from 2026-04-10 06:00");
+    }
+
+    @Test
+    void shouldMakeCapacityDueAMonthBeforeADiskIsFull() {
+        cluster.spoiler = (node, time, figures) -> {
+            if (node.equals("node2")) {
+                figures.put(Measure.FREE_BYTES, 20 * GIB + Duration.between(time, NOW).toHours() * GIB / 24);
+            }
+        };
+
+        assertThat(due()).containsExactly(Chore.CAPACITY);
+        assertThat(cluster.item(Chore.CAPACITY).reasons().get(0)).startsWith("the disk of node2 will be full around 2026-04-");
+    }
+
+    @Test
+    void shouldPointOutGuessingAndNewAdministrators() {
+        cluster.requests.add(new Request(daysAgo(40), "ada", "10.0.0.1", "POST /admin/snapshot", true, 0));
+        cluster.requests.add(new Request(daysAgo(4), "ada", "10.0.0.1", "POST /admin/snapshot", true, 0));
+        cluster.requests.add(new Request(daysAgo(3), "eve", "10.0.0.9", "POST /admin/tokens", true, 0));
+        assertThat(cluster.item(Chore.AUDIT).reasons()).containsExactly("new in this period: eve");
+        assertThat(due()).isEmpty();
+
+        cluster.requests.add(new Request(daysAgo(3), "anonymous", "10.0.0.9", "GET /keys", false, 700));
+        assertThat(due()).containsExactly(Chore.AUDIT);
+    }
+
+    @Test
+    void shouldNotNagAboutWhatWasChosen() {
+        cluster.protection = Protection.OPEN;
+        cluster.tokens = Seen.of(List.of(
+                MadeUp.token("for-a-week", 2, 5),
+                new Credential("backup-main", daysAgo(500), Optional.empty(), true, false, true)));
+
+        assertThat(due()).isEmpty();
+        assertThat(verdict(Chore.SECURITY)).isEqualTo(Verdict.NOTE);
+    }
+}
