@@ -80,7 +80,8 @@ abstract class Checks {
     void compare(Draft item, String noun, List<Instant> times) {
         if (!facts.begun().isAfter(facts.earlier())) {
             Stretch before = new Stretch(facts.earlier(), facts.period().since());
-            item.trend(Words.count(times.stream().filter(before::contains).count(), noun) + " in the period before");
+            item.trend(Words.count(times.stream().filter(before::contains).count(), noun)
+                    + " on record for the period before");
         }
     }
 
@@ -99,14 +100,16 @@ abstract class Checks {
 
     /** A person's task is due one round after it was last done, or after the cluster began. */
     void recurring(Draft item, Optional<Instant> done, String task, String... commands) {
-if (done.isEmpty()) { item.later(); }
-oneRoundAfter(item, done.orElse(facts.begun()), task, commands);
-}
+        if (done.isEmpty()) {
+            item.later();
+        }
+        oneRoundAfter(item, done.orElse(facts.begun()), task, commands);
+    }
 
-private void oneRoundAfter(Draft item, Instant time, String task, String... commands) {
-Instant next = time.plus(item.chore().cadence().length());
-if (next.isAfter(facts.now())) {
- item.next("by " + facts.day(next) + ", " + task);
+    private void oneRoundAfter(Draft item, Instant time, String task, String... commands) {
+        Instant next = time.plus(item.chore().cadence().length());
+        if (next.isAfter(facts.now())) {
+            item.next("by " + facts.day(next) + ", " + task);
 
         } else {
             item.due(
@@ -127,9 +130,11 @@ if (next.isAfter(facts.now())) {
             item.figure(Words.count(0, noun) + since);
             return;
         }
-        item.figure(Words.count(open.size(), noun) + since + ": " + Words.tally(open.stream().map(Cause::words)));
+        item.figure(Words.count(open.size(), noun) + since + ": "
+                + Words.tally(open.stream().map(Cause::words)));
         item.later();
-        oneRoundAfter(item, Collections.min(open, Comparator.comparing(Cause::time)).time(), task);
+        oneRoundAfter(
+                item, Collections.min(open, Comparator.comparing(Cause::time)).time(), task);
     }
 
     record Cause(Instant time, String words) {}

@@ -4,7 +4,6 @@ import io.raftkv.api.HistoryApi.Measure;
 import io.raftkv.api.HistoryApi.Step;
 import io.raftkv.ctl.cluster.ClusterStatus.Finding;
 import io.raftkv.ctl.cluster.NodeStatus;
-import io.raftkv.ctl.hosts.Host.Redaction;
 import io.raftkv.ctl.monitor.FiredAlerts.Episode;
 import io.raftkv.ctl.review.Item.Draft;
 import java.time.Instant;
@@ -70,15 +69,17 @@ final class DailyChecks extends Checks {
     private Item errors() {
         Draft item = new Draft(Chore.ERRORS);
         happened(item, Happening.Kind.FAULT);
+        // A node that died records that when it starts again.
+        item.notSeen(facts.pasts().found().stream()
+                .filter(past -> !facts.status().require(past.id()).isUp())
+                .map(past -> past.id() + ": it is down")
+                .toList());
         if (!hasHistory(item)) {
             return item.item();
         }
         History current = facts.current();
-        item.figure(Words.count(current.sum(List.of(Measure.REFUSALS)), "request") + " refused and "
-                + Words.number(current.sum(List.of(Measure.ERRORS))) + " failed");
-        facts.before()
-                .ifPresent(before -> item.trend(Words.number(before.sum(List.of(Measure.REFUSALS))) + " refused and "
-                        + Words.number(before.sum(List.of(Measure.ERRORS))) + " failed in the period before"));
+        item.figure(failures(current));
+        facts.before().ifPresent(before -> item.trend(failures(before) + " in the period before"));
         History hours = facts.hours().from(Step.HOUR.startOf(lookBack(Chore.ERRORS)));
         NavigableMap<Instant, Long> served = hours.sums(History.REQUESTS);
         hours.sums(History.FAILURES).descendingMap().entrySet().stream()
@@ -94,6 +95,11 @@ final class DailyChecks extends Checks {
         return item.item();
     }
 
+    private static String failures(History history) {
+        return Words.count(history.sum(List.of(Measure.REFUSALS)), "refusal") + " and "
+                + Words.count(history.sum(List.of(Measure.ERRORS)), "error");
+    }
+
     private Item disk() {
         Draft item = new Draft(Chore.DISK);
         List<NodeStatus> nodes = facts.status().nodes();
@@ -105,13 +111,14 @@ final class DailyChecks extends Checks {
                 .filter(node -> node.diskFreeBytes() != null)
                 .min(Comparator.comparing(NodeStatus::diskFreeBytes))
                 .ifPresent(node -> {
-                    item.figure(node.id() + " has " + Words.bytes(node.diskFreeBytes()) + " free (" + node.diskUsedPercent()
-                            + "% used)" + (nodes.size() > 1 ? ", the least of all nodes" : ""));
+                    item.figure(
+                            node.id() + " has " + Words.bytes(node.diskFreeBytes()) + " free (" + node.diskUsedPercent()
+                                    + "% used)" + (nodes.size() > 1 ? ", the least of all nodes" : ""));
                     facts.current()
                             .ofNode(node.id())
                             .perWeek(Measure.FREE_BYTES)
-                            .ifPresent(change -> item.trend(
-                                    Words.bytes(Math.abs(change)) + (change > 0 ? " more" : " less") + " free each week"));
+                            .ifPresent(change -> item.trend(Words.bytes(Math.abs(change))
+                                    + (change > 0 ? " more" : " less") + " free each week"));
                 });
         for (Finding finding : facts.status().findings()) {
             if (isAboutDisk(finding) && finding.isFailure()) {
@@ -129,6 +136,6 @@ final class DailyChecks extends Checks {
     }
 
     private static String words(Finding finding) {
-        return (finding.node() == null ? "" : finding.node() + ": ") + Redaction.of(finding.evidence());
+        return (finding.node() == null ? "" : finding.node() + ": ") + Words.discreet(finding.evidence());
     }
 }

@@ -62,11 +62,13 @@ record Facts(
      * @param ours whether it was about this cluster
      */
     record Run(Instant time, String name, boolean ours) {
-        static final List<String> CHANGES = List.of("config apply", "access close", "access open", "restore run", "recover quorum");
+        static final List<String> CHANGES =
+                List.of("config apply", "access close", "access open", "restore run", "recover quorum");
         static final List<String> RECOVERIES = List.of("restore run", "recover quorum");
         static final List<String> BENCHMARKS = List.of("bench run", "bench compare");
-        static final Set<String> KNOWN =
-                Stream.of(CHANGES, RECOVERIES, BENCHMARKS).flatMap(List::stream).collect(Collectors.toUnmodifiableSet());
+        static final Set<String> KNOWN = Stream.of(CHANGES, RECOVERIES, BENCHMARKS)
+                .flatMap(List::stream)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /** @param logEntries since the newest snapshot */
@@ -173,7 +175,8 @@ record Facts(
     /** Of each node that remembers anything. */
     SortedMap<String, Forecast> diskForecasts() {
         SortedMap<String, Forecast> forecasts = new TreeMap<>();
-        pasts.found().forEach(past -> forecasts.put(past.id(), Forecast.ofDisk(past.samples(), reserveBytes(past.id()))));
+        pasts.found()
+                .forEach(past -> forecasts.put(past.id(), Forecast.ofDisk(past.samples(), reserveBytes(past.id()))));
         return forecasts;
     }
 
@@ -202,6 +205,9 @@ record Facts(
     }
 
     String ago(Instant time) {
-        return HumanDuration.of(Duration.ofSeconds(Math.max(1, Duration.between(time, now()).toSeconds()))).replace(".0s", "s") + " ago";
+        return HumanDuration.of(Duration.ofSeconds(
+                                Math.max(1, Duration.between(time, now()).toSeconds())))
+                        .replace(".0s", "s")
+                + " ago";
     }
 }

@@ -42,7 +42,8 @@ record History(Step step, SortedMap<String, List<Sample>> nodes) {
 
     private History only(Predicate<Sample> wanted) {
         SortedMap<String, List<Sample>> part = new TreeMap<>();
-        nodes.forEach((id, samples) -> part.put(id, samples.stream().filter(wanted).toList()));
+        nodes.forEach(
+                (id, samples) -> part.put(id, samples.stream().filter(wanted).toList()));
         return new History(step, part);
     }
 
@@ -107,6 +108,7 @@ record History(Step step, SortedMap<String, List<Sample>> nodes) {
             return Optional.empty();
         }
         long change = figures.lastEntry().getValue() - figures.firstEntry().getValue();
-        return Optional.of(Math.round((double) change / hours * Duration.ofDays(7).toHours()));
+        return Optional.of(
+                Math.round((double) change / hours * Duration.ofDays(7).toHours()));
     }
 }

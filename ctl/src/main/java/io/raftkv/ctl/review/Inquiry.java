@@ -23,15 +23,15 @@ import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.context.Context.Prometheus;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.Host.Redaction;
-import io.raftkv.ctl.monitor.FiredAlerts.Episode;
 import io.raftkv.ctl.monitor.FiredAlerts;
+import io.raftkv.ctl.monitor.FiredAlerts.Episode;
 import io.raftkv.ctl.op.AuditCommand.AgentTrails;
 import io.raftkv.ctl.op.AuditCommand.AuditRow;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Stretch;
 import io.raftkv.ctl.past.NodePast;
-import io.raftkv.ctl.past.Recall.Question;
 import io.raftkv.ctl.past.Recall;
+import io.raftkv.ctl.past.Recall.Question;
 import io.raftkv.ctl.review.Chore.Cadence;
 import io.raftkv.ctl.review.Facts.Credential;
 import io.raftkv.ctl.review.Facts.Guard;
@@ -77,7 +77,8 @@ final class Inquiry {
         this.status = status;
         this.period = period;
         this.earlier = period.since().minus(period.length());
-        this.earliest = Step.HOUR.startOf(Collections.min(List.of(earlier, period.until().minus(LOOKS_BACK))));
+        this.earliest = Step.HOUR.startOf(
+                Collections.min(List.of(earlier, period.until().minus(LOOKS_BACK))));
     }
 
     /** @param hosts whether to read the history of a node that is down from its machine */
@@ -101,18 +102,20 @@ final class Inquiry {
     }
 
     static String words(Exception problem) {
-        return Redaction.of(ProblemWords.of(problem));
+        return Words.discreet(ProblemWords.of(problem));
     }
 
     private Seen<NodePast> pasts(Recall recall, List<NodeStatus> nodes, Step step, Instant since) {
         SortedMap<String, Seen<NodePast>> told = new TreeMap<>();
         // A node whose clock is ahead has its newest samples in our future.
-        Question question = new Question(step, step.startOf(since), period.until().plus(Duration.ofDays(1)));
+        Question question =
+                new Question(step, step.startOf(since), period.until().plus(Duration.ofDays(1)));
         for (NodePast past : recall.of(nodes, question)) {
             told.put(
                     past.id(),
                     past.missing()
-                            .<Seen<NodePast>>map(why -> why.equals(NodePast.TOO_OLD) ? Seen.absent(why) : Seen.failure(Redaction.of(why)))
+                            .<Seen<NodePast>>map(why ->
+                                    why.equals(NodePast.TOO_OLD) ? Seen.absent(why) : Seen.failure(Words.discreet(why)))
                             .orElse(Seen.of(List.of(past))));
         }
         return Seen.ofNodes(told);
@@ -123,7 +126,8 @@ final class Inquiry {
         Instant recently = period.until().minus(SHORT);
         boolean young = hours.stream().flatMap(past -> past.oldest().stream()).allMatch(recently::isBefore);
         if (young || period.length().compareTo(SHORT) <= 0) {
-            List<NodeStatus> nodes = hours.stream().map(past -> status.require(past.id())).toList();
+            List<NodeStatus> nodes =
+                    hours.stream().map(past -> status.require(past.id())).toList();
             Seen<NodePast> minutes = pasts(recall, nodes, Step.MINUTE, earlier);
             if (minutes.gaps().isEmpty()) {
                 return History.of(Step.MINUTE, minutes.found());
@@ -137,23 +141,31 @@ final class Inquiry {
         try {
             return Seen.of(FiredAlerts.of(invocation, server, status, new Stretch(since, period.until())));
         } catch (IOException | CtlException e) {
-            return Seen.failure("Prometheus: " + words(e));
+            return Seen.failure(words(e));
         }
     }
 
     private Seen<Request> requests() {
         Seen<AuditEntry> lines = ofAgents((id, agent) -> {
             List<AuditEntry> entries = AgentTrails.read(agent, earliest, AUDIT_LINES_MAX);
-            String oldest = entries.size() < AUDIT_LINES_MAX ? null : entries.get(entries.size() - 1).time();
+            String oldest = entries.size() < AUDIT_LINES_MAX
+                    ? null
+                    : entries.get(entries.size() - 1).time();
             return oldest != null && period.contains(Instant.parse(oldest))
-                    ? new Seen<>(entries, List.of("its audit trail is so long that it was read back to " + oldest + " only"), false, true)
+                    ? new Seen<>(
+                            entries,
+                            List.of("its audit trail is so long that it was read back to " + oldest + " only"),
+                            false,
+                            true)
                     : Seen.of(entries);
         });
-        return lines.with(AuditRow.ofAgents(lines.found()).stream().map(Inquiry::request).toList());
+        return lines.with(
+                AuditRow.ofAgents(lines.found()).stream().map(Inquiry::request).toList());
     }
 
     private static Request request(AuditRow row) {
-        boolean denied = row.result().equals(ErrorCode.UNAUTHENTICATED.name()) || row.result().equals(ErrorCode.FORBIDDEN.name());
+        boolean denied = row.result().equals(ErrorCode.UNAUTHENTICATED.name())
+                || row.result().equals(ErrorCode.FORBIDDEN.name());
         return new Request(
                 Instant.parse(row.time()),
                 Redaction.of(String.valueOf(row.who())),
@@ -207,13 +219,14 @@ final class Inquiry {
                 .filter(token -> token.lastUsedMs() != null)
                 .map(Token::name)
                 .collect(Collectors.toSet());
-        return answers.with(answers.found().stream()
-                .max(Comparator.comparingLong(TokensResponse::revision))
-                .stream()
+        return answers.with(answers.found().stream().max(Comparator.comparingLong(TokensResponse::revision)).stream()
                 .flatMap(newest -> newest.tokens().stream())
                 .map(token -> new Credential(
                         token.name(),
-                        Instant.ofEpochMilli(token.secrets().stream().mapToLong(SecretHash::sinceMs).max().orElse(token.createdMs())),
+                        Instant.ofEpochMilli(token.secrets().stream()
+                                .mapToLong(SecretHash::sinceMs)
+                                .max()
+                                .orElse(token.createdMs())),
                         Optional.ofNullable(token.expiresMs()).map(Instant::ofEpochMilli),
                         used.contains(token.name()),
                         token.grants().contains(Grant.of(Role.ADMIN)),
@@ -235,7 +248,8 @@ final class Inquiry {
             return Seen.failure("it is down");
         }
         try {
-            String url = invocation.context().node(node.id()).map(NodeEntry::http).orElse(node.http());
+            String url =
+                    invocation.context().node(node.id()).map(NodeEntry::http).orElse(node.http());
             return question.apply(node.id(), status.nodes().size() == 1 ? agents : agents.at(url));
         } catch (CtlException e) {
             return e instanceof AgentException refusal && refusal.errorCode() == ErrorCode.UNKNOWN_PATH

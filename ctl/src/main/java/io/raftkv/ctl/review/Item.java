@@ -28,7 +28,8 @@ record Item(
         Verdict verdict,
         String figure,
         String trend,
-        String next, List<String> reasons,
+        String next,
+        List<String> reasons,
         List<String> notSeen,
         List<String> actions,
         boolean byHand,
@@ -73,7 +74,7 @@ record Item(
         private final Set<String> notSeen = new LinkedHashSet<>();
         private final Set<String> actions = new LinkedHashSet<>();
         private Verdict verdict = Verdict.GOOD;
-private String next;
+        private String next;
 
         Draft(Chore chore) {
             this.chore = chore;
@@ -108,9 +109,11 @@ private String next;
             atLeast(reasons.isEmpty() ? Verdict.GOOD : Verdict.UNKNOWN);
         }
 
-        void next(String task) { next = task; }
+        void next(String task) {
+            next = task;
+        }
 
-void later() {
+        void later() {
             atLeast(Verdict.LATER);
         }
 
@@ -125,11 +128,12 @@ void later() {
                     chore.title(),
                     verdict,
                     figures.isEmpty() ? null : String.join("; ", figures),
-                    trends.isEmpty() ? null : String.join("; ", trends), next,
+                    trends.isEmpty() ? null : String.join("; ", trends),
+                    next,
                     Stream.concat(due.stream(), notes.stream()).toList(),
                     List.copyOf(notSeen),
                     List.copyOf(actions),
-chore.isByHand(),
+                    chore.isByHand(),
                     chore.page());
         }
     }

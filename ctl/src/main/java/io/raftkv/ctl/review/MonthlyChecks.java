@@ -54,26 +54,35 @@ final class MonthlyChecks extends Checks {
         if (facts.requests().isBlind()) {
             return item.item();
         }
-        List<Request> done = facts.requests().found().stream().filter(Request::succeeded).toList();
+        List<Request> done =
+                facts.requests().found().stream().filter(Request::succeeded).toList();
         List<Request> lately = since(done, facts.period().since());
         item.figure(Words.count(lately.size(), "administrative request")
                 + (lately.isEmpty() ? "" : " by " + Words.tally(lately.stream().map(Request::who))));
         compare(item, "administrative request", done.stream().map(Request::time).toList());
-        List<Request> denied = facts.requests().found().stream().filter(each -> each.denials() > 0).toList();
+        List<Request> denied = facts.requests().found().stream()
+                .filter(each -> each.denials() > 0)
+                .toList();
         List<Request> deniedLately = since(denied, facts.period().since());
-        item.figure(Words.count(deniedLately.stream().mapToLong(Request::denials).sum(), "request") + " denied"
-                + (deniedLately.isEmpty() ? "" : ", from " + addresses(deniedLately)));
+        item.figure(
+                Words.count(deniedLately.stream().mapToLong(Request::denials).sum(), "request") + " denied"
+                        + (deniedLately.isEmpty() ? "" : ", from " + addresses(deniedLately)));
         String list = "raftkvctl audit list --since " + lookBack(Chore.AUDIT).truncatedTo(ChronoUnit.SECONDS);
         since(denied, lookBack(Chore.AUDIT)).stream()
-                .collect(Collectors.groupingBy(each -> Step.HOUR.startOf(each.time()), TreeMap::new, Collectors.toList()))
+                .collect(Collectors.groupingBy(
+                        each -> Step.HOUR.startOf(each.time()), TreeMap::new, Collectors.toList()))
                 .descendingMap()
                 .entrySet()
                 .stream()
-                .filter(hour -> hour.getValue().stream().mapToLong(Request::denials).sum() >= DENIALS_AN_HOUR)
+                .filter(hour ->
+                        hour.getValue().stream().mapToLong(Request::denials).sum() >= DENIALS_AN_HOUR)
                 .findFirst()
                 .ifPresent(hour -> happened(
                         item,
-                        hour.getValue().stream().map(Request::time).max(Comparator.naturalOrder()).orElseThrow(),
+                        hour.getValue().stream()
+                                .map(Request::time)
+                                .max(Comparator.naturalOrder())
+                                .orElseThrow(),
                         "many requests from " + addresses(hour.getValue()) + " were denied in the hour from "
                                 + facts.minute(hour.getKey()),
                         list));
@@ -81,7 +90,11 @@ final class MonthlyChecks extends Checks {
                 .filter(each -> each.time().isBefore(facts.period().since()))
                 .map(Request::who)
                 .collect(Collectors.toSet());
-        List<String> unknown = lately.stream().map(Request::who).filter(who -> !known.contains(who)).distinct().toList();
+        List<String> unknown = lately.stream()
+                .map(Request::who)
+                .filter(who -> !known.contains(who))
+                .distinct()
+                .toList();
         if (!known.isEmpty() && !unknown.isEmpty()) {
             item.note("new in this period: " + Words.some(unknown), list);
         }
@@ -106,28 +119,42 @@ final class MonthlyChecks extends Checks {
         item.figure(Words.count(tokens.size(), "token"));
         tokens.stream().min(Comparator.comparing(Credential::renewed)).ifPresent(oldest -> {
             item.figure("the oldest secret is that of " + oldest.name() + ", made " + facts.ago(oldest.renewed()));
-            item.trend(Words.count(tokens.stream().map(Credential::renewed).filter(facts.period()::contains).count(), "secret")
+            item.trend(Words.count(
+                            tokens.stream()
+                                    .map(Credential::renewed)
+                                    .filter(facts.period()::contains)
+                                    .count(),
+                            "secret")
                     + " made in this period");
         });
-        Predicate<Credential> ended = token -> token.end().filter(facts.now()::isAfter).isPresent();
+        Predicate<Credential> ended =
+                token -> token.end().filter(facts.now()::isAfter).isPresent();
         Predicate<Credential> ending = ended.negate()
-                .and(token -> token.end().filter(facts.now().plus(TOKEN_NOTICE)::isAfter).isPresent());
+                .and(token -> token.end()
+                        .filter(facts.now().plus(TOKEN_NOTICE)::isAfter)
+                        .isPresent());
         // One that was made for a few days is meant to end.
-        Predicate<Credential> lasting = token -> token.end().filter(token.renewed().plus(TOKEN_NOTICE)::isAfter).isEmpty();
+        Predicate<Credential> lasting = token ->
+                token.end().filter(token.renewed().plus(TOKEN_NOTICE)::isAfter).isEmpty();
         Predicate<Credential> old = ended.negate()
-                .and(token -> !token.forBackups() && token.renewed().plus(SECRET_AGE_MAX).isBefore(facts.now()));
+                .and(token -> !token.forBackups()
+                        && token.renewed().plus(SECRET_AGE_MAX).isBefore(facts.now()));
         String rotate = "raftkvctl token rotate NAME";
         names(ending.and(lasting).and(Credential::used))
                 .ifPresent(names -> item.due("in use and expiring within two weeks: " + names, rotate));
         names(old).ifPresent(names -> item.due("not rotated for more than a year: " + names, rotate));
         names(ending.and(lasting).and(token -> !token.used()))
-                .ifPresent(names -> item.note("expiring within two weeks, not seen in use: " + names, "raftkvctl token list"));
+                .ifPresent(names ->
+                        item.note("expiring within two weeks, not seen in use: " + names, "raftkvctl token list"));
         names(ended).ifPresent(names -> item.note("expired: " + names, "raftkvctl token revoke NAME"));
         return item.item();
     }
 
     private Optional<String> names(Predicate<Credential> wanted) {
-        List<String> names = facts.tokens().found().stream().filter(wanted).map(Credential::name).toList();
+        List<String> names = facts.tokens().found().stream()
+                .filter(wanted)
+                .map(Credential::name)
+                .toList();
         return names.isEmpty() ? Optional.empty() : Optional.of(Words.some(names));
     }
 
@@ -152,7 +179,8 @@ final class MonthlyChecks extends Checks {
 
     private Item restore() {
         Draft item = new Draft(Chore.RESTORE);
-        Optional<Shelf> first = facts.shelves().found().stream().filter(shelf -> !shelf.copy()).findFirst();
+        Optional<Shelf> first =
+                facts.shelves().found().stream().filter(shelf -> !shelf.copy()).findFirst();
         if (first.isEmpty()) {
             item.notSeen(facts.shelves().gaps());
             return item.item();
@@ -164,7 +192,9 @@ final class MonthlyChecks extends Checks {
                 .orElse("no backup has been restored for a test"));
         item.figure((shelf.scheduled().drills() ? "scheduled" : "no schedule") + " on this machine");
         Instant next = shelf.goodDrill().orElse(facts.begun()).plus(DRILL_AGE_MAX);
-        if (shelf.failedDrill().filter(shelf.goodDrill().orElse(Instant.EPOCH)::isBefore).isPresent()) {
+        if (shelf.failedDrill()
+                .filter(shelf.goodDrill().orElse(Instant.EPOCH)::isBefore)
+                .isPresent()) {
             item.due(
                     "the test on " + facts.day(shelf.failedDrill().get()) + " failed",
                     "raftkvctl backup status" + shelf.option(),
@@ -203,7 +233,8 @@ final class MonthlyChecks extends Checks {
                 .filter(id -> nodes.get(id) instanceof Forecast.TooFewDays)
                 .toList();
         if (!young.isEmpty()) {
-            item.notSeen(List.of(String.join(", ", young) + ": a forecast takes " + Forecast.DAYS_NEEDED + " days of history"));
+            item.notSeen(List.of(
+                    String.join(", ", young) + ": a forecast takes " + Forecast.DAYS_NEEDED + " days of history"));
         }
         Optional<Map.Entry<String, Forecast.Full>> first = nodes.entrySet().stream()
                 .flatMap(node -> node.getValue() instanceof Forecast.Full full

@@ -33,13 +33,17 @@ final class Page {
         List<Happening> happenings = facts.happenings(facts.period().since());
         page.plots(happenings);
         page.events(happenings);
-        page.add("<footer>Made by raftkvctl %s. Trends compare with the equally long time before.</footer>\n</body></html>", ProgramVersion.text());
+        page.add(
+                "<footer>Made by raftkvctl %s. Trends compare with the equally long time before.</footer>\n</body></html>",
+                ProgramVersion.text());
         return page.html.toString();
     }
 
     /** @param texts take the place of each {@code %s}, and stay text */
     private void add(String markup, Object... texts) {
-        html.append(Html.format(markup, Stream.of(texts).map(text -> Html.text(text.toString())).toArray()))
+        html.append(Html.format(
+                        markup,
+                        Stream.of(texts).map(text -> Html.text(text.toString())).toArray()))
                 .append('\n');
     }
 
@@ -53,7 +57,9 @@ final class Page {
         try (InputStream style = Page.class.getResourceAsStream("report.css")) {
             html.append(new String(style.readAllBytes(), StandardCharsets.UTF_8));
         }
-        add("</style></head><body>\n<header><h1>Maintenance of %s</h1><p class=\"faint\">%s</p></header>", review.cluster(), review.period(facts.zone()));
+        add(
+                "</style></head><body>\n<header><h1>Maintenance of %s</h1><p class=\"faint\">%s</p></header>",
+                review.cluster(), review.period(facts.zone()));
     }
 
     private void summary() {
@@ -61,7 +67,9 @@ final class Page {
         links("To do", Verdict.DUE);
         links("Not fully seen", Verdict.UNKNOWN);
         links("Worth knowing", Verdict.NOTE);
-        add("<p class=\"faint\">%s of %s items are good. <a href=\"#history\">To the plots</a></p></div>", review.with(Verdict.GOOD).size(), review.items().size());
+        add(
+                "<p class=\"faint\">%s of %s items are good. <a href=\"#history\">To the plots</a></p></div>",
+                review.with(Verdict.GOOD).size(), review.items().size());
     }
 
     private void links(String label, Verdict verdict) {
@@ -80,7 +88,9 @@ final class Page {
     }
 
     private void item(Item item) {
-        add("<article class=\"item %1$s\" id=\"%2$s\"><span class=\"verdict\">%1$s</span><h3>%3$s</h3><div>", item.verdict(), item.id(), item.title());
+        add(
+                "<article class=\"item %1$s\" id=\"%2$s\"><span class=\"verdict\">%1$s</span><h3>%3$s</h3><div>",
+                item.verdict(), item.id(), item.title());
         item.reasons().forEach(reason -> add("<p class=\"reason\">%s</p>", reason));
         if (item.figure() != null) {
             add("<p>%s</p>", item.figure());
@@ -88,8 +98,10 @@ final class Page {
         if (item.trend() != null) {
             add("<p class=\"faint\">Trend: %s</p>", item.trend());
         }
-        if (item.next() != null) { add("<p class=\"faint\">Next: %s</p>", item.next()); }
-item.notSeen().forEach(gap -> add("<p class=\"reason unknown\">Not seen: %s</p>", gap));
+        if (item.next() != null) {
+            add("<p class=\"faint\">Next: %s</p>", item.next());
+        }
+        item.notSeen().forEach(gap -> add("<p class=\"reason unknown\">Not seen: %s</p>", gap));
         if (!item.actions().isEmpty()) {
             add("<p class=\"actions\">");
             item.actions().forEach(action -> add("<code>%s</code>", action));
@@ -108,10 +120,13 @@ item.notSeen().forEach(gap -> add("<p class=\"reason unknown\">Not seen: %s</p>"
             add("<p class=\"faint\">There is no history of this period.</p>");
             return;
         }
-        add("<p class=\"faint\"><span class=\"trouble\">●</span> trouble &ensp; ○ a start or a new leader &ensp; A gap in a line is a time in which nothing ran, or nothing was measured.</p><div class=\"plots\">");
-        html.append(new Plots(facts).html(happenings.stream()
-                .map(each -> new Mark(each.time(), each.isTrouble(), each.words()))
-                .toList()));
+        add("""
+                <p class="faint">Lines keep the peaks, and have a gap where nothing ran or nothing was measured.<br>
+                <span class="trouble">●</span> trouble &ensp; ○ a start or a new leader</p><div class="plots">""");
+        html.append(new Plots(facts)
+                .html(happenings.stream()
+                        .map(each -> new Mark(each.time(), each.isTrouble(), each.words()))
+                        .toList()));
         add("</div>");
     }
 
@@ -122,7 +137,9 @@ item.notSeen().forEach(gap -> add("<p class=\"reason unknown\">Not seen: %s</p>"
         }
         add("<h2>Events</h2><section class=\"card events\">");
         happenings.stream()
-                .sorted(Comparator.comparing(Happening::isTrouble).thenComparing(Happening::time).reversed())
+                .sorted(Comparator.comparing(Happening::isTrouble)
+                        .thenComparing(Happening::time)
+                        .reversed())
                 .limit(EVENTS_MAX)
                 .sorted(Comparator.comparing(Happening::time))
                 .forEach(each -> add(
@@ -132,7 +149,9 @@ item.notSeen().forEach(gap -> add("<p class=\"reason unknown\">Not seen: %s</p>"
                         facts.minute(each.time()),
                         each.words()));
         if (happenings.size() > EVENTS_MAX) {
-            add("<div class=\"faint\">%s more: <code>raftkvctl timeline --since %s</code></div>", Words.number(happenings.size() - EVENTS_MAX), review.since());
+            add(
+                    "<div class=\"faint\">%s more: <code>raftkvctl timeline --since %s</code></div>",
+                    Words.number(happenings.size() - EVENTS_MAX), review.since());
         }
         add("</section>");
     }

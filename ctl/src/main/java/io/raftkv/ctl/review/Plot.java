@@ -154,16 +154,22 @@ record Plot(String title, String about, Scale scale, List<Series> series) {
 
     private String line(Series one, TimeAxis axis, Step step, List<Double> ticks) {
         StringBuilder path = new StringBuilder();
-        for (Point point : points(one, axis, step)) {
+        StringBuilder strokes = new StringBuilder();
+        List<Point> points = points(one, axis, step);
+        for (int i = 0; i < points.size(); i++) {
+            Point point = points.get(i);
+            boolean continued = i + 1 < points.size() && points.get(i + 1).joined();
             double y = y(point.value(), ticks);
             String place = Html.format("%.0f %.1f", WIDTH * axis.place(point.time()), y);
-            if (one.shape() != Shape.BARS) {
-                path.append(point.joined() ? "L" + place : "M" + place + "h0"); // alone, that is a dot
-            } else if (point.value() > 0) {
-                path.append("M" + place + "V" + HEIGHT);
+            if (one.shape() == Shape.BARS) {
+                strokes.append(point.value() > 0 ? "M" + place + "V" + HEIGHT : "");
+            } else if (point.joined() || continued) {
+                path.append(point.joined() ? "L" : "M").append(place);
+            } else {
+                strokes.append("M" + place + "h0"); // a dot
             }
         }
-        return "<path class=\"" + (one.shape() == Shape.BARS ? "bars" : "line") + "\" d=\"" + path + "\"/>";
+        return "<path class=\"line\" d=\"" + path + "\"/><path class=\"bars\" d=\"" + strokes + "\"/>";
     }
 
     private static List<Point> points(Series one, TimeAxis axis, Step step) {
@@ -174,7 +180,8 @@ record Plot(String title, String about, Scale scale, List<Series> series) {
             Point point = new Point((int) (COLUMNS * axis.place(time)), time, each.getValue(), time.equals(expected));
             Point last = points.isEmpty() ? null : points.get(points.size() - 1);
             if (last != null && last.column() == point.column()) {
-                boolean further = one.shape() == Shape.TROUGHS ? point.value() < last.value() : point.value() > last.value();
+                boolean further =
+                        one.shape() == Shape.TROUGHS ? point.value() < last.value() : point.value() > last.value();
                 Point kept = further ? point : last;
                 points.set(
                         points.size() - 1,
@@ -196,7 +203,8 @@ record Plot(String title, String about, Scale scale, List<Series> series) {
         String start = Html.format("M%.0f %.1f", WIDTH * axis.place(last.getKey()), y(last.getValue(), ticks));
         Function<Instant, String> towards = full -> {
             double way = Math.max(1, Duration.between(last.getKey(), full).toSeconds());
-            double part = Math.min(1, Duration.between(last.getKey(), axis.end()).toSeconds() / way);
+            double part =
+                    Math.min(1, Duration.between(last.getKey(), axis.end()).toSeconds() / way);
             double value = last.getValue() + part * (ahead.floor() - last.getValue());
             return Html.format("L%.0f %.1f", WIDTH * axis.place(full), y(value, ticks));
         };

@@ -1,8 +1,8 @@
 package io.raftkv.ctl.review;
 
+import io.raftkv.api.HistoryApi;
 import io.raftkv.api.HistoryApi.Measure;
 import io.raftkv.api.HistoryApi.Step;
-import io.raftkv.api.HistoryApi;
 import io.raftkv.ctl.past.Forecast;
 import io.raftkv.ctl.review.Plot.Mark;
 import io.raftkv.ctl.review.Plot.Projection;
@@ -35,9 +35,11 @@ final class Plots {
     /** They begin where the history does, so that a young cluster fills them too. */
     String html(List<Mark> marks) {
         Instant start = history.highest(Measure.SECONDS).firstKey();
-        Instant end = Collections.max(List.of(facts.now(), history.highest(Measure.SECONDS).lastKey()));
+        Instant end = Collections.max(
+                List.of(facts.now(), history.highest(Measure.SECONDS).lastKey()));
         TimeAxis axis = new TimeAxis(start, end, facts.zone());
-        TimeAxis longer = new TimeAxis(start, end.plus(Duration.between(start, end).dividedBy(AHEAD)), facts.zone());
+        TimeAxis longer =
+                new TimeAxis(start, end.plus(Duration.between(start, end).dividedBy(AHEAD)), facts.zone());
         return plots().stream()
                 .filter(plot -> !plot.isEmpty())
                 .map(plot -> plot.html(plot.looksAhead() ? longer : axis, history.step(), marks))
@@ -48,28 +50,55 @@ final class Plots {
         String each = "in each " + history.step();
         String slowest = history.step() == Step.HOUR ? "p99 in the slowest minute of each hour" : "p99 of each minute";
         return List.of(
-                new Plot("Requests", "per second, all nodes together", Scale.NUMBER, List.of(
-                        rate("gets", Measure.GETS),
-                        rate("puts", Measure.PUTS),
-                        rate("deletes", Measure.DELETES),
-                        rate("lists", Measure.LISTS))),
-                new Plot("Refusals and errors", "requests " + each, Scale.WHOLE, List.of(
-                        count("refused", Measure.REFUSALS),
-                        count("failed", Measure.ERRORS),
-                        count("access denied", Measure.DENIALS))),
-                new Plot("Time of a request", slowest, Scale.MICROS, List.of(
-                        highest("gets", history, Measure.GET_P99_MICROS),
-                        highest("puts", history, Measure.PUT_P99_MICROS))),
+                new Plot(
+                        "Requests",
+                        "per second, all nodes together",
+                        Scale.NUMBER,
+                        List.of(
+                                rate("gets", Measure.GETS),
+                                rate("puts", Measure.PUTS),
+                                rate("deletes", Measure.DELETES),
+                                rate("lists", Measure.LISTS))),
+                new Plot(
+                        "Refusals and errors",
+                        "requests " + each,
+                        Scale.WHOLE,
+                        List.of(
+                                count("refused", Measure.REFUSALS),
+                                count("failed", Measure.ERRORS),
+                                count("access denied", Measure.DENIALS))),
+                new Plot(
+                        "Time of a request",
+                        slowest,
+                        Scale.MICROS,
+                        List.of(
+                                highest("gets", history, Measure.GET_P99_MICROS),
+                                highest("puts", history, Measure.PUT_P99_MICROS))),
                 new Plot("Time of a disk write", slowest, Scale.MICROS, ofNodes(Measure.FORCE_P99_MICROS)),
                 new Plot("Keys", "number stored", Scale.WHOLE, List.of(highest("keys", history, Measure.KEYS))),
-                new Plot("Data", "size of keys and values, and of the longest log", Scale.BYTES, List.of(
-                        highest("keys and values", history, Measure.DATA_BYTES),
-                        highest("log", history, Measure.LOG_BYTES))),
+                new Plot(
+                        "Data",
+                        "size of keys and values, and of the longest log",
+                        Scale.BYTES,
+                        List.of(
+                                highest("keys and values", history, Measure.DATA_BYTES),
+                                highest("log", history, Measure.LOG_BYTES))),
                 freeDisk(),
-                new Plot("Heap", "in use after garbage collection" + heapLimit(), Scale.BYTES, ofNodes(Measure.HEAP_BYTES)),
-                new Plot("Processor", "used by the agent; 100% is one processor", Scale.PERCENT, ofNodes(Measure.CPU_PERCENT)),
-                new Plot("Network", "round trip from the leader to its slowest member", Scale.MICROS, List.of(
-                        highest("round trip", history, Measure.ROUND_TRIP_MICROS))));
+                new Plot(
+                        "Heap",
+                        "in use after garbage collection" + heapLimit(),
+                        Scale.BYTES,
+                        ofNodes(Measure.HEAP_BYTES)),
+                new Plot(
+                        "Processor",
+                        "used by the agent; 100% is one processor",
+                        Scale.PERCENT,
+                        ofNodes(Measure.CPU_PERCENT)),
+                new Plot(
+                        "Network",
+                        "round trip from the leader to its slowest member",
+                        Scale.MICROS,
+                        List.of(highest("round trip", history, Measure.ROUND_TRIP_MICROS))));
     }
 
     private String heapLimit() {
@@ -80,10 +109,15 @@ final class Plots {
     private Plot freeDisk() {
         SortedMap<String, Forecast> forecasts = facts.diskForecasts();
         List<Series> series = ofNodes(Measure.FREE_BYTES).stream()
-                .map(node -> new Series(node.name(), Shape.TROUGHS, node.values(), projection(node.name(), forecasts.get(node.name()))))
+                .map(node -> new Series(
+                        node.name(), Shape.TROUGHS, node.values(), projection(node.name(), forecasts.get(node.name()))))
                 .toList();
         boolean ahead = series.stream().anyMatch(node -> node.projection().isPresent());
-        return new Plot("Free disk space", ahead ? "with the forecast (dashed) and its range" : "where the data directory is", Scale.BYTES, series);
+        return new Plot(
+                "Free disk space",
+                ahead ? "with the forecast (dashed) and its range" : "where the data directory is",
+                Scale.BYTES,
+                series);
     }
 
     private Optional<Projection> projection(String node, Forecast forecast) {

@@ -48,7 +48,8 @@ final class QuarterlyChecks extends Checks {
             item.figure("only TLS, and only with a token");
         }
         List<String> admins = facts.tokens().found().stream()
-                .filter(token -> token.admin() && token.end().filter(facts.now()::isAfter).isEmpty())
+                .filter(token -> token.admin()
+                        && token.end().filter(facts.now()::isAfter).isEmpty())
                 .map(Credential::name)
                 .toList();
         if (!admins.isEmpty()) {
@@ -57,8 +58,13 @@ final class QuarterlyChecks extends Checks {
         facts.guards().found().stream()
                 .filter(guard -> guard.certificateEnd().isPresent())
                 .min(Comparator.comparing(guard -> guard.certificateEnd().get()))
-                .ifPresent(first -> certificate(item, first.node(), first.certificateEnd().get()));
-        recurring(item, lastDone(item, Optional.empty()), "check who has access, and whether they still need it", "raftkvctl token list");
+                .ifPresent(first ->
+                        certificate(item, first.node(), first.certificateEnd().get()));
+        recurring(
+                item,
+                lastDone(item, Optional.empty()),
+                "check who has access, and whether they still need it",
+                "raftkvctl token list");
         return item.item();
     }
 
@@ -70,7 +76,8 @@ final class QuarterlyChecks extends Checks {
     }
 
     private void certificate(Draft item, String node, Instant end) {
-        String words = "the certificate of " + node + (end.isBefore(facts.now()) ? " expired on " : " expires on ") + facts.day(end);
+        String words = "the certificate of " + node + (end.isBefore(facts.now()) ? " expired on " : " expires on ")
+                + facts.day(end);
         if (end.isBefore(facts.now().plus(CERTIFICATE_DUE))) {
             item.due(words, "raftkvctl tls renew");
         } else if (end.isBefore(facts.now().plus(CERTIFICATE_NOTICE))) {
@@ -86,17 +93,26 @@ final class QuarterlyChecks extends Checks {
             History current = facts.current();
             long busiest = busiest(current);
             item.figure(Words.count(busiest, "request") + " in the busiest " + current.step());
-            facts.before().ifPresent(before -> item.trend("the busiest " + current.step() + " " + Words.change(busiest(before), busiest)));
-            current.peak(Measure.CPU_PERCENT).ifPresent(peak -> item.figure("an agent used up to " + peak.getValue() + "% of one processor"));
+            facts.before()
+                    .ifPresent(before ->
+                            item.trend("the busiest " + current.step() + " " + Words.change(busiest(before), busiest)));
+            current.peak(Measure.CPU_PERCENT)
+                    .ifPresent(peak -> item.figure("an agent used up to " + peak.getValue() + "% of one processor"));
         }
         Optional<Instant> measured = last(item, run -> run.ours() && Run.BENCHMARKS.contains(run.name()));
         measured.ifPresent(time -> item.figure("last measured on " + facts.day(time)));
-        recurring(item, lastDone(item, measured), "measure the cluster, and compare that with its load", "raftkvctl bench run");
+        recurring(
+                item,
+                lastDone(item, measured),
+                "measure the cluster, and compare that with its load",
+                "raftkvctl bench run");
         return item.item();
     }
 
     private static long busiest(History history) {
-        return history.sums(History.REQUESTS).values().stream().max(Comparator.naturalOrder()).orElse(0L);
+        return history.sums(History.REQUESTS).values().stream()
+                .max(Comparator.naturalOrder())
+                .orElse(0L);
     }
 
     /** Nobody rehearses on the cluster itself, so any cluster counts. */

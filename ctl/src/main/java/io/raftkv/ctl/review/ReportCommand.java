@@ -46,20 +46,35 @@ import picocli.CommandLine.Option;
 public final class ReportCommand extends CtlCommand {
     private static final Duration USUAL = Duration.ofDays(30);
 
-    @Option(names = "--since", paramLabel = "TIME", description = "Start of the period that figures and plots cover: " + Stretch.FORMS + " (default: 30d).")
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            description = "Start of the period that figures and plots cover: " + Stretch.FORMS + " (default: 30d).")
     private String since;
 
-    @Option(names = "--html", paramLabel = "FILE", description = "Also write the report, with plots, into one file that needs no network.")
+    @Option(
+            names = "--html",
+            paramLabel = "FILE",
+            description = "Also write the report, with plots, into one file that needs no network.")
     private Path html;
 
     @Option(names = "--only-if-due", description = "Print nothing if the exit code is 0, so that cron sends no mail.")
     private boolean onlyIfDue;
 
-    @Option(names = "--done", paramLabel = "ITEM", split = ",", completionCandidates = Chore.Ids.class,
-            description = "Make no report, but record that you have done these items, or looked into what they reported: ${COMPLETION-CANDIDATES}.")
+    @Option(
+            names = "--done",
+            paramLabel = "ITEM",
+            split = ",",
+            completionCandidates = Chore.Ids.class,
+            description =
+                    "Make no report, but record that you have done these items, or looked into what they reported: ${COMPLETION-CANDIDATES}.")
     private List<String> done;
 
-    @Option(names = "--max-backup-age", paramLabel = "TIME", defaultValue = "26h", description = "A backup is due if the newest verified one is older (default: 26h).")
+    @Option(
+            names = "--max-backup-age",
+            paramLabel = "TIME",
+            defaultValue = "26h",
+            description = "A backup is due if the newest verified one is older (default: 26h).")
     private String maxBackupAge;
 
     @Option(names = "--no-hosts", description = "Do not read the history of a node that is down from its machine.")
@@ -84,10 +99,14 @@ public final class ReportCommand extends CtlCommand {
         Optional<Path> page = Optional.ofNullable(html).map(ReportCommand::target);
         Optional<Prometheus> server = prometheus.server(invocation);
         Facts facts;
-        try (Progress progress = invocation.output().waiting("looking at " + invocation.context().name())) {
+        try (Progress progress =
+                invocation.output().waiting("looking at " + invocation.context().name())) {
             progress.tick();
             ClusterStatus status = invocation.survey().takeTwice();
             Optional<String> id = clusterId(invocation, status);
+            if (id.isEmpty()) {
+                invocation.warn("no node told the cluster's id, so this report knows nothing of your sign-offs");
+            }
             facts = new Inquiry(invocation, status, period)
                     .facts(
                             !noHosts,
@@ -97,13 +116,19 @@ public final class ReportCommand extends CtlCommand {
                                     .orElse(Map.of()));
         }
         Review review = Review.of(
-                facts, invocation.givenOptions().contextName().map(name -> " --context " + name).orElse(""));
+                facts,
+                invocation
+                        .givenOptions()
+                        .contextName()
+                        .map(name -> " --context " + name)
+                        .orElse(""));
         boolean silent = onlyIfDue && review.exitCode() == ExitCode.OK;
         if (!silent) {
             invocation.print(review.report(facts.zone(), invocation.output().format()));
         }
         if (page.isPresent()) {
-            new AtomicFile(new LocalDisk(), page.get()).write(Page.of(review, facts).getBytes(StandardCharsets.UTF_8));
+            new AtomicFile(new LocalDisk(), page.get())
+                    .write(Page.of(review, facts).getBytes(StandardCharsets.UTF_8));
             if (!silent) {
                 invocation.say("with plots: " + page.get());
             }
@@ -122,7 +147,10 @@ public final class ReportCommand extends CtlCommand {
     private static Path target(Path given) {
         Path file = given.toAbsolutePath();
         if (given.toString().equals("-") || (Files.exists(file) && !Files.isRegularFile(file))) {
-            throw new CtlException(ExitCode.USAGE, "--html needs an ordinary file, and " + given + " is not one", "--html report.html");
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "--html needs an ordinary file, and " + given + " is not one",
+                    "--html report.html");
         }
         try {
             file = Files.exists(file) ? file.toRealPath() : file;
@@ -139,15 +167,21 @@ public final class ReportCommand extends CtlCommand {
         if (html != null) {
             throw new CtlException(ExitCode.USAGE, "--done makes no report, so it cannot be given with --html");
         }
-        List<Chore> chores = GivenValue.parse("--done", () -> done.stream().map(Chore::named).distinct().toList());
+        List<Chore> chores = GivenValue.parse(
+                "--done", () -> done.stream().map(Chore::named).distinct().toList());
         String id = clusterId(invocation, invocation.survey().take())
-                .orElseThrow(() -> new CtlException(ExitCode.FAILURE, "no node told the cluster's id, so nothing was recorded", "raftkvctl status"));
+                .orElseThrow(() -> new CtlException(
+                        ExitCode.FAILURE,
+                        "no node told the cluster's id, so nothing was recorded",
+                        "raftkvctl status"));
         Operator self = Operator.of(invocation.environment());
-        SignOff signOff = new SignOff(System.currentTimeMillis(), Objects.requireNonNullElse(self.sudoUser(), self.user()));
+        SignOff signOff =
+                new SignOff(System.currentTimeMillis(), Objects.requireNonNullElse(self.sudoUser(), self.user()));
         Report report = Report.of("SignOff", new SignedOff(chores, signOff.atMillis(), signOff.by()));
         for (Chore chore : chores) {
             new SignOffs(invocation.environment(), id).record(chore, signOff);
-            report.line(chore.title(), ": signed off for ", invocation.context().name()).name(chore.toString());
+            report.line(chore.title(), ": signed off for ", invocation.context().name())
+                    .name(chore.toString());
         }
         invocation.print(report);
         return ExitCode.OK;

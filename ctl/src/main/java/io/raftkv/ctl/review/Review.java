@@ -3,8 +3,8 @@ package io.raftkv.ctl.review;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.output.Output.OutputFormat;
 import io.raftkv.ctl.output.Palette.Style;
-import io.raftkv.ctl.output.Report.Cell;
 import io.raftkv.ctl.output.Report;
+import io.raftkv.ctl.output.Report.Cell;
 import io.raftkv.ctl.review.Chore.Cadence;
 import io.raftkv.ctl.review.Item.Verdict;
 import java.time.Instant;
@@ -83,7 +83,9 @@ record Review(String cluster, String since, String until, long due, boolean inco
     Report report(ZoneId zone, OutputFormat format) {
         boolean markdown = format == OutputFormat.MARKDOWN;
         Report report = Report.of("MaintenanceReport", this)
-                .names(with(Verdict.DUE).stream().map(item -> item.id().toString()).toList())
+                .names(with(Verdict.DUE).stream()
+                        .map(item -> item.id().toString())
+                        .toList())
                 .heading(1, "Maintenance of " + cluster + ", " + period(zone));
         for (Cadence cadence : Cadence.values()) {
             report.line().heading(2, cadence.title());
@@ -122,8 +124,10 @@ record Review(String cluster, String since, String until, long due, boolean inco
         if (item.trend() != null) {
             line.accept("trend: ", item.trend());
         }
-        if (item.next() != null) { line.accept("next: ", item.next()); }
-item.reasons().forEach(reason -> line.accept("- ", reason));
+        if (item.next() != null) {
+            line.accept("next: ", item.next());
+        }
+        item.reasons().forEach(reason -> line.accept("- ", reason));
         item.notSeen().forEach(gap -> line.accept("not seen: ", gap));
         item.actions().forEach(action -> line.accept("try: ", action));
         if (item.needsPage()) {

@@ -37,7 +37,7 @@ record Seen<T>(List<T> found, List<String> gaps, boolean failed, boolean answere
                         .map(gap -> String.join(", ", gap.getValue()) + ": " + gap.getKey())
                         .toList(),
                 nodes.values().stream().anyMatch(Seen::failed),
- nodes.values().stream().anyMatch(Seen::answered));
+                nodes.values().stream().anyMatch(Seen::answered));
     }
 
     /** The same gaps, with what was made of the findings. */

@@ -9,9 +9,9 @@ import io.raftkv.ctl.context.ContextFile.NamedRepository;
 import io.raftkv.ctl.hosts.HostCommand;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.repository.CatalogueEntry;
-import io.raftkv.ctl.repository.Repository.LastDrills.Drill;
-import io.raftkv.ctl.repository.Repository.LastDrills;
 import io.raftkv.ctl.repository.Repository;
+import io.raftkv.ctl.repository.Repository.LastDrills;
+import io.raftkv.ctl.repository.Repository.LastDrills.Drill;
 import io.raftkv.ctl.review.Facts.Backup;
 import io.raftkv.ctl.review.Facts.Shelf;
 import java.io.IOException;
@@ -65,7 +65,9 @@ final class Shelves {
     /** Without the settings of its address. */
     private String typed(NamedRepository repository) {
         boolean named = invocation.contextStore().repositories().contains(repository);
-        return named ? repository.name() : HostCommand.of(repository.address().key()).line();
+        return named
+                ? repository.name()
+                : HostCommand.of(repository.address().key()).line();
     }
 
     /** Why a run or a drill failed is left out: that may name a key. */
@@ -93,6 +95,7 @@ final class Shelves {
     }
 
     private static Optional<Instant> time(Drill drill) {
-        return Optional.ofNullable(drill).map(known -> Instant.ofEpochMilli(known.outcome().atMillis()));
+        return Optional.ofNullable(drill)
+                .map(known -> Instant.ofEpochMilli(known.outcome().atMillis()));
     }
 }

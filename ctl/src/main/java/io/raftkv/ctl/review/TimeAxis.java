@@ -47,7 +47,8 @@ record TimeAxis(Instant start, Instant end, ZoneId zone) {
     SortedMap<Instant, String> ticks() {
         Duration least = Duration.between(start, end).dividedBy(TICKS_MAX);
         Pace pace = PACES.stream()
-                .filter(each -> each.unit().getDuration().multipliedBy(each.every()).compareTo(least) >= 0)
+                .filter(each ->
+                        each.unit().getDuration().multipliedBy(each.every()).compareTo(least) >= 0)
                 .findFirst()
                 .orElse(PACES.get(PACES.size() - 1));
         ZonedDateTime time = pace.unit() == ChronoUnit.MONTHS

@@ -40,12 +40,14 @@ final class WeeklyChecks extends Checks {
         History current = facts.current();
         long requests = current.sum(History.REQUESTS);
         item.figure(Words.count(requests, "request"));
-        facts.before().ifPresent(before -> item.trend("requests " + Words.change(before.sum(History.REQUESTS), requests)));
+        facts.before()
+                .ifPresent(before -> item.trend("requests " + Words.change(before.sum(History.REQUESTS), requests)));
         time(item, "puts", Measure.PUT_P99_MICROS);
         time(item, "gets", Measure.GET_P99_MICROS);
         long gets = current.sum(List.of(Measure.GETS));
         if (gets > 0) {
-            item.figure("the cache answered " + Words.percent(current.sum(List.of(Measure.CACHE_HITS)), gets) + " of gets");
+            item.figure(
+                    "the cache answered " + Words.percent(current.sum(List.of(Measure.CACHE_HITS)), gets) + " of gets");
         }
         item.figure(Words.count(current.leaderChanges(), "leader change"));
         return item.item();
@@ -90,7 +92,9 @@ final class WeeklyChecks extends Checks {
         if (newest.isEmpty()) {
             item.due(shelf.name() + " has no verified backup of this cluster", remedy);
         } else if (newest.get().isAfter(facts.now().plus(Duration.ofMinutes(1)))) {
-            item.due("the newest backup in " + shelf.name() + " is dated in the future, so its age is not known", status);
+            item.due(
+                    "the newest backup in " + shelf.name() + " is dated in the future, so its age is not known",
+                    status);
         } else {
             item.figure(Words.count(shelf.verified().size(), "verified backup") + " in " + shelf.name()
                     + ", the newest made " + facts.ago(newest.get()));
@@ -107,13 +111,15 @@ final class WeeklyChecks extends Checks {
         }
         item.figure((shelf.scheduled().backups() ? "scheduled" : "no schedule") + " on this machine");
         List<Backup> full = shelf.verified().stream()
-                .filter(backup -> backup.full() && !backup.time().isBefore(facts.period().since()))
+                .filter(backup ->
+                        backup.full() && !backup.time().isBefore(facts.period().since()))
                 .sorted(Comparator.comparing(Backup::time))
                 .toList();
         if (full.size() > 1) {
             long size = full.get(full.size() - 1).sizeBytes();
             item.trend("a full backup takes " + Words.bytes(size) + ", "
-                    + Words.change(full.get(0).sizeBytes(), size) + " since " + facts.day(full.get(0).time()));
+                    + Words.change(full.get(0).sizeBytes(), size) + " since "
+                    + facts.day(full.get(0).time()));
         }
     }
 
@@ -123,14 +129,17 @@ final class WeeklyChecks extends Checks {
         if (hasHistory(item)) {
             long made = facts.current().sum(List.of(Measure.SNAPSHOTS));
             item.figure(Words.count(made, "snapshot") + " made");
-            facts.before().ifPresent(before -> item.trend(
-                    Words.count(before.sum(List.of(Measure.SNAPSHOTS)), "snapshot") + " in the period before"));
+            facts.before()
+                    .ifPresent(before -> item.trend(
+                            Words.count(before.sum(List.of(Measure.SNAPSHOTS)), "snapshot") + " in the period before"));
         }
         List<Snapshots> nodes = facts.snapshots().found();
         nodes.stream()
                 .max(Comparator.comparingLong(Snapshots::logEntries))
                 .ifPresent(furthest -> item.figure(furthest.node()
-                        + furthest.newest().map(time -> " made its newest " + facts.ago(time)).orElse(" has none yet")
+                        + furthest.newest()
+                                .map(time -> " made its newest " + facts.ago(time))
+                                .orElse(" has none yet")
                         + " (log entries not covered: " + Words.number(furthest.logEntries()) + ")"));
         List<Happening> troubles = facts.happenings(Instant.EPOCH).stream()
                 .filter(each -> each.kind() == Happening.Kind.SNAPSHOT)
@@ -143,7 +152,9 @@ final class WeeklyChecks extends Checks {
     private void snapshots(Draft item, Snapshots node, List<Happening> troubles) {
         String remedy = "raftkvctl snapshot create --node " + node.node();
         if (node.logEntries() > LOG_ENTRIES_MAX) {
-            item.note(node.node() + " has " + Words.number(node.logEntries()) + " log entries that no snapshot covers", remedy);
+            item.note(
+                    node.node() + " has " + Words.number(node.logEntries()) + " log entries that no snapshot covers",
+                    remedy);
         }
         troubles.stream()
                 .filter(each -> each.node().equals(node.node()))

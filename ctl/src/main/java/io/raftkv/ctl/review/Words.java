@@ -1,5 +1,6 @@
 package io.raftkv.ctl.review;
 
+import io.raftkv.ctl.hosts.Host.Redaction;
 import io.raftkv.ctl.output.HumanSize;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -21,6 +22,11 @@ final class Words {
     private static final DateTimeFormatter MINUTE = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm", Locale.ROOT);
 
     private Words() {}
+
+    /** Somebody else's message without secrets, and without the rights of a token, which name the beginnings of keys. */
+    static String discreet(String message) {
+        return Redaction.of(message.replaceFirst("(?s), but the token's role is .*", ""));
+    }
 
     static String number(long number) {
         return String.format(Locale.ROOT, "%,d", number);
@@ -78,13 +84,13 @@ final class Words {
         return names.size() > NAMED_MAX ? first + " and " + number(names.size() - NAMED_MAX) + " more" : first;
     }
 
-    /** The most frequent first: {@code ada (12), bob}. */
+    /** The most frequent first: {@code ada (12 times), bob}. */
     static String tally(Stream<String> names) {
         Map<String, Long> counts =
                 names.collect(Collectors.groupingBy(name -> name, TreeMap::new, Collectors.counting()));
         return some(counts.entrySet().stream()
                 .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
-                .map(each -> each.getKey() + (each.getValue() == 1 ? "" : " (" + number(each.getValue()) + ")"))
+                .map(each -> each.getKey() + (each.getValue() == 1 ? "" : " (" + number(each.getValue()) + " times)"))
                 .toList());
     }
 }

@@ -6,8 +6,8 @@ import io.raftkv.api.HistoryApi.Sample;
 import io.raftkv.api.HistoryApi.Step;
 import io.raftkv.ctl.access.Protection;
 import io.raftkv.ctl.backup.ScheduledRuns;
-import io.raftkv.ctl.cluster.ClusterStatus.Finding;
 import io.raftkv.ctl.cluster.ClusterStatus;
+import io.raftkv.ctl.cluster.ClusterStatus.Finding;
 import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.monitor.FiredAlerts.Episode;
 import io.raftkv.ctl.output.Stretch;
@@ -76,13 +76,23 @@ final class MadeUp {
 
     static Seen<Shelf> shelf(Instant newest, Optional<Instant> goodDrill, Optional<Instant> failedDrill) {
         List<Backup> backups = List.of(new Backup(daysAgo(28), 400 << 20, true), new Backup(newest, 440 << 20, true));
-        return Seen.of(List.of(new Shelf("main", "", false, backups, Optional.empty(), false, goodDrill, failedDrill,
-                new ScheduledRuns(true, true), Duration.ofHours(26))));
+        return Seen.of(List.of(new Shelf(
+                "main",
+                "",
+                false,
+                backups,
+                Optional.empty(),
+                false,
+                goodDrill,
+                failedDrill,
+                new ScheduledRuns(true, true),
+                Duration.ofHours(26))));
     }
 
     void event(String node, Instant time, String code, String... detail) {
         events.computeIfAbsent(node, first -> new ArrayList<>())
-                .add(new Event(time.toEpochMilli(), code, detail.length == 0 ? Map.of() : Map.of(detail[0], detail[1])));
+                .add(new Event(
+                        time.toEpochMilli(), code, detail.length == 0 ? Map.of() : Map.of(detail[0], detail[1])));
     }
 
     void signOff(Chore chore, Instant time) {
@@ -104,28 +114,65 @@ final class MadeUp {
 
     Facts facts() {
         SortedMap<String, Seen<NodePast>> told = new TreeMap<>();
-        NODES.forEach(id -> told.put(id, silent.containsKey(id) ? Seen.absent(silent.get(id)) : Seen.of(List.of(past(id)))));
+        NODES.forEach(
+                id -> told.put(id, silent.containsKey(id) ? Seen.absent(silent.get(id)) : Seen.of(List.of(past(id)))));
         Seen<NodePast> pasts = Seen.ofNodes(told);
         return new Facts(
                 new Stretch(NOW.minus(period), NOW),
                 zone,
-                new ClusterStatus("prod", "c0ffee", 1L, ClusterStatus.Verdict.HEALTHY, "node1", 3L, 3, 1,
-                        NODES.stream().map(MadeUp::status).toList(), findings),
+                new ClusterStatus(
+                        "prod",
+                        "c0ffee",
+                        1L,
+                        ClusterStatus.Verdict.HEALTHY,
+                        "node1",
+                        3L,
+                        3,
+                        1,
+                        NODES.stream().map(MadeUp::status).toList(),
+                        findings),
                 pasts,
                 History.of(Step.HOUR, pasts.found()),
                 alerts,
                 Seen.of(requests),
                 Seen.of(commands),
-                Seen.of(NODES.stream().map(id -> new Snapshots(id, Optional.of(snapshot), 4120)).toList()),
-                Seen.of(NODES.stream().map(id -> new Guard(id, protection, Optional.of(certificateEnd))).toList()),
+                Seen.of(NODES.stream()
+                        .map(id -> new Snapshots(id, Optional.of(snapshot), 4120))
+                        .toList()),
+                Seen.of(NODES.stream()
+                        .map(id -> new Guard(id, protection, Optional.of(certificateEnd)))
+                        .toList()),
                 tokens,
                 shelves,
                 signOffs);
     }
 
     private static NodeStatus status(String id) {
-        return new NodeStatus(id, "follower", "Voter", "up", "1.2.0", 9L, 0L, 0L, 1, 60, 40 * GIB, GIB, 1000L, 1L, 600L,
-                "1", false, true, true, id + ":7000", "http://" + id, "c0ffee/1", List.of(), null);
+        return new NodeStatus(
+                id,
+                "follower",
+                "Voter",
+                "up",
+                "1.2.0",
+                9L,
+                0L,
+                0L,
+                1,
+                60,
+                40 * GIB,
+                GIB,
+                1000L,
+                1L,
+                600L,
+                "1",
+                false,
+                true,
+                true,
+                id + ":7000",
+                "http://" + id,
+                "c0ffee/1",
+                List.of(),
+                null);
     }
 
     private NodePast past(String id) {
@@ -133,14 +180,22 @@ final class MadeUp {
         for (Instant time = Step.HOUR.startOf(NOW.minus(age)); time.isBefore(NOW); time = time.plusSeconds(3600)) {
             Map<Measure, Long> figures = new EnumMap<>(Measure.class);
             figures.putAll(Map.of(
-                    Measure.SECONDS, 3600L,
-                    Measure.GETS, 1000L,
-                    Measure.PUT_P99_MICROS, 3000L,
-                    Measure.KEYS, 1000L,
-                    Measure.FREE_BYTES, 40 * GIB,
-                    Measure.DISK_BYTES, 100 * GIB,
-                    Measure.HEAP_BYTES, GIB / 4,
-                    Measure.HEAP_MAX_BYTES, 2 * GIB));
+                    Measure.SECONDS,
+                    3600L,
+                    Measure.GETS,
+                    1000L,
+                    Measure.PUT_P99_MICROS,
+                    3000L,
+                    Measure.KEYS,
+                    1000L,
+                    Measure.FREE_BYTES,
+                    40 * GIB,
+                    Measure.DISK_BYTES,
+                    100 * GIB,
+                    Measure.HEAP_BYTES,
+                    GIB / 4,
+                    Measure.HEAP_MAX_BYTES,
+                    2 * GIB));
             spoiler.spoil(id, time, figures);
             if (!figures.isEmpty()) {
                 hours.add(Sample.of(time, figures));

@@ -65,7 +65,9 @@ final class PageTest {
     void shouldSayWhyItHasNoPlots() throws IOException {
         MadeUp.NODES.forEach(node -> cluster.silent.put(node, NodePast.TOO_OLD));
 
-        assertThat(cluster.html()).contains("node1, node2, node3: no history before 1.2").doesNotContain("<svg");
+        assertThat(cluster.html())
+                .contains("node1, node2, node3: no history before 1.2")
+                .doesNotContain("<svg");
     }
 
     @Test
@@ -73,10 +75,16 @@ final class PageTest {
         ZoneId berlin = ZoneId.of("Europe/Berlin");
         Instant beforeSummerTime = Instant.parse("2026-03-28T22:30:00Z");
 
-        assertThat(new TimeAxis(beforeSummerTime, beforeSummerTime.plusSeconds(4 * 3600), berlin).ticks().values())
+        assertThat(new TimeAxis(beforeSummerTime, beforeSummerTime.plusSeconds(4 * 3600), berlin)
+                        .ticks()
+                        .values())
                 .containsExactly("29 Mar", "01:00", "03:00", "04:00");
-        for (Duration length = Duration.ofMinutes(3); length.toDays() < 1100; length = length.plus(length.dividedBy(4))) {
-            assertThat(new TimeAxis(NOW.minus(length), NOW, berlin).ticks()).as("%s", length).hasSizeBetween(2, 6);
+        for (Duration length = Duration.ofMinutes(3);
+                length.toDays() < 1100;
+                length = length.plus(length.dividedBy(4))) {
+            assertThat(new TimeAxis(NOW.minus(length), NOW, berlin).ticks())
+                    .as("%s", length)
+                    .hasSizeBetween(2, 6);
         }
     }
 }

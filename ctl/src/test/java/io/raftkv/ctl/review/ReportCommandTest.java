@@ -23,13 +23,32 @@ final class ReportCommandTest {
     @Test
     void shouldShowNoKeyValueOrSecretInAnyFormAndKeepNamesAsText() throws IOException {
         try (FakeCluster cluster = FakeCluster.of(1)) {
-            CtlRun.Setup setup = CtlRun.with(home).endpoints(cluster.endpoints()).environment("RAFTKVCTL_TOKEN", "planted-token");
+            CtlRun.Setup setup =
+                    CtlRun.with(home).endpoints(cluster.endpoints()).environment("RAFTKVCTL_TOKEN", "planted-token");
             setup.run("kv", "put", "planted-key", "planted-value");
             setup.run("kv", "delete", "planted-key");
             assertThat(setup.run("audit", "list", "--local").out()).contains("planted-key");
             cluster.node(1).configure("auth.secret", "planted-secret", "file", false);
-            cluster.node(1).audit(new AuditEntry(1, Instant.now().minusSeconds(9).toString(), "node1", "1", "ada", "<b>*x*", "10.0.0.1", null, null, null,
-                    "POST /admin/tokens", Map.of("name", "planted-target"), null, null, 200, null, 1, null));
+            cluster.node(1)
+                    .audit(new AuditEntry(
+                            1,
+                            Instant.now().minusSeconds(9).toString(),
+                            "node1",
+                            "1",
+                            "ada",
+                            "<b>*x*",
+                            "10.0.0.1",
+                            null,
+                            null,
+                            null,
+                            "POST /admin/tokens",
+                            Map.of("name", "planted-target"),
+                            null,
+                            null,
+                            200,
+                            null,
+                            1,
+                            null));
             Path page = home.resolve("report.html");
 
             for (String format : List.of("table", "json", "yaml", "markdown")) {
@@ -52,8 +71,14 @@ final class ReportCommandTest {
             assertThat(due.outLines()).containsExactly("security", "performance", "recovery");
             assertThat(due.code()).isEqualTo(ExitCode.UNHEALTHY);
 
-            assertThat(setup.run("report", "--done", "Security, performance", "--done", "recovery").code()).isEqualTo(ExitCode.OK);
-            CtlRun after = setup.run("report", "--only-if-due", "--html", home.resolve("report.html").toString());
+            assertThat(setup.run("report", "--done", "Security, performance", "--done", "recovery")
+                            .code())
+                    .isEqualTo(ExitCode.OK);
+            CtlRun after = setup.run(
+                    "report",
+                    "--only-if-due",
+                    "--html",
+                    home.resolve("report.html").toString());
             assertThat(after.out() + after.err()).isEmpty();
             assertThat(after.code()).isEqualTo(ExitCode.OK);
             assertThat(home.resolve("report.html")).content().contains("signed off on");

@@ -12,8 +12,8 @@ import io.raftkv.api.HistoryApi.Measure;
 import io.raftkv.api.HistoryApi.Step;
 import io.raftkv.api.Problem;
 import io.raftkv.ctl.access.Protection;
-import io.raftkv.ctl.cluster.ClusterStatus.Finding.Severity;
 import io.raftkv.ctl.cluster.ClusterStatus.Finding;
+import io.raftkv.ctl.cluster.ClusterStatus.Finding.Severity;
 import io.raftkv.ctl.monitor.FiredAlerts.Episode;
 import io.raftkv.ctl.past.NodePast;
 import io.raftkv.ctl.review.Chore.Cadence;
@@ -47,7 +47,8 @@ final class ReviewTest {
         Review review = cluster.review();
 
         assertThat(review.items()).extracting(Item::id).containsExactly(Chore.values());
-        assertThat(Stream.of(Cadence.values()).map(list -> review.of(list).size())).containsExactly(3, 3, 5, 4);
+        assertThat(Stream.of(Cadence.values()).map(list -> review.of(list).size()))
+                .containsExactly(3, 3, 5, 4);
         assertThat(review.items()).allMatch(item -> item.figure() != null);
         assertThat(review.items()).extracting(Item::verdict).containsOnly(Verdict.GOOD, Verdict.LATER);
         assertThat(review.exitCode()).isEqualTo(ExitCode.OK);
@@ -68,7 +69,8 @@ final class ReviewTest {
         assertThat(due()).isEmpty();
         assertThat(cluster.item(Chore.SPEED).trend()).isNull();
         assertThat(verdict(Chore.RESTORE)).isEqualTo(Verdict.LATER);
-        assertThat(cluster.item(Chore.CAPACITY).notSeen()).containsExactly("node1, node2, node3: a forecast takes 8 days of history");
+        assertThat(cluster.item(Chore.CAPACITY).notSeen())
+                .containsExactly("node1, node2, node3: a forecast takes 8 days of history");
     }
 
     @Test
@@ -112,7 +114,15 @@ final class ReviewTest {
         cluster.event("node3", ago(1), Event.SNAPSHOT_FAILED);
         Stream.of(Chore.values()).forEach(chore -> cluster.signOff(chore, NOW));
 
-        assertThat(due()).containsExactly(Chore.ALERTS, Chore.DISK, Chore.BACKUPS, Chore.SNAPSHOTS, Chore.TOKENS, Chore.RESTORE, Chore.SECURITY);
+        assertThat(due())
+                .containsExactly(
+                        Chore.ALERTS,
+                        Chore.DISK,
+                        Chore.BACKUPS,
+                        Chore.SNAPSHOTS,
+                        Chore.TOKENS,
+                        Chore.RESTORE,
+                        Chore.SECURITY);
 
         cluster.snapshot = NOW;
         assertThat(verdict(Chore.SNAPSHOTS)).isEqualTo(Verdict.NOTE);
@@ -125,7 +135,8 @@ final class ReviewTest {
         cluster.event("node1", daysAgo(93), Event.FAILED);
         cluster.event("node1", daysAgo(40), Event.STARTED, "version", "1.3.0");
         cluster.commands.add(new Run(daysAgo(2), "bench run", false));
-        assertThat(due()).containsExactly(Chore.DOCS, Chore.SECURITY, Chore.PERFORMANCE, Chore.RECOVERY, Chore.RUNBOOKS);
+        assertThat(due())
+                .containsExactly(Chore.DOCS, Chore.SECURITY, Chore.PERFORMANCE, Chore.RECOVERY, Chore.RUNBOOKS);
 
         cluster.signOff(Chore.DOCS, daysAgo(39));
         cluster.signOff(Chore.RUNBOOKS, daysAgo(39));
@@ -157,19 +168,23 @@ final class ReviewTest {
         assertThat(verdict(Chore.ERRORS)).isEqualTo(Verdict.GOOD);
 
         cluster.spoiler = (node, time, figures) -> figures.put(Measure.REFUSALS, time.equals(hour) ? 400L : 0);
-        assertThat(cluster.item(Chore.ERRORS).reasons()).containsExactly("1,200 requests were not served in the hour from 2026-04-10 06:00");
+        assertThat(cluster.item(Chore.ERRORS).reasons())
+                .containsExactly("1,200 requests were not served in the hour from 2026-04-10 06:00");
     }
 
     @Test
     void shouldMakeCapacityDueAMonthBeforeADiskIsFull() {
         cluster.spoiler = (node, time, figures) -> {
             if (node.equals("node2")) {
-                figures.put(Measure.FREE_BYTES, 20 * GIB + Duration.between(time, NOW).toHours() * GIB / 24);
+                figures.put(
+                        Measure.FREE_BYTES,
+                        20 * GIB + Duration.between(time, NOW).toHours() * GIB / 24);
             }
         };
 
         assertThat(due()).containsExactly(Chore.CAPACITY);
-        assertThat(cluster.item(Chore.CAPACITY).reasons().get(0)).startsWith("the disk of node2 will be full around 2026-04-");
+        assertThat(cluster.item(Chore.CAPACITY).reasons().get(0))
+                .startsWith("the disk of node2 will be full around 2026-04-");
     }
 
     @Test
@@ -182,6 +197,14 @@ final class ReviewTest {
 
         cluster.requests.add(new Request(daysAgo(3), "anonymous", "10.0.0.9", "GET /keys", false, 700));
         assertThat(due()).containsExactly(Chore.AUDIT);
+    }
+
+    @Test
+    void shouldLeaveOutThePrefixesThatARefusalNames() {
+        String refusal = "this request needs the role monitor, but the token's role is write planted/";
+        cluster.findings.add(new Finding(Severity.FAILURE, "node1", new Problem("REFUSED", refusal)));
+
+        assertThat(cluster.item(Chore.ALERTS).reasons()).containsExactly("node1: this request needs the role monitor");
     }
 
     @Test
