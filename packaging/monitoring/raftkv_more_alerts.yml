@@ -56,6 +56,20 @@ groups:
           description: "At the pace of the last hour. Writes are refused before that, once storage.reserve is reached."
           runbook: "DataDiskFillsIn4Hours"
 
+      # The median of what a day has taken ignores one large file, and whatever comes and goes every night.
+      - alert: DataDiskFillsIn14Days
+        expr: |
+          raftkv_data_dir_free_bytes
+            < 14 * quantile_over_time(0.5, (raftkv_data_dir_free_bytes offset 1d - raftkv_data_dir_free_bytes)[7d:1h])
+            and raftkv_data_dir_free_bytes offset 4d
+        for: 3h
+        labels:
+          severity: warning
+        annotations:
+          summary: "The disk of {{ $labels.instance }} will be full within 14 days"
+          description: "At the pace of the last week. Writes are refused before that, once storage.reserve is reached."
+          runbook: "DataDiskFillsIn14Days"
+
       - alert: SnapshotFailing
         expr: |
           sum by (cluster, job, instance) (increase(raftkv_snapshots_total{result="failure"}[1h])) > 0

@@ -9,6 +9,7 @@ import io.raftkv.api.Quorum;
 import io.raftkv.ctl.cluster.ClusterStatus.Finding;
 import io.raftkv.ctl.cluster.ClusterStatus.Verdict;
 import io.raftkv.ctl.output.CtlException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -37,6 +38,10 @@ public record ClusterStatus(
     public ClusterStatus {
         nodes = List.copyOf(nodes);
         findings = List.copyOf(findings);
+    }
+
+    public ClusterStatus with(List<Finding> others) {
+        return new ClusterStatus(name, clusterId, epoch, verdict, leader, term, voters, tolerates, nodes, others);
     }
 
     public Optional<NodeStatus> node(String id) {
@@ -106,10 +111,19 @@ public record ClusterStatus(
      *
      * @param node whom it is about; {@code null} for the whole cluster
      * @param problem its message is the evidence: what was seen
+     * @param sinceMillis since when it has been so; {@code null} if nobody remembers, or nobody was asked
      */
     @JsonPropertyOrder({"severity", "code", "node", "evidence", "remedy"})
     public record Finding(
-            Severity severity, String node, @JsonIgnore Problem problem) {
+            Severity severity, String node, @JsonIgnore Problem problem, Long sinceMillis) {
+        public Finding(Severity severity, String node, Problem problem) {
+            this(severity, node, problem, null);
+        }
+
+        public Finding since(Instant time) {
+            return new Finding(severity, node, problem, time.toEpochMilli());
+        }
+
         @JsonProperty("code")
         public String code() {
             return problem.code();

@@ -17,9 +17,6 @@ import java.util.stream.Collectors;
 
 /** Judges the status of a cluster: what is wrong, what is only remarkable, and the verdict that follows. */
 final class Diagnosis {
-    private static final long LAG_WARNING = 1_000;
-    private static final int DISK_WARNING_PERCENT = 85;
-
     private final ClusterStatus status;
     private final List<Finding> findings = new ArrayList<>();
 
@@ -164,7 +161,7 @@ final class Diagnosis {
                     node.isOut() ? null : "does the leader reach its Raft address, " + node.address() + "?");
         }
         // How far one is that does not answer, the leader does not know; and another cluster has another log.
-        if (!isElsewhere(node) && node.isUp() && node.lag() != null && node.lag() > LAG_WARNING) {
+        if (!isElsewhere(node) && node.isUp() && node.lag() != null && node.lag() > NodeStatus.LAG_WARNING) {
             warn("LAG", node.id(), node.lag() + " entries behind the leader", null);
         }
         if (node.diskFreeBytes() != null && node.diskFreeBytes() < node.diskReserveBytes()) {
@@ -174,7 +171,7 @@ final class Diagnosis {
                     node.id(),
                     "less than storage.reserve is free: " + (leads ? "writes are refused" : "it cannot take writes"),
                     "free disk space" + (leads ? "; raftkvctl leader transfer helps if another node has room" : ""));
-        } else if (node.diskUsedPercent() != null && node.diskUsedPercent() >= DISK_WARNING_PERCENT) {
+        } else if (node.diskUsedPercent() != null && node.diskUsedPercent() >= NodeStatus.DISK_WARNING_PERCENT) {
             warn("DISK", node.id(), "disk is " + node.diskUsedPercent() + "% full", null);
         }
     }

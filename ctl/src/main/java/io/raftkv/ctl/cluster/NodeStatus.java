@@ -49,6 +49,11 @@ public record NodeStatus(
         String cluster,
         List<Problem> problems,
         @JsonIgnore CtlException refusal) {
+    /** A greater {@code lag} is a finding. */
+    public static final long LAG_WARNING = 1_000;
+    /** So is a disk that is this full. */
+    public static final int DISK_WARNING_PERCENT = 85;
+
     public NodeStatus {
         problems = List.copyOf(problems);
     }

@@ -114,10 +114,7 @@ final class AgentChecks {
                 leads ? "every write waits for it, because it leads" : "it may be missing for a majority in time",
                 leads
                         ? "raftkvctl leader transfer"
-                        : node.host()
-                                .map(host -> host.byHand().apply("iostat -x 1 10")
-                                        + "   # shows who else uses the disk; package sysstat")
-                                .orElse("see who else uses the disk of " + id),
+                        : node.whoUsesTheDisk(),
                 "WalFsyncSlow"));
     }
 

@@ -169,15 +169,7 @@ final class ClusterChecks {
             case "MEMBERSHIP_CHANGE" -> "raftkvctl wait --for=healthy --timeout 30m";
             case "MIXED_VERSIONS" -> "raftkvctl upgrade run --package FILE";
             case "NO_VOTE" -> finding.remedy() == null ? null : askLeader(finding, examination);
-            case "DISK", "DISK_RESERVE" ->
-                examination.nodes().stream()
-                        .filter(node -> node.id().equals(finding.node()))
-                        .flatMap(node -> node.host().stream())
-                        .findFirst()
-                        .map(host -> host.byHand()
-                                        .apply("du -axh " + host.fact("mount").orElse("/") + " | sort -h | tail")
-                                + "   # shows what takes the space")
-                        .orElse("free disk space on " + finding.node());
+            case "DISK", "DISK_RESERVE" -> examination.node(finding.node()).orElseThrow().whatTakesTheSpace();
             default -> null;
         };
     }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.raftkv.api.Problem;
 import io.raftkv.ctl.cluster.ClusterStatus.Finding;
 import io.raftkv.ctl.cluster.ClusterStatus.Finding.Severity;
+import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -39,6 +40,15 @@ record Complaint(
 
     Complaint curedBy(String words, Runnable action) {
         return new Complaint(finding, meaning, page, Optional.of(new Cure(words, action)));
+    }
+
+    Complaint since(Instant time) {
+        return new Complaint(finding.since(time), meaning, page, cure);
+    }
+
+    Complaint adding(String moreEvidence) {
+        Problem problem = new Problem(code(), evidence() + "; " + moreEvidence, remedy());
+        return new Complaint(new Finding(severity(), node(), problem, finding.sinceMillis()), meaning, page, cure);
     }
 
     Severity severity() {

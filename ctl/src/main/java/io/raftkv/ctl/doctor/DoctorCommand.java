@@ -17,9 +17,11 @@ import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.Progress;
 import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.output.Report.Cell;
+import io.raftkv.ctl.past.Onsets;
 import io.raftkv.ctl.status.Note;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -37,6 +39,7 @@ import picocli.CommandLine.Option;
         name = "doctor",
         description = {
             "Examine the cluster, its agents and their machines; say what is wrong, and what to do about it.",
+            "The nodes' history tells since when, what is not as on other days, and when a disk will be full.",
             "It also works with nodes that are down. With ssh access to the machines (runbook page hosts) it sees more.",
             "Exit 10 if something is wrong."
         })
@@ -86,6 +89,7 @@ public final class DoctorCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) throws IOException {
         Examination examination;
         List<Complaint> complaints;
+        List<String> remarks;
         try (Progress progress =
                 invocation.output().waiting("examining " + invocation.context().name())) {
             progress.tick();
@@ -95,8 +99,13 @@ public final class DoctorCommand extends CtlCommand {
                 examination = examine(invocation);
                 complaints = complaints(invocation, examination);
             }
+            HistoryChecks.Result past = HistoryChecks.of(
+                    examination, Memories.of(invocation, examination), complaints, ZoneId.systemDefault());
+            complaints = past.complaints();
+            remarks = Stream.concat(examination.remarks().stream(), past.remarks().stream())
+                    .toList();
         }
-        invocation.print(report(examination, complaints, Note.of(invocation, examination.status())));
+        invocation.print(report(examination, complaints, remarks, Note.of(invocation, examination.status())));
         if (fix && !complaints.isEmpty()) {
             cure(invocation, complaints);
         } else if (!cures(complaints).isEmpty()) {
@@ -159,7 +168,7 @@ public final class DoctorCommand extends CtlCommand {
         };
     }
 
-    private static Report report(Examination examination, List<Complaint> complaints, List<Note> notes) {
+    private static Report report(Examination examination, List<Complaint> complaints, List<String> remarks, List<Note> notes) {
         boolean healthy = complaints.isEmpty();
         Report report = Report.of(
                 "DoctorReport",
@@ -167,7 +176,7 @@ public final class DoctorCommand extends CtlCommand {
                         healthy,
                         examination.nodes().size(),
                         complaints,
-                        examination.remarks(),
+                        remarks,
                         examination.silences(),
                         notes));
         for (Complaint complaint : complaints) {
@@ -179,6 +188,9 @@ public final class DoctorCommand extends CtlCommand {
                     complaint.node() == null ? "" : " " + complaint.node(),
                     ": ",
                     complaint.evidence());
+            Onsets.inWords(complaint.finding())
+                    .filter(since -> !complaint.evidence().contains(since))
+                    .ifPresent(since -> report.line(Cell.of("     since: ", Style.FAINT), since));
             if (complaint.meaning() != null) {
                 report.sentence(INDENT, "     " + complaint.meaning());
             }
@@ -189,7 +201,7 @@ public final class DoctorCommand extends CtlCommand {
                     .name(complaint.code());
         }
         notes.forEach(note -> note.addTo(report));
-        Stream.concat(examination.remarks().stream(), examination.silences().stream())
+        Stream.concat(remarks.stream(), examination.silences().stream())
                 .forEach(line -> report.sentence(INDENT, Cell.of("     " + line, Style.FAINT)));
         String nodes = examination.nodes().size() + (examination.nodes().size() == 1 ? " node" : " nodes");
         return report.line(

@@ -51,6 +51,19 @@ record Examination(ClusterStatus status, List<NodeFacts> nodes, Optional<LeaseRe
             return status.id();
         }
 
+        /** As a remedy, like {@link #whatTakesTheSpace}. */
+        String whoUsesTheDisk() {
+            return host.map(look ->
+                            look.byHand().apply("iostat -x 1 10") + "   # shows who else uses the disk; package sysstat")
+                    .orElse("see who else uses the disk of " + id());
+        }
+
+        String whatTakesTheSpace() {
+            return host.map(look -> look.byHand().apply("du -axh " + look.fact("mount").orElse("/") + " | sort -h | tail")
+                            + "   # shows what takes the space")
+                    .orElse("free disk space on " + id());
+        }
+
         /** Whether its service is being started, and did not fail to start just before. */
         boolean isStarting() {
             return service.filter(status -> status.state() == State.STARTING).isPresent() && !endsAtEachStart();
@@ -66,6 +79,10 @@ record Examination(ClusterStatus status, List<NodeFacts> nodes, Optional<LeaseRe
                             status -> status.isBetweenStarts() || status.state() == State.STARTING && failedBefore)
                     .isPresent();
         }
+    }
+
+    Optional<NodeFacts> node(String id) {
+        return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
     }
 
     /** What is no fault, and explains what else is seen. */

@@ -3,7 +3,8 @@
  *
  * <p>{@link io.raftkv.ctl.doctor.Examination} asks agents and hosts, each for a bounded time. {@link
  * io.raftkv.ctl.doctor.AgentChecks}, {@link io.raftkv.ctl.doctor.HostChecks} and {@link
- * io.raftkv.ctl.doctor.ClusterChecks} judge what they said; a check that lacks its evidence says nothing. Each {@link
+ * io.raftkv.ctl.doctor.ClusterChecks} judge what they said; a check that lacks its evidence says nothing. {@link
+ * io.raftkv.ctl.doctor.HistoryChecks} then adds what follows from the nodes' past. Each {@link
  * io.raftkv.ctl.doctor.Complaint} names a page of the runbooks.
  */
 package io.raftkv.ctl.doctor;

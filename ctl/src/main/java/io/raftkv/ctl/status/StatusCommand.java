@@ -34,7 +34,7 @@ public final class StatusCommand extends CtlCommand {
         Asides asides = null;
         while (watching.watch() && !Thread.currentThread().isInterrupted()) {
             ClusterStatus status = survey.takeTwice();
-            if (asides == null || asides.stale().isOver()) {
+            if (asides == null || asides.stale().isOver() || !asides.since().fits(status)) {
                 asides = Asides.of(invocation, status);
             }
             invocation.output().printNext(asides.with(status));
@@ -46,15 +46,15 @@ public final class StatusCommand extends CtlCommand {
     }
 
     /** What changes so seldom that {@code --watch} does not ask for it each time. */
-    private record Asides(List<Finding> reminders, List<Note> notes, Deadline stale) {
+    private record Asides(List<Finding> reminders, List<Note> notes, SinceWhen since, Deadline stale) {
         private static final Duration KEPT = Duration.ofMinutes(1);
 
         static Asides of(Invocation invocation, ClusterStatus status) {
-            return new Asides(Reminders.of(invocation, status), Note.of(invocation, status), Deadline.in(KEPT));
+            return new Asides(Reminders.of(invocation, status), Note.of(invocation, status), new SinceWhen(invocation, status), Deadline.in(KEPT));
         }
 
         Report with(ClusterStatus status) {
-            return StatusReport.status(status, reminders, notes);
+            return StatusReport.status(since.dated(status), reminders, notes);
         }
     }
 

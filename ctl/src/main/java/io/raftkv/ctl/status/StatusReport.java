@@ -12,6 +12,7 @@ import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.output.Report.Cell;
 import io.raftkv.ctl.output.Report.Table;
 import io.raftkv.ctl.output.Report.Table.Column;
+import io.raftkv.ctl.past.Onsets;
 import java.time.Duration;
 import java.util.List;
 
@@ -69,6 +70,7 @@ final class StatusReport {
                     finding.node() == null ? "" : " " + finding.node(),
                     ": ",
                     finding.evidence());
+            Onsets.inWords(finding).ifPresent(since -> report.line(Cell.of("     since: ", Style.FAINT), since));
             if (finding.remedy() != null) {
                 report.line(Cell.of("     try: ", Style.FAINT), finding.remedy());
             }

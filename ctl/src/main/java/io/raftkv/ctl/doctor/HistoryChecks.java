@@ -1,0 +1,300 @@
+package io.raftkv.ctl.doctor;
+
+import io.raftkv.api.HistoryApi.Measure;
+import io.raftkv.api.HistoryApi.Sample;
+import io.raftkv.ctl.cluster.ClusterStatus;
+import io.raftkv.ctl.cluster.NodeStatus;
+import io.raftkv.ctl.doctor.Examination.NodeFacts;
+import io.raftkv.ctl.past.Course;
+import io.raftkv.ctl.past.Course.Spell;
+import io.raftkv.ctl.past.Course.Standing;
+import io.raftkv.ctl.past.Forecast;
+import io.raftkv.ctl.past.Forecast.Full;
+import io.raftkv.ctl.past.NodePast;
+import io.raftkv.ctl.past.Onsets;
+import io.raftkv.ctl.past.Vital;
+import io.raftkv.ctl.past.Vitals;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** What the nodes' past adds: since when a fault has lasted, what is not as it usually is, and what will be full. */
+final class HistoryChecks {
+    /** Two spells that began this close to each other are taken for cause and effect. */
+    private static final Duration TOGETHER = Duration.ofMinutes(5);
+    /** With these, it is no news that requests fail. */
+    private static final List<String> REFUSING =
+            List.of("NO_LEADER", "DISK_RESERVE", "NODE_DRAINED", "ALL_DRAINED", "WRITES_FAIL");
+
+    private final Examination examination;
+    private final ClusterStatus status;
+    private final Memories memories;
+    private final Instant now;
+    private final ZoneId zone;
+    private final List<Rise> rises = new ArrayList<>();
+    private final List<Complaint> complaints = new ArrayList<>();
+    private final List<String> remarks = new ArrayList<>();
+
+    /** @param complaints those that were given, each with its since when, and the new ones */
+    record Result(List<Complaint> complaints, List<String> remarks) {}
+
+    /** @param node {@code null} for the whole cluster */
+    private record Rise(String node, Spell spell, Standing standing) {
+        Vital vital() {
+            return spell.vital();
+        }
+    }
+
+    private record Filling(NodeFacts node, Full full) {}
+
+    private HistoryChecks(Examination examination, Memories memories, ZoneId zone) {
+        this.examination = examination;
+        this.status = examination.status();
+        this.memories = memories;
+        this.now = memories.now();
+        this.zone = zone;
+    }
+
+    static Result of(Examination examination, Memories memories, List<Complaint> found, ZoneId zone) {
+        HistoryChecks checks = new HistoryChecks(examination, memories, zone);
+        checks.findRises();
+        checks.date(found);
+        checks.rises.forEach(checks::judge);
+        checks.disks();
+        checks.heaps();
+        checks.missing();
+        return new Result(checks.complaints, checks.remarks);
+    }
+
+    /** Effects come before their causes. */
+    private void findRises() {
+        Vitals vitals = new Vitals(memories.minutes());
+        for (Vital vital : Vital.values()) {
+            if (vital == Vital.DISK) {
+                examination.nodes().stream()
+                        .filter(node -> node.status().isUp())
+                        .forEach(node -> findRise(node.id(), vitals.ofNode(node.id(), vital)));
+            } else {
+                findRise(null, vitals.ofCluster(vital));
+            }
+        }
+    }
+
+    private void findRise(String node, Course course) {
+        course.spell(now).ifPresent(spell -> rises.add(new Rise(node, spell, course.standing(spell, now))));
+    }
+
+    private void date(List<Complaint> found) {
+        Onsets onsets = new Onsets(status, memories.minutes(), memories.hours(), now);
+        for (Complaint complaint : found) {
+            complaints.add(rises.stream()
+                    .filter(rise -> isAbout(complaint, rise))
+                    .findFirst()
+                    .map(rise -> complaint.adding(story(rise)).since(rise.spell().since()))
+                    .or(() -> onsets.of(complaint.finding()).map(complaint::since))
+                    .orElse(complaint));
+        }
+    }
+
+    /** Whether a fixed limit has caught the same thing. */
+    private static boolean isAbout(Complaint complaint, Rise rise) {
+        return switch (rise.vital()) {
+            case PUTS -> complaint.code().equals("WRITE_LATENCY");
+            case GETS -> false;
+            case DISK -> complaint.code().equals("SLOW_DISK") && rise.node().equals(complaint.node());
+            case NETWORK -> complaint.code().equals("SLOW_NETWORK");
+            case FAILURES -> complaint.code().equals("WRITES_FAIL");
+        };
+    }
+
+    private void judge(Rise rise) {
+        boolean told = complaints.stream()
+                        .anyMatch(complaint -> isAbout(complaint, rise)
+                                || rise.vital() == Vital.FAILURES && REFUSING.contains(complaint.code()))
+                || rises.stream()
+                        .anyMatch(effect -> effect.standing() == rise.standing()
+                                && causes(effect).contains(rise)
+                                && !has("WRITE_LATENCY", null));
+        if (told || rise.standing() == Standing.USUAL) {
+            return;
+        }
+        if (rise.standing() == Standing.NEW) {
+            remarks.add((rise.node() == null ? "" : rise.node() + ": ") + story(rise)
+                    + "; there are too few earlier days to say whether that is usual");
+        } else {
+            complaints.add(complaint(rise).since(rise.spell().since()));
+        }
+    }
+
+    private Complaint complaint(Rise rise) {
+        return switch (rise.vital()) {
+            case PUTS -> unusual("PUTS_SLOWER", rise, "clients wait far longer than on other days at this time");
+            case GETS -> unusual("GETS_SLOWER", rise, "clients wait far longer than on other days at this time");
+            case DISK ->
+                unusual("DISK_SLOWER", rise, "writes wait for it whenever this node leads, or a majority needs it");
+            case NETWORK -> unusual("NETWORK_SLOWER", rise, "writes wait for it whenever a majority needs that node");
+            case FAILURES -> unusual("MORE_FAILURES", rise, "that is far more than on other days at this time");
+        };
+    }
+
+    private Complaint unusual(String code, Rise rise, String meaning) {
+        return Complaint.warning(code, rise.node(), story(rise), meaning, remedy(rise), "unusual");
+    }
+
+    private String remedy(Rise rise) {
+        List<Rise> causes = causes(rise);
+        if (!causes.isEmpty()) {
+            // Leadership can leave one slow disk behind, but not several.
+            return causes.size() == 1 ? remedy(causes.get(0)) : timeline(rise);
+        }
+        return switch (rise.vital()) {
+            case DISK ->
+                rise.node().equals(status.leader()) && status.voters() > 1
+                        ? "raftkvctl leader transfer"
+                        : examination.node(rise.node()).orElseThrow().whoUsesTheDisk();
+            case NETWORK -> "look at the network between " + leader() + " and the other nodes: ping, or mtr";
+            case PUTS, GETS, FAILURES -> timeline(rise);
+        };
+    }
+
+    private String leader() {
+        return status.leader().isEmpty() ? "the leader" : status.leader();
+    }
+
+    private String timeline(Rise rise) {
+        long minutes = Duration.between(rise.spell().since(), now).plus(TOGETHER).toMinutes() + 1;
+        return "raftkvctl timeline --since " + (minutes < 120 ? minutes + "m" : (minutes + 59) / 60 + "h")
+                + "   # shows what else happened then";
+    }
+
+    /** The disks, and the network, that became slow when puts did. */
+    private List<Rise> causes(Rise effect) {
+        return rises.stream()
+                .filter(rise -> effect.vital() == Vital.PUTS
+                        && (rise.vital() == Vital.DISK || rise.vital() == Vital.NETWORK)
+                        && apart(rise, effect).compareTo(TOGETHER) <= 0)
+                .toList();
+    }
+
+    private static Duration apart(Rise one, Rise other) {
+        return Duration.between(one.spell().since(), other.spell().since()).abs();
+    }
+
+    private String story(Rise rise) {
+        Spell spell = rise.spell();
+        String level = spell.vital().inWords(spell.level());
+        String present =
+                switch (spell.vital()) {
+                    case PUTS -> "puts take " + level + " at p99";
+                    case GETS -> "gets take " + level + " at p99";
+                    case DISK -> "writes to its disk take " + level + " at p99";
+                    case NETWORK -> "the round trip from the leader to its slowest member takes " + level;
+                    case FAILURES -> level + " of the requests are refused or fail";
+                };
+        return present + ", " + spell.vital().inWords(spell.before()) + " until " + when(spell)
+                + causes(rise).stream().map(cause -> "; " + aside(cause, rise)).collect(Collectors.joining());
+    }
+
+    private String aside(Rise cause, Rise effect) {
+        Spell spell = cause.spell();
+        return (cause.node() == null ? "the network" : cause.node() + "'s disk") + " has been slow since "
+                + (apart(cause, effect).isZero() ? "the same minute" : when(spell)) + " ("
+                + spell.vital().inWords(spell.level()) + ", was " + spell.vital().inWords(spell.before()) + ")";
+    }
+
+    private String when(Spell spell) {
+        return Onsets.inWords(spell.since(), now, zone);
+    }
+
+    private void disks() {
+        List<Filling> later = new ArrayList<>();
+        for (NodeFacts node : examination.nodes()) {
+            long reserve = Objects.requireNonNullElse(node.status().diskReserveBytes(), 0L);
+            if (has("DISK_RESERVE", node.id()) || !(Forecast.ofDisk(hours(node), reserve) instanceof Full full)) {
+                continue;
+            }
+            if (full.isSoon(now)) {
+                complaints.add(Complaint.warning(
+                        "DISK_FILLS",
+                        node.id(),
+                        "its disk " + full.inWords(zone),
+                        "from then on it cannot take writes",
+                        node.whatTakesTheSpace(),
+                        "DataDiskFillsIn14Days"));
+            } else {
+                later.add(new Filling(node, full));
+            }
+        }
+        remarkOnFirst("disk", later);
+    }
+
+    /** A heap that is half empty may only be gathering garbage that no collection has had to remove yet. */
+    private void heaps() {
+        List<Filling> later = new ArrayList<>();
+        for (NodeFacts node : examination.nodes()) {
+            List<Sample> hours = hours(node);
+            if (!(Forecast.ofMemory(hours) instanceof Full full)) {
+                continue;
+            }
+            Sample last = hours.get(hours.size() - 1);
+            long heapMax = last.get(Measure.HEAP_MAX_BYTES);
+            if (full.isSoon(now) && 2 * last.get(Measure.HEAP_BYTES) > heapMax) {
+                // The heap is half of limits.memory, so this doubles it.
+                complaints.add(Complaint.warning(
+                        "MEMORY_FILLS",
+                        node.id(),
+                        "its heap " + full.inWords(zone),
+                        "the agent then ends, and its service starts it again",
+                        "raftkvctl config apply --set limits.memory=" + (4 * heapMax >> 20) + "MiB --node " + node.id()
+                                + "   # if its machine has that much",
+                        "unusual"));
+            } else {
+                later.add(new Filling(node, full));
+            }
+        }
+        remarkOnFirst("heap", later);
+    }
+
+    /** All nodes hold the same data, so one date is enough. */
+    private void remarkOnFirst(String what, List<Filling> later) {
+        later.stream()
+                .min(Comparator.comparing(filling -> filling.full().likely()))
+                .ifPresent(first -> remarks.add(
+                        first.node().id() + ": its " + what + " " + first.full().inWords(zone)));
+    }
+
+    /** A node that is down has a finding of its own. */
+    private void missing() {
+        Map<String, List<String>> byReason = new TreeMap<>();
+        for (NodePast past : memories.minutes()) {
+            if (examination.node(past.id()).map(NodeFacts::status).filter(NodeStatus::isUp).isPresent()) {
+                past.missing()
+                        .map(why -> why.equals(NodePast.TOO_OLD) ? why : "the history was not read: " + why)
+                        .ifPresent(why -> byReason.computeIfAbsent(why, none -> new ArrayList<>())
+                                .add(past.id()));
+            }
+        }
+        byReason.forEach((why, ids) -> remarks.add(String.join(", ", ids) + ": " + why));
+    }
+
+    /** @param node {@code null} for any */
+    private boolean has(String code, String node) {
+        return complaints.stream()
+                .anyMatch(complaint -> complaint.code().equals(code) && (node == null || node.equals(complaint.node())));
+    }
+
+    private List<Sample> hours(NodeFacts node) {
+        return memories.hours().stream()
+                .filter(past -> past.id().equals(node.id()))
+                .findFirst()
+                .map(NodePast::samples)
+                .orElse(List.of());
+    }
+}

@@ -1,0 +1,43 @@
+package io.raftkv.ctl.doctor;
+
+import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cluster.NodeStatus;
+import io.raftkv.ctl.doctor.Examination.NodeFacts;
+import io.raftkv.ctl.past.Forecast;
+import io.raftkv.ctl.past.NodePast;
+import io.raftkv.ctl.past.Recall;
+import io.raftkv.ctl.past.Recall.Question;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/** What the nodes remember. All are asked even if one is examined, because the leader knows when that one fell silent. */
+record Memories(List<NodePast> minutes, List<NodePast> hours, Instant now) {
+    /** The clock of a node may be ahead. */
+    private static final Duration AHEAD_MAX = Duration.ofDays(1);
+
+    static Memories of(Invocation invocation, Examination examination) {
+        Recall recall = new Recall(invocation, true);
+        List<NodeStatus> nodes = examination.status().nodes();
+        Instant now = Instant.now();
+        Instant until = now.plus(AHEAD_MAX);
+        List<NodePast> minutes = recall.of(
+                nodes.stream()
+                        .filter(node -> node.isUp() || examination.node(node.id()).flatMap(NodeFacts::host).isPresent())
+                        .toList(),
+                new Question(Step.MINUTE, now.minus(Step.MINUTE.kept()), until));
+        // Whoever has refused or kept silent once is not asked again.
+        List<NodePast> hours = recall.of(
+                nodes.stream()
+                        .filter(node -> node.isUp() && hasTold(node, minutes))
+                        .toList(),
+                new Question(Step.HOUR, now.minus(Forecast.LOOKS_BACK), until));
+        return new Memories(minutes, hours, now);
+    }
+
+    private static boolean hasTold(NodeStatus node, List<NodePast> pasts) {
+        return pasts.stream()
+                .anyMatch(past -> past.id().equals(node.id()) && past.missing().isEmpty());
+    }
+}
