@@ -51,14 +51,14 @@ class ForecastTest {
                     .map(year -> year.random.nextInt(3) == 0 ? year.ofMemory() : year.ofDisk())
                     .toList();
             System.out.printf("%s: %.2f within, width %.2f%n", shape, within(outcomes), width(outcomes, 0.5));
-            assertThat(within(outcomes)).as("%s, seed %d", shape, SEED).isGreaterThan(0.66);
+            assertThat(within(outcomes)).as("%s, seed %d", shape, SEED).isGreaterThan(0.75);
             all.addAll(outcomes);
         }
         System.out.printf("all: %.3f within, width %.2f, %.2f%n", within(all), width(all, 0.5), width(all, 0.75));
 
         assertThat(within(all)).as("seed %d", SEED).isGreaterThanOrEqualTo(0.9);
-        assertThat(width(all, 0.5)).as("seed %d", SEED).isLessThan(0.8);
-        assertThat(width(all, 0.75)).as("seed %d", SEED).isLessThan(1.3);
+        assertThat(width(all, 0.5)).as("seed %d", SEED).isLessThan(0.75);
+        assertThat(width(all, 0.75)).as("seed %d", SEED).isLessThan(1.1);
     }
 
     @Test

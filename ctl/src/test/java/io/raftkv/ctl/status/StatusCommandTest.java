@@ -35,6 +35,7 @@ final class StatusCommandTest {
                             "node2  follower  up     1.0.0       1000    0  1.2GiB   41%      3d",
                             "node3  follower  up     1.0.0        995    5  1.2GiB   41%      3d");
             assertThat(run.err()).isEmpty();
+            assertThat(cluster.node(1).requests()).noneMatch(request -> request.contains("/admin/history"));
         }
     }
 
@@ -83,7 +84,9 @@ final class StatusCommandTest {
             assertThat(run.out())
                     .contains("DEGRADED  voters 3  tolerates 0 failures")
                     .contains("node2  follower  down")
-                    .contains("FAIL NODE_DOWN node2: ");
+                    .contains("FAIL NODE_DOWN node2: ")
+                    .as("agents without a history")
+                    .doesNotContain("since");
         }
     }
 
