@@ -112,9 +112,7 @@ final class AgentChecks {
                 id,
                 "to force a write to its disk takes " + words(mean),
                 leads ? "every write waits for it, because it leads" : "it may be missing for a majority in time",
-                leads
-                        ? "raftkvctl leader transfer"
-                        : node.whoUsesTheDisk(),
+                leads ? "raftkvctl leader transfer" : node.whoUsesTheDisk(),
                 "WalFsyncSlow"));
     }
 

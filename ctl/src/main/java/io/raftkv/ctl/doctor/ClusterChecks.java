@@ -169,7 +169,8 @@ final class ClusterChecks {
             case "MEMBERSHIP_CHANGE" -> "raftkvctl wait --for=healthy --timeout 30m";
             case "MIXED_VERSIONS" -> "raftkvctl upgrade run --package FILE";
             case "NO_VOTE" -> finding.remedy() == null ? null : askLeader(finding, examination);
-            case "DISK", "DISK_RESERVE" -> examination.node(finding.node()).orElseThrow().whatTakesTheSpace();
+            case "DISK", "DISK_RESERVE" ->
+                examination.node(finding.node()).orElseThrow().whatTakesTheSpace();
             default -> null;
         };
     }

@@ -168,17 +168,12 @@ public final class DoctorCommand extends CtlCommand {
         };
     }
 
-    private static Report report(Examination examination, List<Complaint> complaints, List<String> remarks, List<Note> notes) {
+    private static Report report(
+            Examination examination, List<Complaint> complaints, List<String> remarks, List<Note> notes) {
         boolean healthy = complaints.isEmpty();
         Report report = Report.of(
                 "DoctorReport",
-                new Verdict(
-                        healthy,
-                        examination.nodes().size(),
-                        complaints,
-                        remarks,
-                        examination.silences(),
-                        notes));
+                new Verdict(healthy, examination.nodes().size(), complaints, remarks, examination.silences(), notes));
         for (Complaint complaint : complaints) {
             boolean failure = complaint.severity() == Severity.FAILURE;
             report.sentence(

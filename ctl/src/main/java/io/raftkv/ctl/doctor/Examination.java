@@ -53,14 +53,15 @@ record Examination(ClusterStatus status, List<NodeFacts> nodes, Optional<LeaseRe
 
         /** As a remedy, like {@link #whatTakesTheSpace}. */
         String whoUsesTheDisk() {
-            return host.map(look ->
-                            look.byHand().apply("iostat -x 1 10") + "   # shows who else uses the disk; package sysstat")
+            return host.map(look -> look.byHand().apply("iostat -x 1 10")
+                            + "   # shows who else uses the disk; package sysstat")
                     .orElse("see who else uses the disk of " + id());
         }
 
         String whatTakesTheSpace() {
-            return host.map(look -> look.byHand().apply("du -axh " + look.fact("mount").orElse("/") + " | sort -h | tail")
-                            + "   # shows what takes the space")
+            return host.map(look ->
+                            look.byHand().apply("du -axh " + look.fact("mount").orElse("/") + " | sort -h | tail")
+                                    + "   # shows what takes the space")
                     .orElse("free disk space on " + id());
         }
 

@@ -97,7 +97,8 @@ final class HistoryChecks {
             complaints.add(rises.stream()
                     .filter(rise -> isAbout(complaint, rise))
                     .findFirst()
-                    .map(rise -> complaint.adding(story(rise)).since(rise.spell().since()))
+                    .map(rise ->
+                            complaint.adding(story(rise)).since(rise.spell().since()))
                     .or(() -> onsets.of(complaint.finding()).map(complaint::since))
                     .orElse(complaint));
         }
@@ -169,7 +170,8 @@ final class HistoryChecks {
     }
 
     private String timeline(Rise rise) {
-        long minutes = Duration.between(rise.spell().since(), now).plus(TOGETHER).toMinutes() + 1;
+        long minutes =
+                Duration.between(rise.spell().since(), now).plus(TOGETHER).toMinutes() + 1;
         return "raftkvctl timeline --since " + (minutes < 120 ? minutes + "m" : (minutes + 59) / 60 + "h")
                 + "   # shows what else happened then";
     }
@@ -190,14 +192,13 @@ final class HistoryChecks {
     private String story(Rise rise) {
         Spell spell = rise.spell();
         String level = spell.vital().inWords(spell.level());
-        String present =
-                switch (spell.vital()) {
-                    case PUTS -> "puts take " + level + " at p99";
-                    case GETS -> "gets take " + level + " at p99";
-                    case DISK -> "writes to its disk take " + level + " at p99";
-                    case NETWORK -> "the round trip from the leader to its slowest member takes " + level;
-                    case FAILURES -> level + " of the requests are refused or fail";
-                };
+        String present = switch (spell.vital()) {
+            case PUTS -> "puts take " + level + " at p99";
+            case GETS -> "gets take " + level + " at p99";
+            case DISK -> "writes to its disk take " + level + " at p99";
+            case NETWORK -> "the round trip from the leader to its slowest member takes " + level;
+            case FAILURES -> level + " of the requests are refused or fail";
+        };
         return present + ", " + spell.vital().inWords(spell.before()) + " until " + when(spell)
                 + causes(rise).stream().map(cause -> "; " + aside(cause, rise)).collect(Collectors.joining());
     }
@@ -206,7 +207,8 @@ final class HistoryChecks {
         Spell spell = cause.spell();
         return (cause.node() == null ? "the network" : cause.node() + "'s disk") + " has been slow since "
                 + (apart(cause, effect).isZero() ? "the same minute" : when(spell)) + " ("
-                + spell.vital().inWords(spell.level()) + ", was " + spell.vital().inWords(spell.before()) + ")";
+                + spell.vital().inWords(spell.level()) + ", was "
+                + spell.vital().inWords(spell.before()) + ")";
     }
 
     private String when(Spell spell) {
@@ -274,7 +276,11 @@ final class HistoryChecks {
     private void missing() {
         Map<String, List<String>> byReason = new TreeMap<>();
         for (NodePast past : memories.minutes()) {
-            if (examination.node(past.id()).map(NodeFacts::status).filter(NodeStatus::isUp).isPresent()) {
+            if (examination
+                    .node(past.id())
+                    .map(NodeFacts::status)
+                    .filter(NodeStatus::isUp)
+                    .isPresent()) {
                 past.missing()
                         .map(why -> why.equals(NodePast.TOO_OLD) ? why : "the history was not read: " + why)
                         .ifPresent(why -> byReason.computeIfAbsent(why, none -> new ArrayList<>())
@@ -287,7 +293,8 @@ final class HistoryChecks {
     /** @param node {@code null} for any */
     private boolean has(String code, String node) {
         return complaints.stream()
-                .anyMatch(complaint -> complaint.code().equals(code) && (node == null || node.equals(complaint.node())));
+                .anyMatch(
+                        complaint -> complaint.code().equals(code) && (node == null || node.equals(complaint.node())));
     }
 
     private List<Sample> hours(NodeFacts node) {

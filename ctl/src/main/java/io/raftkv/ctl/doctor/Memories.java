@@ -24,7 +24,11 @@ record Memories(List<NodePast> minutes, List<NodePast> hours, Instant now) {
         Instant until = now.plus(AHEAD_MAX);
         List<NodePast> minutes = recall.of(
                 nodes.stream()
-                        .filter(node -> node.isUp() || examination.node(node.id()).flatMap(NodeFacts::host).isPresent())
+                        .filter(node -> node.isUp()
+                                || examination
+                                        .node(node.id())
+                                        .flatMap(NodeFacts::host)
+                                        .isPresent())
                         .toList(),
                 new Question(Step.MINUTE, now.minus(Step.MINUTE.kept()), until));
         // Whoever has refused or kept silent once is not asked again.

@@ -23,8 +23,10 @@ public final class Course {
 
     /** So many high minutes are a spell. One more among them may be low. */
     private static final int SPELL_MINUTES = 5;
-    /** A spell is over if its last minutes are older than this. */
-    private static final Duration FRESH = Duration.ofMinutes(15);
+    /** They may be spread over this time, because quiet minutes do not count. */
+    private static final Duration SPREAD = Duration.ofMinutes(15);
+    /** A spell is over if nothing has been measured for this long. */
+    private static final Duration FRESH = Duration.ofMinutes(3);
     /** Looking back, so many more low minutes than high ones show that the spell had not begun. */
     private static final int CALM_MINUTES = 30;
     /** A minute belongs to a spell if it reaches this share of the spell's level. */
@@ -61,11 +63,12 @@ public final class Course {
 
     /** Empty if the figure is harmless now, or has been as high for as long as the minutes go back. */
     public Optional<Spell> spell(Instant now) {
-        List<Long> last = minutes.tailMap(now.minus(FRESH), true).descendingMap().values().stream()
+        List<Long> last = minutes.tailMap(now.minus(SPREAD), true).descendingMap().values().stream()
                 .limit(SPELL_MINUTES + 1)
                 .toList();
         long level = median(last);
         if (vital.isHarmless(level)
+                || minutes.lastKey().isBefore(now.minus(FRESH))
                 || last.get(0) < HIGH * level
                 || last.stream().filter(value -> value >= HIGH * level).count() < SPELL_MINUTES) {
             return Optional.empty();

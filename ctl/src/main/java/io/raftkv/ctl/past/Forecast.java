@@ -107,7 +107,10 @@ public sealed interface Forecast {
         NavigableMap<Integer, Double> levels = levels(days, hour -> hour.get(Measure.HEAP_BYTES), 0.25);
         Sample last = last(days);
         double level = levels.firstEntry().getValue();
-        double garbage = levels(days, hour -> hour.get(Measure.HEAP_BYTES), 0.75).firstEntry().getValue() - level;
+        double garbage = levels(days, hour -> hour.get(Measure.HEAP_BYTES), 0.75)
+                        .firstEntry()
+                        .getValue()
+                - level;
         return of(Growth.of(levels), last.time(), last.get(Measure.HEAP_MAX_BYTES) - level, garbage);
     }
 
@@ -115,7 +118,8 @@ public sealed interface Forecast {
     private static Forecast of(Growth growth, Instant now, double room, double swing) {
         long pace = Math.round(growth.likely());
         Optional<Instant> likely = after(now, growth.likelyDays(room));
-        if (growth.slowest() <= 0 && growth.fastest() > 3 * growth.likely() || pace <= 0 || likely.isEmpty()) {
+        boolean lostInNoise = growth.slowest() <= 0 && growth.fastest() > 3 * growth.likely();
+        if (lostInNoise || pace <= 0 || likely.isEmpty()) {
             return new NotFilling(pace);
         }
         // It is the busiest day of a week that fills the last of the room.
@@ -130,7 +134,8 @@ public sealed interface Forecast {
     private static Optional<Instant> after(Instant now, double days) {
         return days > HORIZON.toDays()
                 ? Optional.empty()
-                : Optional.of(now.plusSeconds(Math.round(days * Duration.ofDays(1).toSeconds())));
+                : Optional.of(
+                        now.plusSeconds(Math.round(days * Duration.ofDays(1).toSeconds())));
     }
 
     /** The hours that know {@code measure}, by their age in days before the last one. Days with few are left out. */
@@ -146,7 +151,7 @@ public sealed interface Forecast {
                         Collectors.toList()));
         days.entrySet()
                 .removeIf(day -> day.getKey() >= LOOKS_BACK.toDays()
-                        || day.getKey() > 0 && day.getValue().size() < 12);
+                        || (day.getKey() > 0 && day.getValue().size() < 12));
         return days;
     }
 

@@ -90,34 +90,38 @@ public final class Onsets {
 
     public Optional<Instant> of(Finding finding) {
         String id = finding.node();
-        Optional<Instant> onset =
-                switch (finding.code()) {
-                    case "NODE_DOWN", "SERVICE_DOWN", "PORT_TAKEN" -> down(id);
-                    case "NO_LEADER" -> leaderless();
-                    case "NO_VOTE" -> inThisRun(id, Event.FENCED).or(() -> silent(id));
-                    case "NODE_DEGRADED" -> inThisRun(id, Event.FENCED, Event.FILES_GONE, Event.DATA_DIFFERS);
-                    case "DATA_DIFFERS" -> inThisRun(id, Event.DATA_DIFFERS);
-                    case "SNAPSHOT_DAMAGED" -> inThisRun(id, Event.SNAPSHOT_DAMAGED);
-                    case "SNAPSHOTS_FAIL" -> last(id, Event.SNAPSHOT_FAILED).map(Told::time);
-                    case "DISK_RESERVE" -> roomLow(id);
-                    case "DISK" -> lastWell(id, Onsets::hasRoom);
-                    case "LAG" -> lagging(id);
-                    default -> Optional.empty();
-                };
+        Optional<Instant> onset = switch (finding.code()) {
+            case "NODE_DOWN" -> down(id, now.minus(SIGN_OF_LIFE));
+            case "SERVICE_DOWN", "PORT_TAKEN" -> down(id, Instant.MAX);
+            case "NO_LEADER" -> leaderless();
+            case "NO_VOTE" -> inThisRun(id, Event.FENCED).or(() -> silent(id));
+            case "NODE_DEGRADED" -> inThisRun(id, Event.FENCED, Event.FILES_GONE, Event.DATA_DIFFERS);
+            case "DATA_DIFFERS" -> inThisRun(id, Event.DATA_DIFFERS);
+            case "SNAPSHOT_DAMAGED" -> inThisRun(id, Event.SNAPSHOT_DAMAGED);
+            case "SNAPSHOTS_FAIL" -> last(id, Event.SNAPSHOT_FAILED).map(Told::time);
+            case "DISK_RESERVE" -> roomLow(id);
+            case "DISK" -> lastWell(id, Onsets::hasRoom);
+            case "LAG" -> lagging(id);
+            default -> Optional.empty();
+        };
         return onset.map(time -> time.isAfter(now) ? now : time);
     }
 
-    /** Its own files know best how it ended. A leader knows best when a node was killed or cut off. */
-    private Optional<Instant> down(String id) {
+    /**
+     * Its own files know best how it ended. A leader knows best when a node was killed or cut off.
+     *
+     * @param mayRunAfter with a later sign of life it may still run, and only be out of reach
+     */
+    private Optional<Instant> down(String id, Instant mayRunAfter) {
         Optional<Told> own = last(id, Event.STARTED, Event.STOPPED, Event.FAILED, Event.VANISHED);
         if (own.isPresent() && !own.get().is(Event.STARTED)) {
             return own.map(Told::time);
         }
-        Optional<Instant> lastSign =
-                lastWell(id, sample -> true).filter(time -> time.plus(SIGN_OF_LIFE).isBefore(now));
+        Optional<Instant> lastSign = lastWell(id, sample -> true).filter(mayRunAfter::isAfter);
         return silent(id)
                 .filter(time -> own.isEmpty() || time.isAfter(own.get().time()))
-                .filter(time -> lastSign.isEmpty() || time.isBefore(lastSign.get().plus(SIGN_OF_LIFE)))
+                .filter(time ->
+                        lastSign.isEmpty() || time.isBefore(lastSign.get().plus(SIGN_OF_LIFE)))
                 .or(() -> lastSign);
     }
 
@@ -126,21 +130,18 @@ public final class Onsets {
      * the member, even if nobody wrote down that it came back.
      */
     private Optional<Instant> silent(String id) {
-        Instant since = null;
-        Instant heardBy = Instant.MAX;
-        for (Told told : events) {
-            boolean back = told.is(Event.MEMBER_BACK) && told.isAbout(id);
-            if (back || told.time().isAfter(heardBy)) {
-                since = null;
-            }
-            if (told.is(Event.LEADER_WON)) {
-                heardBy = told.time().plus(NOTICED);
-            } else if (told.is(Event.MEMBER_SILENT) && told.isAbout(id)) {
-                since = since == null ? told.time() : since;
-                heardBy = Instant.MAX;
-            }
-        }
-        return now.isAfter(heardBy) ? Optional.empty() : Optional.ofNullable(since);
+        List<Instant> silences = events.stream()
+                .filter(told -> told.is(Event.MEMBER_SILENT) && told.isAbout(id))
+                .map(Told::time)
+                .toList();
+        Predicate<Instant> unmissed = won -> won.plus(NOTICED).isBefore(now)
+                && silences.stream()
+                        .allMatch(time -> Duration.between(won, time).abs().compareTo(NOTICED) > 0);
+        Instant heard = last(told -> (told.is(Event.MEMBER_BACK) && told.isAbout(id))
+                        || (told.is(Event.LEADER_WON) && unmissed.test(told.time())))
+                .map(Told::time)
+                .orElse(Instant.MIN);
+        return silences.stream().filter(time -> !time.isBefore(heard)).findFirst();
     }
 
     /** A leader that dies writes nothing down, but the samples of the others show that they know none. */
@@ -154,7 +155,7 @@ public final class Onsets {
         return Stream.concat(known.stream(), lost.stream()).max(Comparator.naturalOrder());
     }
 
-    /** Each start writes the event again, so it is the first one since there was room. */
+    /** The first such event since there was room, so that a restart does not make an old shortage a new one. */
     private Optional<Instant> roomLow(String id) {
         long reserve = status.node(id).map(NodeStatus::diskReserveBytes).orElse(0L);
         Optional<Instant> hadRoom = Stream.concat(

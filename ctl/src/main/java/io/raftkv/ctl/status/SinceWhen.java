@@ -44,7 +44,8 @@ final class SinceWhen {
     /** Whether it was made for the same findings. */
     boolean fits(ClusterStatus status) {
         List<Finding> findings = dateable(status);
-        return findings.size() == onsets.size() && findings.stream().map(Subject::new).allMatch(onsets::containsKey);
+        return findings.size() == onsets.size()
+                && findings.stream().map(Subject::new).allMatch(onsets::containsKey);
     }
 
     ClusterStatus dated(ClusterStatus status) {
@@ -62,7 +63,8 @@ final class SinceWhen {
     }
 
     private static List<NodePast> ask(Invocation invocation, ClusterStatus status, Step step, Instant now) {
-        return status.findings().stream().anyMatch(finding -> Onsets.needs(finding).contains(step))
+        return status.findings().stream()
+                        .anyMatch(finding -> Onsets.needs(finding).contains(step))
                 ? AtOnce.each(AnsweringAgents.of(invocation, status), agent -> ask(agent, step, now))
                 : List.of();
     }

@@ -50,7 +50,11 @@ public final class StatusCommand extends CtlCommand {
         private static final Duration KEPT = Duration.ofMinutes(1);
 
         static Asides of(Invocation invocation, ClusterStatus status) {
-            return new Asides(Reminders.of(invocation, status), Note.of(invocation, status), new SinceWhen(invocation, status), Deadline.in(KEPT));
+            return new Asides(
+                    Reminders.of(invocation, status),
+                    Note.of(invocation, status),
+                    new SinceWhen(invocation, status),
+                    Deadline.in(KEPT));
         }
 
         Report with(ClusterStatus status) {

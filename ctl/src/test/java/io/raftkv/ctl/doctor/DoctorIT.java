@@ -80,7 +80,10 @@ final class DoctorIT {
         long after = System.currentTimeMillis();
         JsonNode down = awaitFound("SERVICE_DOWN", "node2");
         assertThat(down.path("since_millis").asLong()).isBetween(before, after);
-        Await.that("status says since when", FOUND_MAX, () -> program.succeed("status").out().contains("     since: "));
+        Await.that(
+                "status says since when",
+                FOUND_MAX,
+                () -> program.succeed("status").out().contains("     since: "));
         assertThat(down.path("evidence").asText()).contains("the agent's last words: stopped by ");
         followRemedy(down);
         awaitGone("SERVICE_DOWN");

@@ -147,6 +147,14 @@ class HistoryChecksTest {
     }
 
     @Test
+    void shouldBeSilentOnceTheSlowRequestsHaveCeased() {
+        set(PUT_P99_MICROS, 900_000, age -> age < 60);
+        set(PUTS, 0, age -> age < 4);
+
+        assertThat(codes()).isEmpty();
+    }
+
+    @Test
     void shouldBeSilentAboutTheMinutesAfterAStart() {
         set(PUT_P99_MICROS, 900_000, age -> age <= 8);
         set(STARTS, 1, age -> age == 8);
@@ -187,7 +195,9 @@ class HistoryChecksTest {
         assertThat(check())
                 .isEqualTo(new Result(
                         List.of(),
-                        List.of("node1: no history before 1.2", "node3: the history was not read: this token may not")));
+                        List.of(
+                                "node1: no history before 1.2",
+                                "node3: the history was not read: this token may not")));
     }
 
     @Test
@@ -202,7 +212,10 @@ class HistoryChecksTest {
         grow(age -> 512 + 100 * 24 + age, age -> 100);
 
         assertThat(codes()).isEmpty();
-        assertThat(check().remarks()).singleElement().asString().startsWith("node2: its disk will be full around 2027-03-27");
+        assertThat(check().remarks())
+                .singleElement()
+                .asString()
+                .startsWith("node2: its disk will be full around 2027-03-27");
     }
 
     /** Both in MiB, by the age of the hour. */

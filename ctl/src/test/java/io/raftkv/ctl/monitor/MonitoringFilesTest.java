@@ -35,7 +35,11 @@ final class MonitoringFilesTest {
     void shouldHaveAPageAndATestForEveryAlert() throws IOException {
         List<String> alerts = MonitoringFiles.alerts();
         String tests = "";
-        for (String file : List.of("raftkv_alerts.yml", "raftkv_more_alerts.yml", "raftkv_backup_alerts.yml", "raftkv_growth_alerts.yml")) {
+        for (String file : List.of(
+                "raftkv_alerts.yml",
+                "raftkv_more_alerts.yml",
+                "raftkv_backup_alerts.yml",
+                "raftkv_growth_alerts.yml")) {
             tests += Files.readString(MONITORING.resolve("tests").resolve(file));
         }
         assertThat(alerts).hasSizeGreaterThan(20).doesNotHaveDuplicates();

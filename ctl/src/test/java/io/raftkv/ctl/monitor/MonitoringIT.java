@@ -319,7 +319,11 @@ final class MonitoringIT {
 
     @Test
     void shouldFireEachAlertWhileItsFaultLastsAndNotBeforeOrAfter() throws Exception {
-        for (String tests : List.of("raftkv_alerts.yml", "raftkv_more_alerts.yml", "raftkv_backup_alerts.yml", "raftkv_growth_alerts.yml")) {
+        for (String tests : List.of(
+                "raftkv_alerts.yml",
+                "raftkv_more_alerts.yml",
+                "raftkv_backup_alerts.yml",
+                "raftkv_growth_alerts.yml")) {
             PrometheusServer.run(
                     0,
                     null,

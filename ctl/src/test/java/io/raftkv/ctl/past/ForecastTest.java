@@ -224,7 +224,8 @@ class ForecastTest {
             Optional<Instant> latest = full.latest();
             double left = Duration.between(time(asked), truth).toHours() + 1;
             return new Outcome(
-                    !truth.isBefore(full.earliest()) && !latest.map(truth::isAfter).orElse(false),
+                    !truth.isBefore(full.earliest())
+                            && !latest.map(truth::isAfter).orElse(false),
                     latest.map(last -> Duration.between(full.earliest(), last).toHours() / left)
                             .orElse(Double.MAX_VALUE));
         }

@@ -39,6 +39,7 @@ class OnsetsTest {
 
         told("node1", event("02:14:03", MEMBER_SILENT));
         told("node2", event("03:00:00", LEADER_WON), event("03:00:02", MEMBER_SILENT));
+        told("node1", event("03:59:59", MEMBER_SILENT), event("04:00:00", LEADER_WON));
 
         assertThat(since("NODE_DOWN", "node3")).contains(at("02:14:03"));
         assertThat(since("NODE_DOWN", "node1")).isEmpty();
@@ -71,6 +72,7 @@ class OnsetsTest {
         measured("node3", Measure.ROLE, "08:00:00", "08:00:00", 1, 0);
 
         assertThat(since("NODE_DOWN", "node3")).isEmpty();
+        assertThat(since("SERVICE_DOWN", "node3")).contains(NOW);
     }
 
     @Test
