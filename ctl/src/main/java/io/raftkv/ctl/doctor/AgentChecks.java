@@ -112,12 +112,7 @@ final class AgentChecks {
                 id,
                 "to force a write to its disk takes " + words(mean),
                 leads ? "every write waits for it, because it leads" : "it may be missing for a majority in time",
-                leads
-                        ? "raftkvctl leader transfer"
-                        : node.host()
-                                .map(host -> host.byHand().apply("iostat -x 1 10")
-                                        + "   # shows who else uses the disk; package sysstat")
-                                .orElse("see who else uses the disk of " + id),
+                leads ? "raftkvctl leader transfer" : node.whoUsesTheDisk(),
                 "WalFsyncSlow"));
     }
 
