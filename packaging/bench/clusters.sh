@@ -125,9 +125,9 @@ END
     jq -r .token "$work/answer" >"$work/etcd.token"
 }
 
-start_agent() { # NODE COUNT
+start_agent() { # NODE COUNT; with a COUNT of 1, each NODE is on its own
     local join='' bootstrap=false name=${side}agent$1 section closing=() options=()
-    if [ "$1" = 1 ]; then bootstrap=true; else join=$(agent_url 1); fi
+    if [ "$1" = 1 ] || [ "$2" = 1 ]; then bootstrap=true; else join=$(agent_url 1); fi
     if [ -n "$side" ]; then
         options=(--config "$work/closed.yaml")
         closing=("RAFTKV_JWT_SECRET_FILE=$work/secret" RAFTKV_RAFT__TLS__PEER_NAME=member.raftkv)
