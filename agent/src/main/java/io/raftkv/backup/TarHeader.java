@@ -10,8 +10,8 @@ import java.time.Instant;
  * Format"), with owner 0. Archives of ours have short names ({@link BackupManifest.FileEntry}), so that one block is
  * always enough.
  */
-final class TarHeader {
-    static final int BLOCK_BYTES = 512;
+public final class TarHeader {
+    public static final int BLOCK_BYTES = 512;
     static final int CHECKSUM_OFFSET = 148;
     static final int CHECKSUM_BYTES = 8;
 
@@ -27,7 +27,7 @@ final class TarHeader {
         return block(name, MODE_DIRECTORY, 0, modified, '5');
     }
 
-    static byte[] file(String name, long sizeBytes, Instant modified) {
+    public static byte[] file(String name, long sizeBytes, Instant modified) {
         return block(name, MODE_FILE, sizeBytes, modified, '0');
     }
 
@@ -82,7 +82,7 @@ final class TarHeader {
     }
 
     /** How many zeros follow content of this size, so that the next header begins with a block. */
-    static int paddingBytes(long sizeBytes) {
+    public static int paddingBytes(long sizeBytes) {
         return (int) (-sizeBytes & BLOCK_BYTES - 1);
     }
 }

@@ -19,6 +19,7 @@ import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Output;
 import io.raftkv.ctl.output.Report;
 import java.io.Closeable;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,7 @@ public final class Invocation implements Closeable {
     private String operation;
     private boolean anyCluster;
     private Hosts hosts;
+    private Duration ownTimeout;
 
     public Invocation(Registry registry, GlobalOptions options, Map<String, String> environment, Output output) {
         this.registry = registry;
@@ -51,6 +53,23 @@ public final class Invocation implements Closeable {
         aside.context = context;
         aside.anyCluster = anyCluster;
         return aside;
+    }
+
+    /**
+     * Runs a command that only looks, on the same cluster and over the same connections to its hosts. Several may run at once.
+     *
+     * @param timeout in place of the one that the user gave
+     */
+    public void consult(LeafCommand command, Output to, Duration timeout) throws IOException {
+        Invocation other = new Invocation(registry, options, environment, to);
+        other.context = context();
+        other.hosts = hosts();
+        other.ownTimeout = timeout;
+        try {
+            command.exitStatus(other);
+        } finally {
+            other.readContextAgain(); // closes its client, and leaves the hosts open
+        }
     }
 
     public Output output() {
@@ -240,7 +259,7 @@ public final class Invocation implements Closeable {
 
     /** The time given by the user, else ten seconds. */
     public Duration timeout() {
-        return options.timeout(environment);
+        return ownTimeout != null ? ownTimeout : options.timeout(environment);
     }
 
     /** The time given by the user, if any. */

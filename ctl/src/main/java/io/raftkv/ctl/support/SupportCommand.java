@@ -1,15 +1,11 @@
 package io.raftkv.ctl.support;
 
-import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
 import picocli.CommandLine.Command;
 
 /** {@code raftkvctl support}. */
-@Command(name = "support", description = "Collect what support needs.")
-public final class SupportCommand extends CtlCommand {
-    @Override
-    protected ExitCode run(Invocation invocation) {
-        return ExitCode.FAILURE;
-    }
-}
+@Command(
+        name = "support",
+        description = "Collect what somebody else needs to help you.",
+        subcommands = BundleCommand.class)
+public final class SupportCommand extends GroupCommand {}

@@ -1,0 +1,131 @@
+package io.raftkv.ctl.support;
+
+import io.raftkv.ctl.cli.RootCommand.ProgramVersion;
+import io.raftkv.ctl.output.HumanSize;
+import io.raftkv.ctl.output.Palette.Style;
+import io.raftkv.ctl.output.Report;
+import io.raftkv.ctl.output.Report.Cell;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** All parts that were collected, and what is said about them: in the first file, and in the terminal. */
+record Bundle(String context, Instant made, Instant since, List<Collected> parts) {
+    private static final int INDENT = "MISSING  ".length();
+
+    private static final List<String> LEFT_OUT = List.of(
+            "keys and their values, prefixes, and the names of locks",
+            "secrets, tokens and their rights, certificates and private keys",
+            "the environment, the context file, and what this user did in other contexts",
+            "arguments of commands and requests, unless they are known to be harmless (*** stands in their place)",
+            "titles, parameters and error messages of operations");
+
+    private static final String STILL_NAMED = "machines, addresses, paths, users, and the names of tokens";
+
+    private static final String GUIDE = """
+            status.txt, doctor.txt    what these commands said
+            commands.jsonl            this user's audit trail
+            operations.jsonl          this user's operations, step by step
+            and for each node:
+            version, health, stats    its answers at that moment, like metrics.txt and threads.txt
+            config.json               its settings; of a node that is down, those of its next start
+            audit.jsonl               its audit trail
+            events.jsonl, hours.csv   all that it remembers: events, and its figures hour by hour
+            minutes.csv               its figures minute by minute
+            service.json, agent.log   the state and the log of its service
+            """;
+
+    /** @param node {@code null} for what belongs to none */
+    private record Gap(String node, List<String> files, String reason) {
+        String words() {
+            return (node == null ? "" : node + ": ") + String.join(", ", files) + ": " + reason;
+        }
+    }
+
+    private record Cause(String node, String reason) {}
+
+    private record Written(
+            String file,
+            long sizeBytes,
+            List<String> files,
+            List<Gap> missing,
+            List<String> shortened,
+            List<String> leftOut) {}
+
+    boolean isComplete() {
+        return gaps().isEmpty();
+    }
+
+    /** By their paths, in the order of the archive. */
+    Map<String, String> files() {
+        Map<String, String> files = new LinkedHashMap<>(Map.of("README.txt", readme()));
+        parts.stream().filter(Collected::hasFile).forEach(each -> files.put(each.part().path(), each.text()));
+        return files;
+    }
+
+    /** What is missing of one node for one reason is one gap. */
+    private List<Gap> gaps() {
+        Map<Cause, List<String>> files = new LinkedHashMap<>();
+        for (Collected each : parts) {
+            each.problem()
+                    .ifPresent(why -> files.computeIfAbsent(new Cause(each.part().node(), why), cause -> new ArrayList<>())
+                            .add((each.hasFile() ? "the end of " : "") + each.part().name()));
+        }
+        return files.entrySet().stream()
+                .map(gap -> new Gap(gap.getKey().node(), gap.getValue(), gap.getKey().reason()))
+                .toList();
+    }
+
+    private List<String> shortened() {
+        return paths(parts.stream().filter(Collected::shortened).toList());
+    }
+
+    private List<String> present() {
+        return paths(parts.stream().filter(Collected::hasFile).toList());
+    }
+
+    private static List<String> paths(List<Collected> some) {
+        return some.stream().map(each -> each.part().path()).toList();
+    }
+
+    private String readme() {
+        return "RaftKV support bundle of " + context + "\n"
+                + "Made at " + made + " with version " + ProgramVersion.text() + " of raftkvctl, on Java "
+                + Runtime.version() + ".\n"
+                + "Logs, audit trails and minutes go back to " + since + ".\n"
+                + section("Missing", gaps().stream().map(Gap::words).toList())
+                + section("Shortened to their newest lines", shortened())
+                + section("Left out on purpose", LEFT_OUT)
+                + section("Not masked", List.of(STILL_NAMED))
+                + section("What the files are", GUIDE.lines().toList())
+                + section("Files", present());
+    }
+
+    private static String section(String heading, List<String> lines) {
+        return (lines.isEmpty() ? List.of("nothing") : lines)
+                .stream()
+                        .map(line -> "  " + Cell.of(line).text() + "\n")
+                        .collect(Collectors.joining("", "\n" + heading + "\n", ""));
+    }
+
+    Report report(Path file, long sizeBytes) {
+        Report report = Report.of(
+                        "SupportBundle",
+                        new Written(file.toString(), sizeBytes, present(), gaps(), shortened(), LEFT_OUT))
+                .name(file.toString())
+                .line(
+                        Cell.of(file, Style.STRONG),
+                        "  " + HumanSize.of(sizeBytes),
+                        "  " + present().size() + " of " + parts.size() + " parts");
+        gaps().forEach(gap -> report.sentence(INDENT, Cell.of("MISSING  ", Style.WARNING), gap.words()));
+        if (!shortened().isEmpty()) {
+            report.sentence(INDENT, "NOTE     only the newest lines of " + String.join(", ", shortened()));
+        }
+        return report.sentence(0, "Left out on purpose: keys, values, prefixes, names of locks, and secrets.")
+                .sentence(0, "Not masked: " + STILL_NAMED + ". README.txt in the archive has the details.");
+    }
+}
