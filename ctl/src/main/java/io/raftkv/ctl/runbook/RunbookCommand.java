@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -50,8 +51,12 @@ public final class RunbookCommand extends GroupCommand {
     @Command(name = "show", description = "Show one page. Exit 4 if there is none.")
     static final class RunbookShowCommand extends CtlCommand {
         private static final Pattern LINK = Pattern.compile("\\[([^\\]]+)]\\(([^)]+)\\)");
-        private static final Pattern ITEM = Pattern.compile("\\s*(- |\\d+\\. |\\| )");
-        private static final Pattern MARKS = Pattern.compile("\\*\\*|(?<!\\*)\\*(?!\\*)(?=\\S)|(?<=\\S)\\*(?!\\*)");
+        private static final Pattern ITEM = Pattern.compile("\\s*(- |\\d+\\. )");
+        private static final Pattern CELL_BORDER = Pattern.compile(" *\\| *");
+        private static final int TABLE_COLUMNS_MAX = 120;
+
+        /** Stars for emphasis, or a piece of code, in which a star is a star. */
+        private static final Pattern MARKS = Pattern.compile("(`[^`]*`)|\\*\\*|(?<!\\*)\\*(?!\\*)(?=\\S)|(?<=\\S)\\*(?!\\*)");
 
         @Parameters(
                 paramLabel = "PAGE",
@@ -68,8 +73,12 @@ public final class RunbookCommand extends GroupCommand {
                     .name(page.name());
             boolean code = false;
             List<String> paragraph = new ArrayList<>();
+            List<String> rows = new ArrayList<>();
             for (String line : page.text().lines().toList()) {
                 boolean fence = line.strip().startsWith("```");
+                if (!line.startsWith("|")) {
+                    flushTable(rows, report);
+                }
                 if (code || fence || !goesOn(line)) {
                     flush(paragraph, report);
                 }
@@ -81,10 +90,13 @@ public final class RunbookCommand extends GroupCommand {
                     report.line(Cell.of(line.replaceFirst("^#+ ", ""), Style.STRONG));
                 } else if (line.isBlank()) {
                     report.line();
-                } else if (!line.startsWith("|--")) {
+                } else if (!line.startsWith("|")) {
                     paragraph.add(line);
+                } else if (!line.startsWith("|--")) {
+                    rows.add(line);
                 }
             }
+            flushTable(rows, report);
             flush(paragraph, report);
             invocation.print(report);
             return ExitCode.OK;
@@ -103,10 +115,39 @@ public final class RunbookCommand extends GroupCommand {
             String text = first
                     + paragraph.stream().skip(1).map(line -> " " + line.strip()).collect(Collectors.joining());
             Matcher item = ITEM.matcher(first);
-            report.paragraph(
-                    item.lookingAt() ? item.end() : 0,
-                    MARKS.matcher(LINK.matcher(text).replaceAll("$1")).replaceAll(""));
+            report.paragraph(item.lookingAt() ? item.end() : 0, plain(text));
             paragraph.clear();
+        }
+
+        /** In columns if those fit on a page; otherwise each row is a paragraph. */
+        private static void flushTable(List<String> rows, Report report) {
+            List<String[]> cells = rows.stream()
+                    .map(row -> CELL_BORDER.split(plain(row).replace("`", "").replaceAll("^\\| *| *\\|$", ""), -1))
+                    .toList();
+            if (!cells.isEmpty() && fits(cells)) {
+                Table table = Table.withHeadings(cells.get(0));
+                cells.stream().skip(1).forEach(row -> table.row((Object[]) row));
+                report.table(table);
+            } else {
+                rows.forEach(row -> report.paragraph("| ".length(), plain(row)));
+            }
+            rows.clear();
+        }
+
+        private static boolean fits(List<String[]> cells) {
+            int columns = cells.get(0).length;
+            return cells.stream().allMatch(row -> row.length == columns)
+                    && IntStream.range(0, columns)
+                                    .map(column -> cells.stream()
+                                            .mapToInt(row -> row[column].length() + "  ".length())
+                                            .max()
+                                            .orElseThrow())
+                                    .sum()
+                            <= TABLE_COLUMNS_MAX;
+        }
+
+        private static String plain(String text) {
+            return MARKS.matcher(LINK.matcher(text).replaceAll("$1")).replaceAll("$1");
         }
     }
 
