@@ -35,6 +35,9 @@ final class Masks {
     private static final Pattern PURPOSE =
             Pattern.compile("(?s)(lease given lease=\\d+ |audit line=| is changing the cluster: ).*");
 
+    /** An agent that refuses a token says which prefixes it has rights to. */
+    private static final Pattern RIGHTS = Pattern.compile("(?s)(the token's role is |this token may ).*");
+
     private static final Pattern LOGIN_IN_URL = Pattern.compile("://[^\\s/]{1,512}@");
 
     /** Commands whose arguments never name a key, a prefix or a lock. */
@@ -63,8 +66,10 @@ final class Masks {
 
     /** For what our own programs have written. */
     static String text(String line) {
-        String safe = REQUEST.matcher(line).replaceFirst("$1" + MASK);
-        safe = PURPOSE.matcher(safe).replaceFirst("$1" + MASK);
+        String safe = line;
+        for (Pattern untilTheEnd : List.of(REQUEST, PURPOSE, RIGHTS)) {
+            safe = untilTheEnd.matcher(safe).replaceFirst("$1" + MASK);
+        }
         return LOGIN_IN_URL.matcher(safe).replaceAll("://" + MASK + "@");
     }
 

@@ -109,12 +109,9 @@ final class NodeParts {
         try {
             return question.apply(invocation.client().at(node.http()));
         } catch (AgentException refusal) {
-            // The words of a refusal may name what the token has rights to.
             throw missing(refusal.errorCode() == ErrorCode.UNKNOWN_PATH ? withoutRoute : words(refusal));
         } catch (CtlException e) {
-            throw Requests.isSilence(e)
-                    ? missing("no answer within " + HumanDuration.of(invocation.timeout()))
-                    : e;
+            throw Requests.isSilence(e) ? missing("no answer within " + HumanDuration.of(invocation.timeout())) : e;
         }
     }
 

@@ -1,0 +1,38 @@
+package io.raftkv.ctl.runbook;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.ctl.testing.CtlRun;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class RunbookCommandTest {
+    @TempDir
+    private Path home;
+
+    @ParameterizedTest
+    @CsvSource({"P1,P1:", "p1,P1:", "p2,P2:", "P3.md,P3:", "P4,P4:", "tuning,Tune", "support,Collect"})
+    void shouldFindAPageHoweverItsNameIsTyped(String name, String title) {
+        assertThat(show(name)).startsWith(title);
+    }
+
+    @Test
+    void shouldAlignATableThatFitsAndKeepTheRowsOfOneThatDoesNot() {
+        assertThat(show("damaged-disk")).contains("\nexit  meaning\n0     everything is intact\n10    something");
+        assertThat(show("support")).contains("\n| file | what it has | also of a node that is down |\n");
+    }
+
+    @Test
+    void shouldDropStarsOfEmphasisAndKeepThoseInCode() {
+        assertThat(show("tuning")).contains("\nBatches (`wal.batch_*`).");
+    }
+
+    private String show(String page) {
+        CtlRun run = CtlRun.with(home).run("runbook", "show", page);
+        assertThat(run.status()).as(run.err()).isZero();
+        return run.out();
+    }
+}
