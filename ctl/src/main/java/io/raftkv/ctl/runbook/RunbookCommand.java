@@ -56,7 +56,8 @@ public final class RunbookCommand extends GroupCommand {
         private static final int TABLE_COLUMNS_MAX = 120;
 
         /** Stars for emphasis, or a piece of code, in which a star is a star. */
-        private static final Pattern MARKS = Pattern.compile("(`[^`]*`)|\\*\\*|(?<!\\*)\\*(?!\\*)(?=\\S)|(?<=\\S)\\*(?!\\*)");
+        private static final Pattern MARKS =
+                Pattern.compile("(`[^`]*`)|\\*\\*|(?<!\\*)\\*(?!\\*)(?=\\S)|(?<=\\S)\\*(?!\\*)");
 
         @Parameters(
                 paramLabel = "PAGE",

@@ -63,7 +63,9 @@ record Bundle(String context, Instant made, Instant since, List<Collected> parts
     /** By their paths, in the order of the archive. */
     Map<String, String> files() {
         Map<String, String> files = new LinkedHashMap<>(Map.of("README.txt", readme()));
-        parts.stream().filter(Collected::hasFile).forEach(each -> files.put(each.part().path(), each.text()));
+        parts.stream()
+                .filter(Collected::hasFile)
+                .forEach(each -> files.put(each.part().path(), each.text()));
         return files;
     }
 
@@ -72,11 +74,14 @@ record Bundle(String context, Instant made, Instant since, List<Collected> parts
         Map<Cause, List<String>> files = new LinkedHashMap<>();
         for (Collected each : parts) {
             each.problem()
-                    .ifPresent(why -> files.computeIfAbsent(new Cause(each.part().node(), why), cause -> new ArrayList<>())
-                            .add((each.hasFile() ? "the end of " : "") + each.part().name()));
+                    .ifPresent(
+                            why -> files.computeIfAbsent(new Cause(each.part().node(), why), cause -> new ArrayList<>())
+                                    .add((each.hasFile() ? "the end of " : "")
+                                            + each.part().name()));
         }
         return files.entrySet().stream()
-                .map(gap -> new Gap(gap.getKey().node(), gap.getValue(), gap.getKey().reason()))
+                .map(gap -> new Gap(
+                        gap.getKey().node(), gap.getValue(), gap.getKey().reason()))
                 .toList();
     }
 

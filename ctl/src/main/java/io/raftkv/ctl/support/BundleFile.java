@@ -118,9 +118,8 @@ final class BundleFile implements Closeable {
     }
 
     private static CtlException failure(Path path, IOException problem) {
-        ExitCode code = problem instanceof FileAlreadyExistsException
-                ? ExitCode.REFUSED
-                : CtlException.exitCodeOf(problem);
+        ExitCode code =
+                problem instanceof FileAlreadyExistsException ? ExitCode.REFUSED : CtlException.exitCodeOf(problem);
         return new CtlException(
                 code == ExitCode.FAILURE ? ExitCode.NOT_WRITABLE : code,
                 "cannot write " + path + ": " + ProblemWords.reason(problem),

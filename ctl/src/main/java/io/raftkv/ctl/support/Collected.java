@@ -63,7 +63,8 @@ record Collected(Part part, String text, boolean shortened, Optional<String> pro
         private Collected failed(String why) {
             String line = why.lines().findFirst().orElse("");
             String bare = part.node() == null ? line : line.replace(part.node() + ": ", "");
-            return new Collected(part, content.toString(), content.isShortened(), Optional.of(Masks.text(Redaction.of(bare))));
+            return new Collected(
+                    part, content.toString(), content.isShortened(), Optional.of(Masks.text(Redaction.of(bare))));
         }
     }
 }

@@ -31,9 +31,9 @@ final class Masks {
     private static final Pattern REQUEST =
             Pattern.compile("(?s)(/keys/(?!\\{key}(?:[\\s\"\\\\]|$))|/(?:keys|watch|batch|sessions[\\w/]{0,64})\\?).*");
 
-    /** What the holder of the lease says that it does: in the log, in an audit line there, and in doctor's words. */
-    private static final Pattern PURPOSE =
-            Pattern.compile("(?s)(lease given lease=\\d+ |audit line=| is changing the cluster: ).*");
+    /** What a lease or an operation is for: in the log, in an audit line there, and in doctor's words. */
+    private static final Pattern PURPOSE = Pattern.compile(
+            "(?s)(lease given lease=\\d+ |audit line=| is changing the cluster: | and is not finished: ).*");
 
     /** An agent that refuses a token says which prefixes it has rights to. */
     private static final Pattern RIGHTS = Pattern.compile("(?s)(the token's role is |this token may ).*");
@@ -42,13 +42,49 @@ final class Masks {
 
     /** Commands whose arguments never name a key, a prefix or a lock. */
     private static final Set<String> WITHOUT_KEYS = Set.of(
-            "access", "backup", "cluster", "config", "doctor", "join", "leader", "lease", "node", "op", "promote",
-            "recover", "remove", "replace", "repo", "snapshot", "tls", "upgrade");
+            "access",
+            "backup",
+            "cluster",
+            "config",
+            "doctor",
+            "join",
+            "leader",
+            "lease",
+            "node",
+            "op",
+            "promote",
+            "recover",
+            "remove",
+            "replace",
+            "repo",
+            "snapshot",
+            "tls",
+            "upgrade");
 
     /** Words that are always followed by the name of a command. */
     static final Set<String> GROUPS = Set.of(
-            "access", "backup", "backup schedule", "bench", "cluster", "config", "context", "data", "kv", "leader",
-            "lease", "node", "op", "playground", "recover", "repo", "repo key", "restore", "snapshot", "tls", "token", "upgrade");
+            "access",
+            "backup",
+            "backup schedule",
+            "bench",
+            "cluster",
+            "config",
+            "context",
+            "data",
+            "kv",
+            "leader",
+            "lease",
+            "node",
+            "op",
+            "playground",
+            "recover",
+            "repo",
+            "repo key",
+            "restore",
+            "snapshot",
+            "tls",
+            "token",
+            "upgrade");
 
     /** An option, a small amount, or a setting that tunes. */
     private static final Pattern HARMLESS_ARGUMENT = Pattern.compile("--[a-z-]+|\\d{1,6}[a-zA-Z]{0,3}"
@@ -127,9 +163,11 @@ final class Masks {
             named++;
         }
         List<String> safe = new ArrayList<>(words.subList(0, named));
-        boolean withoutKeys = safe.equals(List.of("restore", "run")) || (named > 0 && WITHOUT_KEYS.contains(safe.get(0)));
+        boolean withoutKeys =
+                safe.equals(List.of("restore", "run")) || (named > 0 && WITHOUT_KEYS.contains(safe.get(0)));
         for (String word : words.subList(named, words.size())) {
-            boolean harmless = nodes.contains(word) || HARMLESS_ARGUMENT.matcher(word).matches();
+            boolean harmless =
+                    nodes.contains(word) || HARMLESS_ARGUMENT.matcher(word).matches();
             safe.add(withoutKeys && harmless ? word : MASK);
         }
         return safe;

@@ -208,8 +208,8 @@ final class NodeParts {
                 .service(invocation
                         .context()
                         .node(node.id())
-                        .orElseThrow(() -> missing(
-                                "the context does not name its machine; see raftkvctl runbook show hosts")));
+                        .orElseThrow(() ->
+                                missing("the context does not name its machine; see raftkvctl runbook show hosts")));
     }
 
     private static CtlException missing(String why) {

@@ -4,9 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
+import io.raftkv.ctl.cli.Operations;
+import io.raftkv.ctl.hosts.Hosts;
+import io.raftkv.ctl.journal.JournalRecord;
+import io.raftkv.ctl.journal.OperationStore.OpenOperation;
+import io.raftkv.ctl.journal.Operator;
+import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeCluster;
+import io.raftkv.ctl.testing.FakeHosts;
+import io.raftkv.ctl.testing.NamedStep;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
@@ -46,16 +55,74 @@ final class BundleCommandTest {
             assertThat(Files.getPosixFilePermissions(archive)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
             Unpacked bundle = Unpacked.of(archive);
             assertThat(bundle.files().keySet()).startsWith("README.txt", "status.txt", "doctor.txt");
-            assertThat(List.of(run.out(), bundle.text("README.txt"))).allSatisfy(text -> assertThat(text)
-                    .contains(
-                            "node1: events.jsonl, minutes.csv, hours.csv: no history before 1.2",
-                            "node1: threads.txt: no thread dumps before 1.2",
-                            "node1: service.json, agent.log: the context does not name its machine",
-                            "node2: version.json, health.json",
-                            "Left out on purpose"));
+            assertThat(List.of(run.out(), bundle.text("README.txt")))
+                    .allSatisfy(text -> assertThat(text)
+                            .contains(
+                                    "node1: events.jsonl, minutes.csv, hours.csv: no history before 1.2",
+                                    "node1: threads.txt: no thread dumps before 1.2",
+                                    "node1: service.json, agent.log: the context does not name its machine",
+                                    "node2: version.json, health.json",
+                                    "Left out on purpose"));
             assertThat(bundle.text("nodes/node1/version.json")).contains("1.0.0");
-            assertThat(bundle.text("nodes/node1/config.json")).contains("auth.jwt_secret").doesNotContain("a1b2");
+            assertThat(bundle.text("nodes/node1/config.json"))
+                    .contains("auth.jwt_secret")
+                    .doesNotContain("a1b2");
         }
+    }
+
+    @Test
+    void shouldOutlineTheOperationsOfThisContextWithoutTheirFreeText() throws Exception {
+        leaveFailedOperation("endpoints", "aaaa");
+        leaveFailedOperation("elsewhere", "bbbb");
+        Path archive = out.resolve("b.tar.gz");
+        try (FakeCluster cluster = FakeCluster.of(1)) {
+            CtlRun.with(home).endpoints(cluster.endpoints()).run("support", "bundle", archive.toString());
+        }
+
+        Unpacked bundle = Unpacked.of(archive);
+        assertThat(bundle.text("operations.jsonl"))
+                .contains("aaaa", "\"name\":\"node1: unpack ***\",\"state\":\"failed\"")
+                .doesNotContain("bbbb");
+        bundle.assertWithout("payroll-of-eva");
+    }
+
+    private void leaveFailedOperation(String context, String id) throws IOException {
+        Procedure procedure = new Procedure(
+                "restore",
+                "Restore payroll-of-eva",
+                context,
+                Optional.empty(),
+                Json.mapper().createObjectNode().put("archive", "payroll-of-eva"),
+                List.of(new NamedStep("node1: unpack payroll-of-eva")),
+                List.of());
+        try (OpenOperation open = Operations.store(Map.of("HOME", home.toString()))
+                .begin(procedure, id, context, Operator.of(Map.of()), "1.1.0")) {
+            open.append(new JournalRecord.Intended(1, 1));
+            open.append(new JournalRecord.Failed(1, "no payroll-of-eva", 1, 2));
+        }
+    }
+
+    /** Its journalctl is of a version that gives the oldest lines if it gets both a time and a number. */
+    @Test
+    void shouldTakeTheNewestLinesOfALongJournal() throws Exception {
+        FakeHosts hosts = FakeHosts.in(home.resolve("hosts"));
+        hosts.start(1, "active");
+        hosts.program("bin/journalctl", """
+                #!/bin/sh
+                case "$*" in *--since*) seq 1 20000 ;; *) seq 10001 30000 ;; esac
+                """);
+        Path archive = out.resolve("b.tar.gz");
+        try (FakeCluster cluster = FakeCluster.of(1)) {
+            CtlRun.Setup ctl = CtlRun.with(home).environment(Hosts.SSH_PROGRAM, hosts.ssh());
+            ctl.run("context", "add", "prod", "--node", "id=node1,ssh=host1,http=" + cluster.endpoints());
+
+            assertThat(ctl.run("support", "bundle", archive.toString(), "--context", "prod")
+                            .out())
+                    .contains("only the newest lines of nodes/node1/agent.log");
+        }
+        assertThat(Unpacked.of(archive).text("nodes/node1/agent.log"))
+                .startsWith("10001\n")
+                .endsWith("\n30000\n");
     }
 
     @Test
@@ -67,7 +134,8 @@ final class BundleCommandTest {
             assertThat(ctl.run("support", "bundle", taken.toString()).err()).contains("it already exists");
             assertThat(ctl.run("support", "bundle", out + "/b.zip").err()).contains("does not end in .tar.gz");
             assertThat(ctl.run("support", "bundle", out + "/no/b.tgz").err()).contains("no such file or directory");
-            assertThat(ctl.run("support", "bundle", out.toString(), "--since", "2999-01-01 00:00").code())
+            assertThat(ctl.run("support", "bundle", out.toString(), "--since", "2999-01-01 00:00")
+                            .code())
                     .isEqualTo(ExitCode.USAGE);
             assertThat(cluster.node(1).requests()).isEmpty();
         }

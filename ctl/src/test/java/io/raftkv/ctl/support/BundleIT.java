@@ -85,7 +85,8 @@ final class BundleIT {
         succeed("kv", "import", records.toString(), "--yes");
         assertThat(ctl("kv", "put", "other/" + KEY, PLANTED, narrow).code()).isEqualTo(ExitCode.ACCESS_DENIED);
         assertThat(ctl("kv", "put", PLANTED.repeat(400), PLANTED).status()).isNotZero();
-        assertThat(ctl("config", "apply", "--set", "auth.jwt_secret=" + PLANTED).status()).isNotZero();
+        assertThat(ctl("config", "apply", "--set", "auth.jwt_secret=" + PLANTED).status())
+                .isNotZero();
         succeed("kv", "delete", KEY, "--yes");
 
         Context context = ContextStore.open(
@@ -93,7 +94,8 @@ final class BundleIT {
                 .require("playground");
         try (AgentClient agent =
                 AgentClient.of(context, context.tokenFile().map(GlobalOptions::readToken), Duration.ofMinutes(3))) {
-            agent.acquireLease(new LeaseRequest("eva", "move " + KEY, Duration.ofMinutes(5).toMillis(), null));
+            agent.acquireLease(
+                    new LeaseRequest("eva", "move " + KEY, Duration.ofMinutes(5).toMillis(), null));
         }
         append("raftkvctl/config.yaml", "# " + PLANTED);
         append("agent.log", Instant.now() + " WARN  Library cannot answer GET /keys/" + KEY);
@@ -119,7 +121,8 @@ final class BundleIT {
 
     private List<Path> files(String name) throws IOException {
         try (Stream<Path> all = Files.walk(home)) {
-            return all.filter(file -> Files.isRegularFile(file) && file.toString().matches(".*/(" + name + ")"))
+            return all.filter(
+                            file -> Files.isRegularFile(file) && file.toString().matches(".*/(" + name + ")"))
                     .toList();
         }
     }
@@ -140,7 +143,9 @@ final class BundleIT {
 
     private CtlRun ctl(String... arguments) {
         return CtlRun.with(home)
-                .environment("RAFTKV_AGENT", MortalProgram.AGENT.resolve("bin/raftkv-agent").toString())
+                .environment(
+                        "RAFTKV_AGENT",
+                        MortalProgram.AGENT.resolve("bin/raftkv-agent").toString())
                 .environment("RAFTKVCTL_TIMEOUT", PATIENCE)
                 .environment("AWS_SECRET_ACCESS_KEY", PLANTED)
                 .run(arguments);

@@ -52,8 +52,7 @@ record Unpacked(Map<String, String> files) {
                 forms.add(encoded.substring(4, encoded.length() - 4));
             }
         }
-        files.forEach((name, text) -> forms.forEach(form -> assertThat(name + "\n" + text)
-                .as("%s in %s", planted, name)
-                .doesNotContainIgnoringCase(form)));
+        files.forEach((name, text) -> forms.forEach(form ->
+                assertThat(name + "\n" + text).as("%s in %s", planted, name).doesNotContainIgnoringCase(form)));
     }
 }
