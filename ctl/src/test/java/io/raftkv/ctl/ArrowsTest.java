@@ -116,6 +116,10 @@ final class ArrowsTest {
                         "upgrade",
                         "doctor",
                         "monitor",
+                        "past",
+                        "timeline",
+                        "review",
+                        "support",
                         "runbook"))
                 .check(CLASSES);
         noClasses()

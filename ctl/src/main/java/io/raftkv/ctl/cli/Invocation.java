@@ -7,11 +7,14 @@ import io.raftkv.ctl.cli.RootCommand.Registry;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.Requests.ClusterTag;
 import io.raftkv.ctl.cluster.Cluster;
+import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.ClusterSurvey;
 import io.raftkv.ctl.cluster.HeldLease;
+import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.context.ContextStore;
 import io.raftkv.ctl.context.ContextStore.NoContextChosenException;
+import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.Hosts;
 import io.raftkv.ctl.journal.Operation;
 import io.raftkv.ctl.journal.Operator;
@@ -208,6 +211,15 @@ public final class Invocation implements Closeable {
             }
         }
         return leased == null ? client : leased;
+    }
+
+    /**
+     * For one node whose address is known. The context's address comes first: the one that a node advertises may not be
+     * reachable from here.
+     */
+    public AgentClient agentOf(ClusterStatus status, NodeStatus node) {
+        String url = context().node(node.id()).map(NodeEntry::http).orElse(node.http());
+        return status.nodes().size() == 1 ? client() : client().at(url);
     }
 
     /** From here on every call of {@link #client} names this lease. */

@@ -136,7 +136,7 @@ public final class AuditCommand extends GroupCommand {
                     continue;
                 }
                 try {
-                    entries.addAll(AgentTrails.read(invocation, node, stretch.since(), end, limit));
+                    entries.addAll(AgentTrails.read(invocation, status, node, stretch.since(), end, limit));
                 } catch (CtlException e) {
                     if (e.exitCode() == ExitCode.ACCESS_DENIED) {
                         throw e;
@@ -201,12 +201,12 @@ public final class AuditCommand extends GroupCommand {
          * @throws io.raftkv.ctl.output.CtlException when the node is down, or does not answer
          */
         public static List<AuditEntry> read(
-                Invocation invocation, NodeStatus node, Instant since, Instant until, int limit) {
+                Invocation invocation, ClusterStatus status, NodeStatus node, Instant since, Instant until, int limit) {
             if (!node.isUp() || node.http() == null) {
                 throw new CtlException(ExitCode.FAILURE, "it is down");
             }
             Duration patience = invocation.timeout().compareTo(PER_NODE) < 0 ? invocation.timeout() : PER_NODE;
-            return read(invocation.client().at(node.http()).withTimeout(patience), since, until, limit);
+            return read(invocation.agentOf(status, node).withTimeout(patience), since, until, limit);
         }
 
         /**

@@ -11,6 +11,7 @@ import io.raftkv.ctl.cli.NodeArgument.StoppedNode;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.AgentException;
 import io.raftkv.ctl.cluster.AtOnce;
+import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.Host.ClockOffset;
@@ -25,10 +26,12 @@ public final class Recall {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
 
     private final Invocation invocation;
+    private final ClusterStatus status;
     private final boolean hosts;
 
     /** @param hosts whether to read the files of nodes that are down */
-    public Recall(Invocation invocation, boolean hosts) {
+    public Recall(Invocation invocation, ClusterStatus status, boolean hosts) {
+        this.status = status;
         this.invocation = invocation;
         this.hosts = hosts;
     }
@@ -67,7 +70,7 @@ public final class Recall {
     }
 
     private NodePast ofAgent(NodeStatus node, Question question) {
-        AgentClient agent = invocation.client().at(node.http()).withTimeout(ANSWER_MAX);
+        AgentClient agent = invocation.agentOf(status, node).withTimeout(ANSWER_MAX);
         // Asked for nothing, it answers at once, so the time of that answer is known well.
         long before = System.currentTimeMillis();
         long there =

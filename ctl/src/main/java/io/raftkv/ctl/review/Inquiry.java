@@ -21,7 +21,6 @@ import io.raftkv.ctl.cluster.AtOnce;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.context.Context.Prometheus;
-import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.Host.Redaction;
 import io.raftkv.ctl.monitor.FiredAlerts;
 import io.raftkv.ctl.monitor.FiredAlerts.Episode;
@@ -83,7 +82,7 @@ final class Inquiry {
 
     /** @param hosts whether to read the history of a node that is down from its machine */
     Facts facts(boolean hosts, Optional<Prometheus> prometheus, Seen<Shelf> shelves, Map<Chore, SignOff> signOffs) {
-        Recall recall = new Recall(invocation, hosts);
+        Recall recall = new Recall(invocation, status, hosts);
         Seen<NodePast> hours = pasts(recall, status.nodes(), Step.HOUR, earliest);
         return new Facts(
                 period,
@@ -235,22 +234,18 @@ final class Inquiry {
     }
 
     private <T> Seen<T> ofAgents(BiFunction<String, AgentClient, Seen<T>> question) {
-        AgentClient agents = invocation.client();
         SortedMap<String, Seen<T>> told = new TreeMap<>();
-        AtOnce.each(status.nodes(), node -> Map.entry(node.id(), ask(agents, node, question)))
+        AtOnce.each(status.nodes(), node -> Map.entry(node.id(), ask(node, question)))
                 .forEach(answer -> told.put(answer.getKey(), answer.getValue()));
         return Seen.ofNodes(told);
     }
 
-    /** The context's address comes first: the one that a node advertises may not be reachable from here. */
-    private <T> Seen<T> ask(AgentClient agents, NodeStatus node, BiFunction<String, AgentClient, Seen<T>> question) {
+    private <T> Seen<T> ask(NodeStatus node, BiFunction<String, AgentClient, Seen<T>> question) {
         if (!node.isUp() || node.http() == null) {
             return Seen.failure("it is down");
         }
         try {
-            String url =
-                    invocation.context().node(node.id()).map(NodeEntry::http).orElse(node.http());
-            return question.apply(node.id(), status.nodes().size() == 1 ? agents : agents.at(url));
+            return question.apply(node.id(), invocation.agentOf(status, node));
         } catch (CtlException e) {
             return e instanceof AgentException refusal && refusal.errorCode() == ErrorCode.UNKNOWN_PATH
                     ? Seen.absent("its version is too old to tell")

@@ -71,7 +71,7 @@ final class BundleCommand extends CtlCommand {
                     + HumanDuration.of(deadline) + " is left out");
             ClusterStatus status = invocation.survey().take();
             List<Part> parts = new ArrayList<>(new OwnParts(invocation, status, since).all(deadline));
-            parts.addAll(NodeParts.of(invocation, status.nodes(), since));
+            parts.addAll(NodeParts.of(invocation, status, since));
             return Collected.all(parts, deadline);
         }
     }

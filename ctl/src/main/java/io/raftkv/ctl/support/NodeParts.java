@@ -11,6 +11,7 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.AgentException;
 import io.raftkv.ctl.client.Requests;
+import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.hosts.Service;
 import io.raftkv.ctl.hosts.Service.LogQuery;
@@ -43,6 +44,7 @@ final class NodeParts {
     private static final Duration AHEAD_MAX = Duration.ofDays(1);
 
     private final Invocation invocation;
+    private final ClusterStatus status;
     private final NodeStatus node;
     private final Instant since;
     private final String directory;
@@ -50,18 +52,19 @@ final class NodeParts {
 
     private record ServiceState(String state, Long pid, String detail) {}
 
-    private NodeParts(Invocation invocation, NodeStatus node, Instant since, String directory) {
+    private NodeParts(Invocation invocation, ClusterStatus status, NodeStatus node, Instant since, String directory) {
+        this.status = status;
         this.invocation = invocation;
         this.node = node;
         this.since = since;
         this.directory = directory;
     }
 
-    static List<Part> of(Invocation invocation, List<NodeStatus> nodes, Instant since) {
+    static List<Part> of(Invocation invocation, ClusterStatus status, Instant since) {
         Set<String> taken = new HashSet<>();
         List<Part> parts = new ArrayList<>();
-        for (NodeStatus node : nodes) {
-            parts.addAll(new NodeParts(invocation, node, since, directory(node.id(), taken)).all());
+        for (NodeStatus node : status.nodes()) {
+            parts.addAll(new NodeParts(invocation, status, node, since, directory(node.id(), taken)).all());
         }
         return parts;
     }
@@ -107,7 +110,7 @@ final class NodeParts {
             throw missing("its address is not known");
         }
         try {
-            return question.apply(invocation.client().at(node.http()));
+            return question.apply(invocation.agentOf(status, node));
         } catch (AgentException refusal) {
             throw missing(refusal.errorCode() == ErrorCode.UNKNOWN_PATH ? withoutRoute : words(refusal));
         } catch (CtlException e) {
@@ -160,7 +163,7 @@ final class NodeParts {
     }
 
     private NodePast past(Step step, Instant from) {
-        return new Recall(invocation, true)
+        return new Recall(invocation, status, true)
                 .of(node, new Question(step, from, Instant.now().plus(AHEAD_MAX)));
     }
 
@@ -183,8 +186,8 @@ final class NodeParts {
     }
 
     private void serviceState(Content content) {
-        ServiceStatus status = service().status();
-        content.document(new ServiceState(status.state().word(), status.pid().orElse(null), status.detail()));
+        ServiceStatus found = service().status();
+        content.document(new ServiceState(found.state().word(), found.pid().orElse(null), found.detail()));
     }
 
     /** Given both a time and a number, some versions of journalctl take the oldest lines. So a long log is read twice. */

@@ -107,7 +107,7 @@ final class Inquiry {
     }
 
     private Testimony ask(NodeStatus node) {
-        Recall recall = new Recall(invocation, true);
+        Recall recall = new Recall(invocation, status, true);
         // Until now, because it is part of the story when a node came back.
         Instant end = now.plus(Step.MINUTE.length());
         NodePast hours = recall.of(node, new Question(Step.HOUR, stretch.since().minus(HOURS_BEFORE), end));
@@ -118,7 +118,8 @@ final class Inquiry {
             Stretch there = new Stretch(
                     stretch.since().minus(ACTIONS_AROUND).plus(hours.clockAhead()),
                     stretch.until().plus(ACTIONS_AROUND).plus(hours.clockAhead()));
-            List<AuditEntry> trail = AgentTrails.read(invocation, node, there.since(), there.until(), REQUESTS_MAX);
+            List<AuditEntry> trail =
+                    AgentTrails.read(invocation, status, node, there.since(), there.until(), REQUESTS_MAX);
             return new Testimony(hours, minutes, trail, null);
         } catch (CtlException e) {
             return new Testimony(hours, minutes, List.of(), e);

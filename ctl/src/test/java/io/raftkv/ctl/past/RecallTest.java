@@ -9,6 +9,7 @@ import io.raftkv.api.HistoryApi.Step;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.past.Recall.Question;
 import java.io.IOException;
@@ -68,8 +69,11 @@ final class RecallTest {
                         NodeStatus.class);
         Map<String, String> environment = Map.of("HOME", home.toString(), "RAFTKVCTL_ENDPOINTS", url);
         try (Invocation invocation = new Invocation(null, new GlobalOptions(), environment, null)) {
-            NodePast past =
-                    new Recall(invocation, false).of(node, new Question(Step.MINUTE, now.minusSeconds(600), now));
+            NodePast past = new Recall(
+                            invocation,
+                            new ClusterStatus("test", null, null, null, null, null, 1, 0, List.of(node), List.of()),
+                            false)
+                    .of(node, new Question(Step.MINUTE, now.minusSeconds(600), now));
 
             assertThat(past.events()).containsExactly(recent);
             assertThat(past.clockAhead()).isCloseTo(AHEAD, Duration.ofSeconds(10));
