@@ -16,7 +16,7 @@ public abstract class LeafCommand implements Callable<Integer> {
     public final Integer call() throws IOException {
         RootCommand root = (RootCommand) spec.root().userObject();
         try (Invocation invocation = root.invocation()) {
-            if (CommandWords.change(spec)) {
+            if (changes()) {
                 root.audit(invocation.audit(CommandWords.of(spec)), invocation);
             }
             try {
@@ -25,6 +25,11 @@ public abstract class LeafCommand implements Callable<Integer> {
                 HomePath.warn(invocation::warn);
             }
         }
+    }
+
+    /** Whether this run may change something, and so belongs into the audit trail. */
+    protected boolean changes() {
+        return CommandWords.change(spec);
     }
 
     /** Whether the command line has this option: its value does not tell, if it has a default. */

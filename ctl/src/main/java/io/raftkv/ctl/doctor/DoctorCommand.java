@@ -114,6 +114,11 @@ public final class DoctorCommand extends CtlCommand {
         return complaints.isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY;
     }
 
+    @Override
+    protected boolean changes() {
+        return fix && super.changes();
+    }
+
     private Examination examine(Invocation invocation) {
         Examination examination = Examination.of(invocation, Optional.ofNullable(node), INTERVAL, !noHosts);
         if (node != null && examination.nodes().isEmpty()) {

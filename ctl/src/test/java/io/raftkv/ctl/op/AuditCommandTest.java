@@ -122,6 +122,7 @@ final class AuditCommandTest {
     @Test
     void shouldNotWriteDownWhatChangesNothing() {
         run("status");
+        run("doctor", "--node", "absent");
         run("remove", "node3", "--dry-run");
         run("audit", "list");
         run("remove");
