@@ -83,6 +83,9 @@ public interface Service {
      * @param follow go on with new ones, until the process is stopped
      */
     public record LogQuery(Optional<Duration> since, Optional<Duration> until, int linesMax, boolean follow) {
+        /** As a number of lines: no limit. */
+        public static final int ALL = 1_000_000;
+
         public LogQuery {
             Check.argument(linesMax >= 0, "lines are negative: %s", linesMax);
         }

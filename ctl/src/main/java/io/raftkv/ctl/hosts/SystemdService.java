@@ -139,8 +139,29 @@ public final class SystemdService implements Service {
         };
     }
 
+    /**
+     * Given both a time and a number, journalctl of some versions takes the oldest lines. If it finds that many, the newest
+     * ones are all recent enough, and are asked for without the time.
+     */
     @Override
     public void log(LogQuery query, Consumer<String> lines) {
+        if (query.since().isEmpty()
+                || query.until().isPresent()
+                || query.follow()
+                || query.linesMax() >= LogQuery.ALL) {
+            journal(query, lines);
+            return;
+        }
+        List<String> found = new ArrayList<>();
+        journal(query, found::add);
+        if (found.size() < query.linesMax()) {
+            found.forEach(lines);
+        } else {
+            journal(LogQuery.last(query.linesMax()), lines);
+        }
+    }
+
+    private void journal(LogQuery query, Consumer<String> lines) {
         List<String> arguments = new ArrayList<>(List.of(
                 "journalctl", "--no-pager", "--output=short-iso", "--unit=" + unit, "--lines=" + query.linesMax()));
         query.since().ifPresent(age -> arguments.add("--since=-" + Math.max(1, age.toSeconds()) + "s"));

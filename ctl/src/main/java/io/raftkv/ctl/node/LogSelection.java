@@ -14,9 +14,6 @@ import java.util.regex.Pattern;
 
 /** The lines of a log that somebody wants: those of a query, from a level on. The limit counts only what is shown. */
 record LogSelection(LogQuery query, Level level) {
-    /** As a number of lines: no limit. */
-    static final int ALL = 1_000_000;
-
     /** By this factor more lines are read if too few of them had the level. */
     private static final int FURTHER = 8;
 
@@ -36,7 +33,7 @@ record LogSelection(LogQuery query, Level level) {
 
         /** The loudest loggers of libraries, for agents before 1.2, which call those lines warnings. */
         private static final Pattern LIBRARY = Pattern.compile(
-                "log|BoltRaftRpcFactory|LocalSnapshotStorage|AbstractClientService|Replicator|ReplicatorGroupImpl|NodeImpl");
+                "log|BoltRaftRpcFactory|LocalSnapshotStorage|AbstractClientService|Replicator|ReplicatorGroupImpl|NodeImpl|ThreadId");
 
         static Level named(String name) {
             return switch (name.strip().toLowerCase(Locale.ROOT)) {
@@ -74,7 +71,7 @@ record LogSelection(LogQuery query, Level level) {
 
     /** @param lines hears each line, oldest first */
     void read(Service service, Consumer<String> lines) {
-        if (query.follow() || query.linesMax() >= ALL) {
+        if (query.follow() || query.linesMax() >= LogQuery.ALL) {
             service.log(query, line -> {
                 if (includes(line)) {
                     lines.accept(line);
@@ -83,7 +80,7 @@ record LogSelection(LogQuery query, Level level) {
             return;
         }
         // A log counts its newest lines from its end, not from --until.
-        int asked = query.until().isPresent() ? ALL : query.linesMax();
+        int asked = query.until().isPresent() ? LogQuery.ALL : query.linesMax();
         while (true) {
             Deque<String> newest = new ArrayDeque<>();
             int[] read = {0};
@@ -93,11 +90,11 @@ record LogSelection(LogQuery query, Level level) {
                     newest.remove();
                 }
             });
-            if (newest.size() == query.linesMax() || read[0] < asked || asked == ALL) {
+            if (newest.size() == query.linesMax() || read[0] < asked || asked == LogQuery.ALL) {
                 newest.forEach(lines);
                 return;
             }
-            asked = Math.min(ALL, asked * FURTHER);
+            asked = Math.min(LogQuery.ALL, asked * FURTHER);
         }
     }
 }

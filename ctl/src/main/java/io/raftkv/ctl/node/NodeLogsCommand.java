@@ -88,7 +88,7 @@ final class NodeLogsCommand extends CtlCommand {
         }
         int width = nodes.stream().mapToInt(node -> node.id().length()).max().orElse(0);
         Deque<LogLine> newest = new ArrayDeque<>();
-        boolean all = query.follow() || query.linesMax() == LogSelection.ALL;
+        boolean all = query.follow() || query.linesMax() == LogQuery.ALL;
         List<CtlException> failures = MergedLogs.read(invocation, nodes, wanted, line -> {
             if (all) {
                 print(invocation.output(), line, prefix(line, width));
@@ -135,7 +135,7 @@ final class NodeLogsCommand extends CtlCommand {
         if (until != null && follow) {
             throw new CtlException(ExitCode.USAGE, "--follow has no end, so it cannot be used with --until");
         }
-        int linesMax = lines != null ? lines : since == null ? 100 : LogSelection.ALL;
+        int linesMax = lines != null ? lines : since == null ? 100 : LogQuery.ALL;
         Instant now = Instant.now();
         ZoneId zone = ZoneId.systemDefault();
         if (until == null) {

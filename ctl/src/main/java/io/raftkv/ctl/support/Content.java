@@ -56,11 +56,6 @@ final class Content {
         return shortened;
     }
 
-    synchronized void clear() {
-        lines.clear();
-        sizeBytes = 0;
-    }
-
     @Override
     public synchronized String toString() {
         ByteArrayOutputStream all = new ByteArrayOutputStream(sizeBytes);

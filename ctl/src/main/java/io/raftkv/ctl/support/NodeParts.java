@@ -190,7 +190,6 @@ final class NodeParts {
         content.document(new ServiceState(found.state().word(), found.pid().orElse(null), found.detail()));
     }
 
-    /** Given both a time and a number, some versions of journalctl take the oldest lines. So a long log is read twice. */
     private void log(Content content) {
         Service service = service();
         AtomicInteger lines = new AtomicInteger();
@@ -199,9 +198,7 @@ final class NodeParts {
             content.text(line);
         });
         if (lines.get() >= LOG_LINES_MAX) {
-            content.clear();
             content.shorten();
-            service.log(LogQuery.last(LOG_LINES_MAX), content::text);
         }
     }
 
