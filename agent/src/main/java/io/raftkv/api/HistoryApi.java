@@ -202,7 +202,7 @@ public final class HistoryApi {
      * @param details as the constant says; any of them may be missing
      */
     public record Event(long timeMillis, String code, Map<String, String> details) {
-        /** It serves. {@code version}, {@code epoch}. */
+        /** It serves. {@code version}, {@code epoch}, {@code data_dir}. */
         public static final String STARTED = "STARTED";
         /** It ended because it was told to. {@code reason}: the signal. */
         public static final String STOPPED = "STOPPED";

@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
@@ -66,8 +65,7 @@ final class PastCommand extends OfflineSubcommand {
     @Override
     AgentExitCode run() throws IOException {
         Path place = place();
-        Instant written =
-                Files.getLastModifiedTime(place.resolve(Past.FILE_NAME)).toInstant();
+        Instant written = Files.getLastModifiedTime(file(place)).toInstant();
         Instant from = time("--since", since, written.minus(UNASKED));
         try (Past past = Past.toRead(place)) {
             HistoryResponse history = past.tell(step, from, time("--until", until, Instant.MAX), Instant.now());
@@ -76,17 +74,36 @@ final class PastCommand extends OfflineSubcommand {
         }
     }
 
-    private Path place() throws OfflineException {
-        return Stream.of(cacheDirectory, directory)
-                // One that this user may not look into is taken, so that the error says so.
-                .filter(place -> !Files.notExists(place.resolve(Past.FILE_NAME)))
-                .max(Comparator.comparing(
-                        place -> place.resolve(Past.FILE_NAME).toFile().lastModified()))
-                .orElseThrow(
-                        () -> new OfflineException(
-                                AgentExitCode.NOT_FOUND,
-                                "there is no history in " + directory + " or in " + cacheDirectory,
-                                "agents before 1.2 keep none; if the service has another CacheDirectory=, name it with --cache-dir"));
+    /** Where the node has written last: it may have run both as a service and by hand. */
+    private Path place() throws IOException {
+        boolean inData = !Files.notExists(file(directory));
+        if (!Files.notExists(file(cacheDirectory))
+                && (!inData
+                        || file(cacheDirectory).toFile().lastModified()
+                                > file(directory).toFile().lastModified())
+                && isService()) {
+            return cacheDirectory;
+        }
+        if (inData) {
+            return directory;
+        }
+        throw new OfflineException(
+                AgentExitCode.NOT_FOUND,
+                "there is no history of " + directory + ", neither there nor in " + cacheDirectory,
+                "agents before 1.2 keep none; if the service has another CacheDirectory=, name it with --cache-dir");
+    }
+
+    /** Whether the node is this machine's service, and not one beside it, such as one of a playground. */
+    private boolean isService() throws IOException {
+        Path asked = directory.toAbsolutePath().normalize();
+        try (Past past = Past.toRead(cacheDirectory)) {
+            Path own = past.dataDirectory().orElse(asked);
+            return own.equals(asked) || (Files.exists(own) && Files.exists(asked) && Files.isSameFile(own, asked));
+        }
+    }
+
+    private static Path file(Path place) {
+        return place.resolve(Past.FILE_NAME);
     }
 
     private static Instant time(String option, String text, Instant otherwise) throws OfflineException {

@@ -84,7 +84,17 @@ public final class Chronicle {
         long nanos = System.nanoTime();
         begin(() -> {
             List<Event> earlier = open();
-            past.add(Event.of(since, Event.STARTED, "version", version, "epoch", epoch, BOOT, bootId()));
+            past.add(Event.of(
+                    since,
+                    Event.STARTED,
+                    "version",
+                    version,
+                    "epoch",
+                    epoch,
+                    BOOT,
+                    bootId(),
+                    Past.DATA_DIRECTORY,
+                    dataDirectory.toAbsolutePath().normalize()));
             minutes = new Minutes(past, now, Reading.atStart(nanos));
             conditions = new Conditions(earlier);
             readings = source;

@@ -22,12 +22,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
 /** The file in which a node remembers itself: a ring of minutes, one of hours, and one of events. One thread at a time. */
 public final class Past implements Closeable {
     public static final String FILE_NAME = "history";
+    /** A detail of {@link Event#STARTED}. */
+    public static final String DATA_DIRECTORY = "data_dir";
 
     private static final int SAMPLE_BYTES = 128;
     private static final int EVENT_BYTES = 256;
@@ -120,6 +123,15 @@ public final class Past implements Closeable {
         Map<Long, Event> byNumber = new TreeMap<>();
         events.forEach(entry -> byNumber.put(entry.number(), event(entry)));
         return List.copyOf(byNumber.values());
+    }
+
+    /** As it was at the node's last start. */
+    public Optional<Path> dataDirectory() throws IOException {
+        return events().stream()
+                .map(event -> event.details().get(DATA_DIRECTORY))
+                .filter(Objects::nonNull)
+                .reduce((earlier, later) -> later)
+                .map(Path::of);
     }
 
     /**

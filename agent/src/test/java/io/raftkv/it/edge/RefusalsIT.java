@@ -154,12 +154,20 @@ final class RefusalsIT {
                 "until",
                 noTimes));
         malformed.putAll(Map.of(
-                "key", List.of("", "%", "%zz"),
-                "after", List.of("", "-1", "1.5", "%2212%22", "9".repeat(19)),
-                "session", List.of("", "0", "-1", "%2258%22", "null", "9".repeat(19)),
-                "initial", List.of("", "yes"),
-                "wait", List.of("", "30", "-1s", "11m", "soon", "999999999999d"),
-                "type", List.of("", "JSON", "html", "text/html")));
+                "key",
+                List.of("", "%", "%zz"),
+                "after",
+                List.of("", "-1", "1.5", "%2212%22", "9".repeat(19)),
+                "session",
+                List.of("", "0", "-1", "%2258%22", "null", "9".repeat(19)),
+                "initial",
+                List.of("", "yes"),
+                "step",
+                List.of("", "day", "1m"),
+                "wait",
+                List.of("", "30", "-1s", "11m", "soon", "999999999999d"),
+                "type",
+                List.of("", "JSON", "html", "text/html")));
         // Each alone: the others are missing.
         for (String ofContinuation : List.of("parent", "cluster_id", "epoch", "after_term", "after_index")) {
             malformed.put(ofContinuation, List.of("", "-1", "x", "b-20261122T020001Z"));
