@@ -1,5 +1,6 @@
 package io.raftkv.ctl.support;
 
+import io.raftkv.ctl.output.Stretch;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GivenValue;
@@ -45,17 +46,13 @@ final class BundleCommand extends CtlCommand {
             names = "--since",
             paramLabel = "TIME",
             defaultValue = "7d",
-            description = "Where logs, audit trails and the history by minute begin: an age such as 12h, or"
-                    + " \"2026-01-02 03:04\" (default: 7d).")
+            description = "Where logs, audit trails and the history by minute begin: " + Stretch.FORMS + " (default: 7d).")
     private String since;
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-        Instant from = GivenValue.parse("--since", () -> HumanTime.parse(since, now, ZoneId.systemDefault()));
-        if (from.isAfter(now)) {
-            throw new CtlException(ExitCode.USAGE, "--since: " + from + " is in the future");
-        }
+        Instant from = Stretch.parse(since, null, Duration.ZERO, now, ZoneId.systemDefault()).since();
         Duration deadline = invocation.givenTimeout().orElse(DEADLINE);
         String context = invocation.context().name();
         try (BundleFile file = BundleFile.prepare(target == null ? Path.of("") : target, context, now)) {
