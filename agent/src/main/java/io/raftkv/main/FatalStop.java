@@ -93,6 +93,7 @@ final class FatalStop implements Consumer<Throwable> {
 
     private void tell(Kind kind, Throwable cause) {
         try {
+            chronicle.failed(kind.exitCode, describe(cause)); // first, so that the reason is the last line of the log
             if (kind == Kind.HANG) {
                 ThreadLines.now().forEach(log::error);
             }
@@ -106,7 +107,6 @@ final class FatalStop implements Consumer<Throwable> {
                 case HANG -> LastFailure.hang(dataDirectory).record(describe(cause));
                 case BUG -> {} // no metric tells of it
             }
-            chronicle.failed(kind.exitCode, describe(cause));
         } finally {
             told.countDown();
         }

@@ -38,6 +38,8 @@ public final class Chronicle {
     private static final long LOOK_MILLIS = 1_000;
     /** How long the end of the process waits for its last record. */
     private static final Duration LAST_RECORD_MAX = Duration.ofMillis(700);
+    /** The same for a process that must not go on. */
+    private static final Duration FAILURE_RECORD_MAX = Duration.ofMillis(200);
 
     private final Path dataDirectory;
     private final Optional<Path> cacheDirectory;
@@ -115,13 +117,13 @@ public final class Chronicle {
                 }
                 ended = true;
             });
-            awaitEnd();
+            awaitEnd(LAST_RECORD_MAX);
         }
     }
 
     /** The agent was told to stop, and has answered its last request. */
     public void stopped(String reason) {
-        end(Event.of(Instant.now(), Event.STOPPED, "reason", reason));
+        end(Event.of(Instant.now(), Event.STOPPED, "reason", reason), LAST_RECORD_MAX);
     }
 
     /** The agent ends by itself, now. */
@@ -129,7 +131,9 @@ public final class Chronicle {
         if (thread == null) {
             notStarted(exitCode, reason);
         } else {
-            end(Event.of(Instant.now(), Event.FAILED, "exit_code", exitCode.value(), "reason", reason));
+            end(
+                    Event.of(Instant.now(), Event.FAILED, "exit_code", exitCode.value(), "reason", reason),
+                    FAILURE_RECORD_MAX);
         }
     }
 
@@ -159,19 +163,19 @@ public final class Chronicle {
         return taken ? Optional.of(answer) : Optional.empty();
     }
 
-    private void end(Event last) {
+    private void end(Event last, Duration patience) {
         later(() -> {
             ended = true;
             past.add(last);
             writeMinute();
         });
-        awaitEnd();
+        awaitEnd(patience);
     }
 
-    private void awaitEnd() {
+    private void awaitEnd(Duration patience) {
         try {
             if (thread != null) {
-                thread.join(LAST_RECORD_MAX.toMillis());
+                thread.join(patience.toMillis());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

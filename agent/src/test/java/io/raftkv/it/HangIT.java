@@ -53,6 +53,9 @@ final class HangIT {
                 .singleElement()
                 .asString()
                 .doesNotEndWith(" 0.0");
+        assertThat(node.get("/admin/history").text())
+                .containsSubsequence("STARTED", "LEADER_WON", "FAILED", "hang-one waits for hang-other", "STARTED")
+                .doesNotContain("VANISHED");
     }
 
     private Path jar() throws IOException {

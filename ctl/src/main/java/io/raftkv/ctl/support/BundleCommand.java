@@ -1,15 +1,12 @@
 package io.raftkv.ctl.support;
 
-import io.raftkv.ctl.output.Stretch;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.GivenValue;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cluster.ClusterStatus;
-import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
-import io.raftkv.ctl.output.HumanTime;
 import io.raftkv.ctl.output.StopRequest.Interruption;
+import io.raftkv.ctl.output.Stretch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,13 +43,15 @@ final class BundleCommand extends CtlCommand {
             names = "--since",
             paramLabel = "TIME",
             defaultValue = "7d",
-            description = "Where logs, audit trails and the history by minute begin: " + Stretch.FORMS + " (default: 7d).")
+            description =
+                    "Where logs, audit trails and the history by minute begin: " + Stretch.FORMS + " (default: 7d).")
     private String since;
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-        Instant from = Stretch.parse(since, null, Duration.ZERO, now, ZoneId.systemDefault()).since();
+        Instant from = Stretch.parse(since, null, Duration.ZERO, now, ZoneId.systemDefault())
+                .since();
         Duration deadline = invocation.givenTimeout().orElse(DEADLINE);
         String context = invocation.context().name();
         try (BundleFile file = BundleFile.prepare(target == null ? Path.of("") : target, context, now)) {

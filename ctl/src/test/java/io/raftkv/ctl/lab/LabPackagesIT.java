@@ -105,6 +105,9 @@ final class LabPackagesIT {
             return now.status() == 0 && !now.output().equals(boot);
         });
         awaitWord("node2");
+        assertThat(on("node2", "sudo ls /var/lib/raftkv")).doesNotContain("history");
+        assertThat(on("node2", "sudo -u raftkv raftkv-agent offline past /var/lib/raftkv"))
+                .containsSubsequence("STARTED", "STOPPED", "STARTED");
     }
 
     @Test
