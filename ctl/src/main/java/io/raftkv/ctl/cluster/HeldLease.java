@@ -28,6 +28,8 @@ public final class HeldLease implements AutoCloseable {
 
     private static final int RENEWALS_PER_TTL = 3;
     private static final Duration PAUSE = Duration.ofMillis(200);
+    /** An agent that serves has caught up with the leader by then. */
+    private static final Duration LAG_MAX = Duration.ofSeconds(10);
 
     private final AgentClient client;
     private final OptionalLong lease;
@@ -93,27 +95,37 @@ public final class HeldLease implements AutoCloseable {
         return held;
     }
 
+    /**
+     * The leader refuses, but any agent tells who holds the lease, and one that has just started lags. So while what it tells
+     * does not explain the refusal, both are asked again.
+     */
     private static long acquire(AgentClient client, String operation, boolean fromEarlierProcess) {
         String self = LeaseHolder.self();
-        try {
-            return client.acquireLease(new LeaseRequest(self, operation, TTL.toMillis(), null))
-                    .lease();
-        } catch (AgentException e) {
-            if (e.errorCode() != ErrorCode.LEASE_HELD && e.errorCode() != ErrorCode.OUTCOME_UNKNOWN) {
-                throw e;
+        Deadline caughtUp = Deadline.in(LAG_MAX);
+        Long takeOver = null;
+        while (true) {
+            try {
+                return client.acquireLease(new LeaseRequest(self, operation, TTL.toMillis(), takeOver))
+                        .lease();
+            } catch (AgentException e) {
+                boolean refused = e.errorCode() == ErrorCode.LEASE_HELD;
+                if (!refused && e.errorCode() != ErrorCode.OUTCOME_UNKNOWN) {
+                    throw e;
+                }
+                LeaseResponse held = client.lease();
+                // It may be this very request, whose answer was lost.
+                boolean ours = held.held()
+                        && operation.equals(held.operation())
+                        && (self.equals(held.holder())
+                                || (fromEarlierProcess && LeaseHolder.isOfThisUserHere(held.holder())));
+                if (!ours || takeOver != null) {
+                    if (!refused || (held.held() && !ours) || caughtUp.isOver()) {
+                        throw e;
+                    }
+                    caughtUp.pause(PAUSE);
+                }
+                takeOver = ours ? Long.valueOf(held.lease()) : null;
             }
-            LeaseResponse held = client.lease();
-            // It may be this very request, whose answer was lost.
-            boolean own = self.equals(held.holder()) && operation.equals(held.operation());
-            boolean left = fromEarlierProcess
-                    && held.held()
-                    && LeaseHolder.isOfThisUserHere(held.holder())
-                    && operation.equals(held.operation());
-            if (!own && !left) {
-                throw e;
-            }
-            return client.acquireLease(new LeaseRequest(self, operation, TTL.toMillis(), held.lease()))
-                    .lease();
         }
     }
 

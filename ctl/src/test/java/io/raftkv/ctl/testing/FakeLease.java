@@ -12,6 +12,7 @@ public final class FakeLease {
     private long number;
     private LeaseRequest holder;
     private boolean unknown;
+    private int staleLooks;
 
     /** Somebody else takes it, whoever holds it now. */
     public synchronized void heldBy(String name, String operation) {
@@ -22,6 +23,11 @@ public final class FakeLease {
     /** The agents are of a version before there were leases. */
     public synchronized void unknown() {
         unknown = true;
+    }
+
+    /** So many times, whoever asks who holds it is answered by an agent that has not heard of it yet. */
+    public synchronized void lagFor(int looks) {
+        staleLooks = looks;
     }
 
     public synchronized boolean isHeld() {
@@ -58,7 +64,12 @@ public final class FakeLease {
                 }
                 heldBy(request.holder(), request.operation());
             }
-            case "GET" -> {}
+            case "GET" -> {
+                if (staleLooks > 0) {
+                    staleLooks--;
+                    return LeaseResponse.free(0);
+                }
+            }
             case "PUT" -> require(named);
             default -> holder = named != null && Long.parseLong(named) == number ? null : holder;
         }
