@@ -20,12 +20,12 @@ final class ConditionsTest {
 
     @Test
     void shouldTellOneShortageOfADiskThatHoversAtItsReserve() {
-        List<Event> events = minute(second -> room(second, second >= 10 && second < 40 && second % 3 != 2 ? 99 : 101));
+        List<Event> events = minute(second -> room(second, second >= 10 && second < 40 && second % 5 == 0 ? 99 : 101));
 
         assertThat(events)
                 .containsExactly(
                         Event.of(at(10), Event.ROOM_LOW, "free_bytes", 99, "reserve_bytes", RESERVE),
-                        Event.of(at(40), Event.ROOM_BACK, "free_bytes", 101));
+                        Event.of(at(36), Event.ROOM_BACK, "free_bytes", 101));
     }
 
     @Test
