@@ -61,6 +61,8 @@
     <raftkv.test.jvm>-Xmx1g -Djava.awt.headless=true -Dsun.net.httpserver.nodelay=true</raftkv.test.jvm>
     <!-- For tests that run most code only a few times: the optimizing compiler would cost them more than it saves. -->
     <raftkv.test.brief>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</raftkv.test.brief>
+    <!-- A test that hangs fails under its own name, and the others still run. -->
+    <raftkv.test.limit>-Djunit.jupiter.execution.timeout.default=12m</raftkv.test.limit>
     <raftkv.torture>false</raftkv.torture>
   </properties>
 
@@ -361,7 +363,7 @@
           <version>3.5.3</version>
           <configuration>
             <!-- Error Prone's exports in .mvn/jvm.config are Maven's own; tests run as the products do. -->
-            <argLine>${raftkv.test.jvm} -Draftkv.fork=${surefire.forkNumber}</argLine>
+            <argLine>${raftkv.test.jvm} ${raftkv.test.limit} -Draftkv.fork=${surefire.forkNumber}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- The thousands of damaged disks and simulated clusters compute, each on one core. -->
             <forkCount>2</forkCount>
@@ -382,7 +384,7 @@
               <exclude>**/Lab*IT.java</exclude>
             </excludes>
             <rerunFailingTestsCount>1</rerunFailingTestsCount>
-            <argLine>${raftkv.test.jvm} ${raftkv.test.brief} -Draftkv.fork=${surefire.forkNumber}</argLine>
+            <argLine>${raftkv.test.jvm} ${raftkv.test.limit} ${raftkv.test.brief} -Draftkv.fork=${surefire.forkNumber}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- Several at a time: a cluster waits for disks and deadlines more than it computes. Ports and names are the fork's own. -->
             <forkCount>${raftkv.it.forks}</forkCount>
@@ -418,6 +420,7 @@
       <properties>
         <raftkv.torture>true</raftkv.torture>
         <raftkv.test.brief/>
+        <raftkv.test.limit/>
       </properties>
     </profile>
     <!-- With all tests on a lab of real hosts (packaging/lab), which take many minutes more. -->

@@ -131,7 +131,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>${raftkv.test.jvm} ${raftkv.test.brief} -Draftkv.fork=${surefire.forkNumber}</argLine>
+          <argLine>${raftkv.test.jvm} ${raftkv.test.limit} ${raftkv.test.brief} -Draftkv.fork=${surefire.forkNumber}</argLine>
         </configuration>
       </plugin>
       <plugin>

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Three hosts of a lab that belongs to this test; the root file system is kept for the next run. */
 final class Lab implements AutoCloseable {
@@ -99,8 +100,13 @@ final class Lab implements AutoCloseable {
         Path output = Files.createTempFile("lab", ".out");
         try {
             // A file: what "up" leaves running would hold a pipe open.
-            int status = start(output, command).waitFor();
-            return new Ended(status, Files.readString(output, StandardCharsets.UTF_8));
+            Process process = start(output, command);
+            try {
+                return new Ended(process.waitFor(), Files.readString(output, StandardCharsets.UTF_8));
+            } catch (InterruptedException outOfTime) {
+                kill(process);
+                throw new AssertionError(List.of(command) + " did not end: " + Files.readString(output), outOfTime);
+            }
         } finally {
             Files.delete(output);
         }
@@ -115,6 +121,13 @@ final class Lab implements AutoCloseable {
                 new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(output.toFile());
         builder.environment().putAll(settings);
         return builder.start();
+    }
+
+    /** With all that it has started. */
+    static void kill(Process command) {
+        Stream.concat(command.descendants(), Stream.of(command.toHandle()))
+                .toList()
+                .forEach(ProcessHandle::destroyForcibly);
     }
 
     /** For the user {@code deploy}. */

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Somebody who looks after the lab's cluster: {@code raftkvctl} as the build made it, on the lab's switch, with a
@@ -83,9 +82,7 @@ record Operator(Lab lab, Path directory, Path sshConfiguration) {
                     SAYS_MAX,
                     () -> Files.readString(output).contains(words));
         } finally {
-            Stream.concat(command.descendants(), Stream.of(command.toHandle()))
-                    .toList()
-                    .forEach(ProcessHandle::destroyForcibly);
+            Lab.kill(command);
         }
         command.waitFor();
     }
