@@ -163,12 +163,26 @@ final class CommandTree {
                                 new Entry("version", VersionCommand.class))));
     }
 
-    /** Every command, for help, completion and suggestions. */
+    /** Every command, for the manual and for suggestions. */
     public static CommandLine whole(Map<String, String> environment, Console console) {
         CommandLine line = root(environment, console);
         for (Group group : groups()) {
             for (Entry entry : group.entries()) {
                 line.addSubcommand(entry.name(), entry.command());
+            }
+        }
+        return configured(line);
+    }
+
+    /** The program's own options, and of each command only its name and what it is for. */
+    private static CommandLine outline(Map<String, String> environment, Console console) {
+        CommandLine line = root(environment, console);
+        for (Group group : groups()) {
+            for (Entry entry : group.entries()) {
+                CommandSpec command = CommandSpec.create();
+                command.usageMessage()
+                        .description(entry.command().getAnnotation(Command.class).description());
+                line.addSubcommand(entry.name(), command);
             }
         }
         return configured(line);
@@ -204,7 +218,10 @@ final class CommandTree {
     /** As much of the tree as {@code arguments} need, with all that its annotations say. */
     public static CommandLine forArguments(List<String> arguments, Map<String, String> environment, Console console) {
         List<String> words = words(arguments);
-        Optional<Entry> called = words.isEmpty() ? Optional.empty() : entry(words.get(0));
+        if (words.isEmpty()) {
+            return outline(environment, console);
+        }
+        Optional<Entry> called = entry(words.get(0));
         if (called.isEmpty()) {
             return whole(environment, console);
         }
