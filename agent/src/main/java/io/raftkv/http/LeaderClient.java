@@ -32,6 +32,7 @@ import javax.net.ssl.SSLHandshakeException;
 import org.eclipse.jetty.client.BufferingResponseListener;
 import org.eclipse.jetty.client.BytesRequestContent;
 import org.eclipse.jetty.client.HttpClient;
+import org.eclipse.jetty.client.HttpClientTransport;
 import org.eclipse.jetty.client.Request;
 import org.eclipse.jetty.client.Result;
 import org.eclipse.jetty.client.transport.HttpClientTransportOverHTTP;
@@ -41,6 +42,7 @@ import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.ClientConnector;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.eclipse.jetty.util.thread.Invocable.InvocationType;
 
 /** Sends an exchange to the leader, with the caller's credentials, and returns its answer to the caller. */
 final class LeaderClient implements AutoCloseable {
@@ -89,7 +91,10 @@ final class LeaderClient implements AutoCloseable {
         ClientConnector connector = new ClientConnector();
         connector.setSelectors(1);
         connector.setSslContextFactory(tls == null ? new UnconfiguredTls() : tls);
-        HttpClient client = new HttpClient(new HttpClientTransportOverHTTP(connector));
+        HttpClientTransport transport = new HttpClientTransportOverHTTP(connector);
+        // The thread that reads an answer passes it on, which never waits; else Jetty would wake another one each time.
+        transport.setInvocationType(InvocationType.NON_BLOCKING);
+        HttpClient client = new HttpClient(transport);
         client.setExecutor(executor);
         client.setRequestBufferSize(headBytesMax);
         client.setConnectTimeout(CONNECT_TIMEOUT.toMillis());

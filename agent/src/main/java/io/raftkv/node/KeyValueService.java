@@ -95,7 +95,7 @@ final class KeyValueService implements KvService {
             List<Condition> conditions, List<Mutation> mutations, RequestTrace trace) {
         Optional<ApiException> refusal = gate.refusal().or(() -> writeRefusal(mutations));
         if (refusal.isPresent()) {
-            return CompletableFuture.failedFuture(refusal.get());
+            return CompletableFuture.failedFuture(new Refused(refusal.get()));
         }
         return writer.submit(new Command.Write(Space.DATA, conditions, mutations), trace);
     }
@@ -174,6 +174,23 @@ final class KeyValueService implements KvService {
         @Override
         public void close() {
             pool.shutdown();
+        }
+    }
+
+    /**
+     * Each stage of a future wraps any other failure in such an exception, with a stack trace that nobody reads. A follower
+     * refuses every write that it then forwards.
+     */
+    private static final class Refused extends CompletionException {
+        private static final long serialVersionUID = 1L;
+
+        Refused(ApiException refusal) {
+            super(refusal.getMessage(), refusal);
+        }
+
+        @Override
+        public synchronized Throwable fillInStackTrace() {
+            return this;
         }
     }
 }
