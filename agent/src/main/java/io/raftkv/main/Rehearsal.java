@@ -76,8 +76,8 @@ final class Rehearsal {
         NODE(1),
         /** The same for a cluster. */
         CLUSTER(1),
-        /** Enough for the JVM to compile the paths of a put and a get. */
-        LOAD(100_000);
+        /** Enough for the JVM to compile the paths of a put and a get. Tests set the property. */
+        LOAD(Integer.getInteger("raftkv.rehearsalRequests", 100_000));
 
         private final int requests;
 

@@ -181,7 +181,8 @@ final class CommandTree {
             for (Entry entry : group.entries()) {
                 CommandSpec command = CommandSpec.create();
                 command.usageMessage()
-                        .description(entry.command().getAnnotation(Command.class).description());
+                        .description(
+                                entry.command().getAnnotation(Command.class).description());
                 line.addSubcommand(entry.name(), command);
             }
         }

@@ -13,6 +13,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,15 +23,17 @@ import java.util.Map;
  * on loopback: an operator's machine has no agent.
  */
 final class Rehearsal {
-    /** The hidden word that {@code class-archive} calls, with an empty directory behind it. */
+    /** The hidden word that {@code class-archive} calls, with an {@link Extent} and an empty directory behind it. */
     static final String WORD = "__rehearse";
 
-    private static final List<String> COMMANDS = List.of(
-            "kv get key --context rehearsal --timeout 10s",
-            "kv put key value",
+    private static final String MISSING = "missing";
+
+    private static final List<String> OF_ONE_KEY = List.of(
+            "kv get key --context rehearsal --timeout 10s", "kv get " + MISSING, "kv put key value", "kv delete key");
+
+    private static final List<String> OTHERS = List.of(
             "kv list",
             "kv list -o yaml",
-            "kv delete key",
             "status",
             "status -o json",
             "health",
@@ -60,6 +63,9 @@ final class Rehearsal {
             "/keys",
             """
             {"keys": ["key"], "count": 1}""",
+            "/keys/" + MISSING,
+            """
+            {"error": "no such key", "code": "KEY_NOT_FOUND"}""",
             "/health",
             """
             {"status": "healthy", "node_id": "node1", "reasons": [], "votes": true, "problems": []}""",
@@ -77,8 +83,15 @@ final class Rehearsal {
 
     private Rehearsal() {}
 
+    /** Which commands run. */
+    enum Extent {
+        /** Those that the launcher gives a small cache. */
+        ONE_KEY,
+        ALL
+    }
+
     /** @return the status of the first command that failed, after all have run */
-    static int run(Path directory, Console console) {
+    static int run(Extent extent, Path directory, Console console) {
         try (ServerSocket agent = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"))) {
             Daemon.start("rehearsal", () -> accept(agent));
             Path token = Files.writeString(directory.resolve("token"), "rehearsal");
@@ -94,9 +107,14 @@ final class Rehearsal {
             int failure = RaftkvCtl.run(List.of("kv", "get", "key"), environment, console);
             // The others without the machine's file: they might look into the repositories that it names.
             environment.put("RAFTKVCTL_CONFIG", contexts.toString());
-            for (String command : COMMANDS) {
+            List<String> commands = new ArrayList<>(OF_ONE_KEY);
+            if (extent == Extent.ALL) {
+                commands.addAll(OTHERS);
+            }
+            for (String command : commands) {
                 int status = RaftkvCtl.run(List.of(command.split(" ")), environment, console);
-                failure = failure == ExitCode.OK.value() ? status : failure;
+                boolean asPlanned = command.endsWith(MISSING) && status == ExitCode.NOT_FOUND.value();
+                failure = failure == ExitCode.OK.value() && !asPlanned ? status : failure;
             }
             return failure;
         } catch (IOException e) {
@@ -127,8 +145,10 @@ final class Rehearsal {
                     }
                 }
                 long unused = in.skip(length);
-                String body = ANSWERS.getOrDefault(request.split("[ ?]", -1)[1], "{}");
-                String reply = "HTTP/1.1 200 OK\r\nX-Raftkv-Cluster: 00000000-0000-0000-0000-000000000000/1\r\n"
+                String path = request.split("[ ?]", -1)[1];
+                String body = ANSWERS.getOrDefault(path, "{}");
+                String reply = (path.endsWith(MISSING) ? "HTTP/1.1 404 Not Found" : "HTTP/1.1 200 OK")
+                        + "\r\nX-Raftkv-Cluster: 00000000-0000-0000-0000-000000000000/1\r\n"
                         + "ETag: \"1\"\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
                 client.getOutputStream().write(reply.getBytes(StandardCharsets.ISO_8859_1));
             }

@@ -1,5 +1,8 @@
 package io.raftkv.ctl.client;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import io.raftkv.api.ApiException.ApiError;
 import io.raftkv.api.ClusterApi.LeaderResponse;
 import io.raftkv.api.ErrorCode;
@@ -214,7 +217,7 @@ public final class Requests {
 
     private static CtlException error(Endpoint endpoint, HttpCall call, HttpReply reply) {
         int status = reply.status();
-        Optional<ApiError> error = explanation(reply, ApiError.class).filter(told -> told.code() != null);
+        Optional<ApiError> error = apiError(reply);
         if (error.filter(told -> ApiError.SPEAKS_HTTPS.equals(told.error())).isPresent()) {
             return new UnansweredException(endpoint);
         }
@@ -224,8 +227,8 @@ public final class Requests {
                     codeOf(error.get().code(), codeOf(status)),
                     error.get().error());
         }
-        Optional<HealthResponse> waiting = explanation(reply, HealthResponse.class)
-                .filter(told -> told.nodeId() != null && told.reasons() != null);
+        Optional<HealthResponse> waiting =
+                health(reply).filter(told -> told.nodeId() != null && told.reasons() != null);
         if (waiting.isPresent()) {
             return new CtlException(
                     ExitCode.FAILURE,
@@ -242,9 +245,26 @@ public final class Requests {
                         gateway(endpoint, status) + "; the request may still have taken effect");
     }
 
-    private static <T> Optional<T> explanation(HttpReply reply, Class<T> type) {
+    /** Without {@link Json}, whose set-up would take longer than all the rest of a command that finds no key. */
+    private static Optional<ApiError> apiError(HttpReply reply) {
+        Map<String, String> texts = new HashMap<>();
+        try (JsonParser json = new JsonFactory().createParser(reply.body())) {
+            if (json.nextToken() != JsonToken.START_OBJECT) {
+                return Optional.empty();
+            }
+            for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+                texts.put(name, json.nextTextValue());
+                json.skipChildren();
+            }
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(texts.get("code")).map(code -> new ApiError(texts.get("error"), code, null, null));
+    }
+
+    private static Optional<HealthResponse> health(HttpReply reply) {
         try {
-            return Optional.ofNullable(Json.mapper().readValue(reply.body(), type));
+            return Optional.ofNullable(Json.mapper().readValue(reply.body(), HealthResponse.class));
         } catch (IOException e) {
             return Optional.empty();
         }
