@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 public final class JudgedClients implements AutoCloseable {
     public static final int BUSY = 30;
     /** Where nodes start again and again, and need the processor more. */
-    public static final int QUIET = 300;
+    public static final int QUIET = 500;
 
     private static final Duration OPERATIONS_WITHIN = Duration.ofMinutes(10);
 

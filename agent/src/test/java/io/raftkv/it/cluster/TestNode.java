@@ -134,7 +134,11 @@ public final class TestNode implements Server {
         try {
             Files.createDirectories(home);
             Files.writeString(home.resolve("config.yaml"), yaml());
-            List<String> line = new ArrayList<>(launcher);
+            // Linux shares the processors out among sessions first. Without one of its own, the one thread of an agent
+            // that
+            // starts gets as little as each of the hundreds in agents that serve, and a start can take a minute.
+            List<String> line = new ArrayList<>(List.of("setsid"));
+            line.addAll(launcher);
             line.add(program.toString());
             line.addAll(List.of(
                     "--config", home.resolve("config.yaml").toAbsolutePath().toString()));
