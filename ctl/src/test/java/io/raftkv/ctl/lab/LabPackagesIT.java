@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.ctl.testing.Await;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -17,6 +18,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -108,6 +110,22 @@ final class LabPackagesIT {
         assertThat(on("node2", "sudo ls /var/lib/raftkv")).doesNotContain("history");
         assertThat(on("node2", "sudo -u raftkv raftkv-agent offline past /var/lib/raftkv"))
                 .containsSubsequence("STARTED", "STOPPED", "STARTED");
+    }
+
+    /** As one does that reboots. Else ssh would wait for ever, and the test above with it. */
+    @Test
+    void shouldEndAConnectionThatTheHostHasClosed(@TempDir Path directory) throws Exception {
+        Process connection = lab.start(directory.resolve("answer"), "connect", "node1", "8080");
+        try {
+            connection.getOutputStream().write("GET /ready HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            connection.getOutputStream().flush();
+
+            assertThat(connection.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
+            assertThat(directory.resolve("answer")).content().startsWith("HTTP/1.");
+        } finally {
+            Lab.kill(connection);
+        }
     }
 
     @Test
