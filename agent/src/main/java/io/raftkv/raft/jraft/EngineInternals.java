@@ -3,6 +3,7 @@ package io.raftkv.raft.jraft;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.util.Arrays;
 
 /**
  * A part of the engine or its libraries that we need and that they have no call for, found by its name.
@@ -34,15 +35,18 @@ final class EngineInternals {
     }
 
     /**
-     * Calls a method without parameters.
+     * Calls the method of this name that has as many parameters.
      *
      * @throws IllegalStateException if this version of the engine has no such method, or if it fails
      */
-    static void call(Object owner, String name) {
+    static void call(Object owner, String name, Object... arguments) {
         try {
-            Method method = owner.getClass().getDeclaredMethod(name);
+            Method method = Arrays.stream(owner.getClass().getDeclaredMethods())
+                    .filter(each -> each.getName().equals(name) && each.getParameterCount() == arguments.length)
+                    .findFirst()
+                    .orElseThrow(() -> new NoSuchMethodException(name));
             method.setAccessible(true);
-            method.invoke(owner);
+            method.invoke(owner, arguments);
         } catch (InvocationTargetException e) {
             throw new IllegalStateException("the engine failed in " + name, e.getCause());
         } catch (ReflectiveOperationException e) {

@@ -2,8 +2,11 @@ package io.raftkv.raft.jraft;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.util.ThreadId;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.RaftEngine.MembershipChangeException;
@@ -47,11 +50,38 @@ final class MembershipChanges {
             }
             PeerId engine = Peers.toEngine(peer);
             if (!membership.nonvoters().contains(peer)) {
-                return change(closure -> node.addPeer(engine, closure));
+                return addPeer(engine);
             }
             return change(closure -> node.removeLearners(List.of(engine), closure))
-                    .thenCompose(ignored -> change(closure -> node.addPeer(engine, closure)));
+                    .thenCompose(ignored -> addPeer(engine));
         });
+    }
+
+    private CompletableFuture<Void> addPeer(PeerId peer) {
+        CompletableFuture<Void> added = change(closure -> node.addPeer(peer, closure));
+        repeatLastAnswer(peer);
+        return added;
+    }
+
+    /**
+     * The engine first asks a new voter how far it is, and then waits for an answer that says it has caught up. If the answer is
+     * quicker, no other one comes until somebody writes, and until then every change of members is refused.
+     */
+    private void repeatLastAnswer(PeerId peer) {
+        ThreadId lock = EngineInternals.field(node, "replicatorGroup", ReplicatorGroup.class)
+                .getReplicator(peer);
+        Object replicator = lock == null ? null : lock.lock();
+        if (replicator == null) {
+            return;
+        }
+        try {
+            // Before the first answer, the engine assumes that the member has everything.
+            if (EngineInternals.field(replicator, "hasSucceeded", Boolean.class)) {
+                EngineInternals.call(replicator, "notifyOnCaughtUp", RaftError.SUCCESS.getNumber(), false);
+            }
+        } finally {
+            lock.unlock();
+        }
     }
 
     CompletableFuture<Void> remove(PeerAddress peer) {

@@ -2,12 +2,19 @@ package io.raftkv.raft.jraft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.alipay.sofa.jraft.ReplicatorGroup;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.util.ThreadId;
 import io.raftkv.raft.Await;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.RaftEngine.EngineRole;
 import io.raftkv.raft.RaftEngine.MembershipChangeException;
 import io.raftkv.raft.RaftEngine.ProposalRejectedException;
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +49,48 @@ final class MembershipTest {
                             == leader.engine().status().lastLogIndex());
             nonvoter.stop();
             leader.putNow("alone", "still commits");
+        }
+    }
+
+    /** As on a busy machine, where the leader's thread loses its processor between asking and listening. */
+    @Test
+    void shouldGiveAVoteWhileNobodyWritesToAMemberThatAnswersBeforeTheLeaderListens() throws Exception {
+        try (TestCluster cluster = TestCluster.of(1, directory)) {
+            TestMember leader = cluster.awaitLeader();
+            TestMember joiner = cluster.addMember();
+            joiner.join(1);
+            cluster.change(member -> member.engine().addNonvoter(joiner.address()));
+            leader.putNow("key", "value");
+            Await.until("the joiner has everything", () -> "value".equals(joiner.local("key")));
+            listenOnlyAfterTheAnswer(leader, Peers.toEngine(joiner.address()));
+
+            Await.result(leader.engine().addVoter(joiner.address()));
+
+            assertThat(leader.engine().status().membership().voters()).contains(joiner.address());
+        }
+    }
+
+    private static void listenOnlyAfterTheAnswer(TestMember leader, PeerId peer) throws ReflectiveOperationException {
+        NodeImpl node = EngineInternals.field(leader.engine(), "node", NodeImpl.class);
+        ReplicatorGroup group = EngineInternals.field(node, "replicatorGroup", ReplicatorGroup.class);
+        InvocationHandler late = (proxy, method, arguments) -> {
+            if (method.getName().equals("waitCaughtUp")) {
+                Await.until("the member has answered", () -> hasAnswered(group.getReplicator(peer)));
+            }
+            return method.invoke(group, arguments);
+        };
+        Field field = NodeImpl.class.getDeclaredField("replicatorGroup");
+        field.setAccessible(true);
+        field.set(
+                node,
+                Proxy.newProxyInstance(NodeImpl.class.getClassLoader(), new Class<?>[] {ReplicatorGroup.class}, late));
+    }
+
+    private static boolean hasAnswered(ThreadId replicator) {
+        try {
+            return EngineInternals.field(replicator.lock(), "hasSucceeded", Boolean.class);
+        } finally {
+            replicator.unlock();
         }
     }
 
