@@ -3,7 +3,6 @@ package io.raftkv.raft.jraft;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.util.Arrays;
 
 /**
  * A part of the engine or its libraries that we need and that they have no call for, found by its name.
@@ -41,10 +40,7 @@ final class EngineInternals {
      */
     static void call(Object owner, String name, Object... arguments) {
         try {
-            Method method = Arrays.stream(owner.getClass().getDeclaredMethods())
-                    .filter(each -> each.getName().equals(name) && each.getParameterCount() == arguments.length)
-                    .findFirst()
-                    .orElseThrow(() -> new NoSuchMethodException(name));
+            Method method = method(owner, name, arguments.length);
             method.setAccessible(true);
             method.invoke(owner, arguments);
         } catch (InvocationTargetException e) {
@@ -52,6 +48,16 @@ final class EngineInternals {
         } catch (ReflectiveOperationException e) {
             throw missing(name, e);
         }
+    }
+
+    /** No stream: this runs first when a leader has died, and its lambdas would be linked while clients wait. */
+    private static Method method(Object owner, String name, int parameters) throws NoSuchMethodException {
+        for (Method method : owner.getClass().getDeclaredMethods()) {
+            if (method.getName().equals(name) && method.getParameterCount() == parameters) {
+                return method;
+            }
+        }
+        throw new NoSuchMethodException(name);
     }
 
     private static Field field(Object owner, String name) throws NoSuchFieldException {
