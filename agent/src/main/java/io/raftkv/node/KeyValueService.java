@@ -178,8 +178,8 @@ final class KeyValueService implements KvService {
     }
 
     /**
-     * Each stage of a future wraps any other failure in such an exception, with a stack trace that nobody reads. A follower
-     * refuses every write that it then forwards.
+     * A follower refuses every write before it forwards it. Unless that failure is a {@link CompletionException} already, each
+     * stage of the future wraps it in one, with a stack trace that nobody reads.
      */
     private static final class Refused extends CompletionException {
         private static final long serialVersionUID = 1L;
