@@ -107,45 +107,51 @@ public final class PeerExchange implements AutoCloseable {
             this.nanoClock = nanoClock;
         }
 
-        /**
-         * @param firstNanos when this life of its process was first heard
-         * @param replaced whether a later life has called since
-         */
-        private record Heard(PeerHello hello, long atNanos, long firstNanos, boolean replaced) {}
+        /** @param newest the life of the hello, or a later one that has called since */
+        private record Heard(PeerHello hello, long atNanos, Life newest) {
+            boolean isReplaced() {
+                return newest.bootId() != hello.bootId();
+            }
+        }
+
+        /** @param firstNanos when this life of a process was first heard */
+        private record Life(long bootId, long firstNanos) {}
 
         public void heard(PeerHello hello) {
-            long now = nanoClock.getAsLong();
-            byId.compute(hello.nodeId(), (id, last) -> {
-                boolean sameLife = last != null && last.hello().bootId() == hello.bootId();
-                return new Heard(hello, now, sameLife ? last.firstNanos() : now, false);
-            });
+            byId.compute(hello.nodeId(), (id, last) -> new Heard(hello, nanoClock.getAsLong(), lifeOf(hello, last)));
         }
 
         /**
-         * A node that starts calls before it answers. Anybody can claim that, so it only takes away the node's {@link
+         * A node that starts calls before it answers. Anybody can claim that, so it only shortens the node's {@link
          * #uptime}, and only until its next answer.
          */
         void calledBy(PeerHello caller) {
             byId.computeIfPresent(
                     caller.nodeId(),
                     (id, last) -> caller.bootId() > last.hello().bootId()
-                            ? new Heard(last.hello(), last.atNanos(), last.firstNanos(), true)
+                            ? new Heard(last.hello(), last.atNanos(), lifeOf(caller, last))
                             : last);
+        }
+
+        private Life lifeOf(PeerHello hello, Heard last) {
+            return last != null && last.newest().bootId() == hello.bootId()
+                    ? last.newest()
+                    : new Life(hello.bootId(), nanoClock.getAsLong());
         }
 
         /**
          * For how long a node has run at least: what it said, and the time since on this node's clock. One that does not
-         * say it has run since it was first heard.
+         * say it, or has not answered since its start, has run since it was first heard.
          */
         Duration uptime(String nodeId) {
             Heard heard = byId.get(nodeId);
-            if (heard == null || heard.replaced()) {
+            if (heard == null) {
                 return Duration.ZERO;
             }
             Long said = heard.hello().uptimeMillis();
             long now = nanoClock.getAsLong();
-            return said == null
-                    ? Duration.ofNanos(now - heard.firstNanos())
+            return said == null || heard.isReplaced()
+                    ? Duration.ofNanos(now - heard.newest().firstNanos())
                     : Duration.ofMillis(said).plusNanos(now - heard.atNanos());
         }
 

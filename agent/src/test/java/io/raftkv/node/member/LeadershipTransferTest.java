@@ -109,6 +109,23 @@ final class LeadershipTransferTest {
         assertThat(chosen()).as("the call was not its own").isEqualTo("node2");
     }
 
+    /** A quick rolling restart is over before the leader asks again. */
+    @Test
+    void shouldChooseTheVoterThatStartedFirstWhenNeitherHasAnsweredSince() {
+        progress.put(NODE2, new PeerProgress(100, 10, false));
+        progress.put(NODE3, new PeerProgress(110, 10, false));
+        peers.heard(hello("node2", 1, false, 3_000L));
+        peers.heard(hello("node3", 1, false, 60_000L));
+
+        peers.calledBy(hello("node2", 2, false, null));
+        nanos.addAndGet(Duration.ofSeconds(3).toNanos());
+        peers.calledBy(hello("node3", 2, false, null));
+        nanos.addAndGet(Duration.ofSeconds(1).toNanos());
+        peers.calledBy(hello("node2", 2, false, 4_000L));
+
+        assertThat(chosen()).isEqualTo("node2");
+    }
+
     @Test
     void shouldCountAnEarlierVersionFromWhenItsProcessWasFirstHeard() {
         progress.put(NODE2, new PeerProgress(100, 10, false));
