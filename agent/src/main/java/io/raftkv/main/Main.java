@@ -14,6 +14,7 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] arguments) {
+        LibraryShortcuts.take();
         LogSetup.initial();
         Optional<String> unreadable = UnreadableText.describe(List.of(arguments));
         if (unreadable.isPresent()) {

@@ -9,7 +9,6 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusNamingConvention;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
-import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
@@ -52,7 +51,6 @@ public final class Metrics {
 
     private Metrics() {
         registry.config().namingConvention(new ExactNaming());
-        JvmMetrics.builder().register(prometheus);
         this.wal = new WalMetrics(this);
         this.snapshots = new SnapshotMetrics(this);
         this.raft = new RaftMetrics(this);
@@ -62,6 +60,13 @@ public final class Metrics {
     }
 
     public static Metrics create() {
+        Metrics metrics = new Metrics();
+        JvmFigures.register(metrics.prometheus);
+        return metrics;
+    }
+
+    /** For figures that nobody reads. Those of the JVM would listen to its collector for ever. */
+    public static Metrics withoutJvm() {
         return new Metrics();
     }
 
