@@ -131,7 +131,8 @@ final class ServerAssembly {
         LeaderForwarder forwarder = new LeaderForwarder(cluster, client, pool, timer, limits.requestTimeout());
         cluster.onNewLeader(forwarder::wake);
         ServerContext context = new ServerContext(
-                node,
+                node.nodeId(),
+                node::clusterTag,
                 pool,
                 recorder(table),
                 JettySetup.bodyBudget(bodyBytesMax, heapBytes),

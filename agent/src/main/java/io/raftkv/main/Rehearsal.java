@@ -7,7 +7,8 @@ import io.raftkv.config.ConfigLoader;
 import io.raftkv.config.ConfigLoader.ConfigSources;
 import io.raftkv.config.ConfigLoader.LoadedConfig;
 import io.raftkv.config.InvalidConfigException;
-import io.raftkv.main.RehearsalClient.Answer;
+import io.raftkv.http.LoopbackClient;
+import io.raftkv.http.LoopbackClient.Reply;
 import io.raftkv.node.start.StartRefusedException;
 import io.raftkv.past.Chronicle;
 import io.raftkv.pem.CertificateMaker;
@@ -43,8 +44,7 @@ import java.util.function.Consumer;
  * loopback.
  */
 final class Rehearsal {
-    static final String LOOPBACK = "127.0.0.1";
-
+    private static final String LOOPBACK = LoopbackClient.ADDRESS;
     private static final int MEMBERS = 3;
     private static final int CLIENTS = 32;
     private static final int KEYS = 20_000;
@@ -146,8 +146,8 @@ final class Rehearsal {
     private static String require(Agent agent, String token, String request, String body) throws IOException {
         long end = System.nanoTime() + PATIENCE.toNanos();
         while (true) {
-            try (RehearsalClient client = new RehearsalClient(agent.port(), token)) {
-                Answer answer = client.send(request, body);
+            try (LoopbackClient client = new LoopbackClient(agent.port(), token)) {
+                Reply answer = client.send(request, body);
                 if (answer.isSuccess()) {
                     return answer.body();
                 }
@@ -161,7 +161,7 @@ final class Rehearsal {
 
     private static void load(Agent agent, String token, int requests) throws IOException, InterruptedException {
         Callable<Void> client = () -> {
-            try (RehearsalClient connection = new RehearsalClient(agent.port(), token)) {
+            try (LoopbackClient connection = new LoopbackClient(agent.port(), token)) {
                 for (int sent = 0; sent * CLIENTS < requests; sent++) {
                     String key = " /keys/key" + ThreadLocalRandom.current().nextInt(KEYS);
                     switch (sent % 16) {

@@ -1,4 +1,4 @@
-package io.raftkv.main;
+package io.raftkv.http;
 
 import java.io.BufferedInputStream;
 import java.io.EOFException;
@@ -9,10 +9,13 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
 /**
- * One connection of a {@link Rehearsal} to one of its own agents. It does not use Jetty's client, which shares its parser
- * and buffers with the server: the JVM would learn how they behave for a client, and compile them for that.
+ * One connection of a process to a server of its own, which is to run its code so that the JVM compiles it. It does not use
+ * Jetty's client, which shares its parser and buffers with the server: the JVM would learn how they behave for a client, and
+ * compile them for that.
  */
-final class RehearsalClient implements AutoCloseable {
+public final class LoopbackClient implements AutoCloseable {
+    public static final String ADDRESS = "127.0.0.1";
+
     private static final int SILENCE_MILLIS_MAX = 120_000;
     private static final String LENGTH = "Content-Length: ";
     private static final String CHUNKED = "Transfer-Encoding: chunked";
@@ -22,22 +25,22 @@ final class RehearsalClient implements AutoCloseable {
     private final String headers;
 
     /** @param token empty for none */
-    RehearsalClient(int port, String token) throws IOException {
-        socket = new Socket(InetAddress.getByName(Rehearsal.LOOPBACK), port);
+    public LoopbackClient(int port, String token) throws IOException {
+        socket = new Socket(InetAddress.getByName(ADDRESS), port);
         socket.setSoTimeout(SILENCE_MILLIS_MAX);
         answers = new BufferedInputStream(socket.getInputStream());
-        headers = "Host: " + Rehearsal.LOOPBACK + ":" + port + "\r\n"
+        headers = "Host: " + ADDRESS + ":" + port + "\r\n"
                 + (token.isEmpty() ? "" : "Authorization: Bearer " + token + "\r\n");
     }
 
-    record Answer(int status, String body) {
-        boolean isSuccess() {
+    public record Reply(int status, String body) {
+        public boolean isSuccess() {
             return status / 100 == 2;
         }
     }
 
     /** @param request method and target, such as {@code GET /health}; it and the body are ASCII */
-    Answer send(String request, String body) throws IOException {
+    public Reply send(String request, String body) throws IOException {
         String type = body.startsWith("{") ? "Content-Type: application/json\r\n" : "";
         String length = request.startsWith("P") ? LENGTH + body.length() + "\r\n" : "";
         socket.getOutputStream()
@@ -53,7 +56,7 @@ final class RehearsalClient implements AutoCloseable {
             }
             chunked |= header.equals(CHUNKED);
         }
-        return new Answer(status, chunked ? chunks() : text(bytes));
+        return new Reply(status, chunked ? chunks() : text(bytes));
     }
 
     private String chunks() throws IOException {
