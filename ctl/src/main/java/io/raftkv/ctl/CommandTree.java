@@ -255,8 +255,9 @@ final class CommandTree {
         line.registerConverter(CompletionScript.class, new OneOf<>(CompletionScript.class));
         line.registerConverter(WaitCondition.class, new OneOf<>(WaitCondition.class));
         line.registerConverter(Store.class, new OneOf<>(Store.class));
-        line.registerConverter(long.class, new WholeNumber<>(Long::valueOf));
-        line.registerConverter(Long.class, new WholeNumber<>(Long::valueOf));
+        WholeNumber<Long> longs = new WholeNumber<>(Long::valueOf);
+        line.registerConverter(long.class, longs);
+        line.registerConverter(Long.class, longs);
         line.registerConverter(Integer.class, new WholeNumber<>(Integer::valueOf));
         line.setAllowSubcommandsAsOptionParameters(true); // a context may be called "playground"
         line.setExpandAtFiles(false); // an argument is a value, also when it starts with @

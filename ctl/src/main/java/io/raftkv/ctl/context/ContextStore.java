@@ -6,6 +6,7 @@ import io.raftkv.ctl.output.CtlException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,15 +72,13 @@ public final class ContextStore {
                     "there is no file " + writable.path(),
                     "check --config and RAFTKVCTL_CONFIG, or create it: raftkvctl context add NAME --endpoints URL");
         }
-        List<Context> all = new ArrayList<>();
+        Map<String, Context> byName = new LinkedHashMap<>();
         for (ContextFile layer : layers) {
             for (Context context : layer.contexts()) {
-                if (all.stream().noneMatch(known -> known.name().equals(context.name()))) {
-                    all.add(context);
-                }
+                byName.putIfAbsent(context.name(), context);
             }
         }
-        return all;
+        return new ArrayList<>(byName.values());
     }
 
     /** All named repositories, each name once, the user's first. */
@@ -109,27 +108,30 @@ public final class ContextStore {
                 .filter(file -> !file.equals(MACHINE_FILE));
     }
 
+    // Every command comes through this method and the next. Java 17 would spend two milliseconds on setting up streams.
     public Optional<String> currentName() {
-        return value(environment, "RAFTKVCTL_CONTEXT")
-                .or(() -> layers.stream()
-                        .flatMap(layer -> layer.currentContext().stream())
-                        .findFirst());
+        Optional<String> name = value(environment, "RAFTKVCTL_CONTEXT");
+        for (int i = 0; name.isEmpty() && i < layers.size(); i++) {
+            name = layers.get(i).currentContext();
+        }
+        return name;
     }
 
     public Context require(String name) {
         List<Context> all = contexts();
-        return all.stream()
-                .filter(context -> context.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> new CtlException(
-                        ExitCode.NOT_FOUND,
-                        "there is no context '" + name + "'",
-                        all.isEmpty()
-                                ? "raftkvctl context add " + name + " --endpoints http://HOST:8080"
-                                : "known contexts: "
-                                        + String.join(
-                                                ", ",
-                                                all.stream().map(Context::name).toList())));
+        for (Context context : all) {
+            if (context.name().equals(name)) {
+                return context;
+            }
+        }
+        throw new CtlException(
+                ExitCode.NOT_FOUND,
+                "there is no context '" + name + "'",
+                all.isEmpty()
+                        ? "raftkvctl context add " + name + " --endpoints http://HOST:8080"
+                        : "known contexts: "
+                                + String.join(
+                                        ", ", all.stream().map(Context::name).toList()));
     }
 
     /** The context to use when none is named by a flag: the chosen one, the only one, or an agent on this machine. */
