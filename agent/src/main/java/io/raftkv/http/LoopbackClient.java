@@ -9,9 +9,9 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
 /**
- * One connection of a process to a server of its own, which is to run its code so that the JVM compiles it. It does not use
- * Jetty's client, which shares its parser and buffers with the server: the JVM would learn how they behave for a client, and
- * compile them for that.
+ * One connection to a server in this process, for requests whose only purpose is that the JVM compiles the server's code. It
+ * does not use Jetty's client, which shares its parser and buffers with the server: the JVM would learn how they behave for a
+ * client, and compile them for that.
  */
 public final class LoopbackClient implements AutoCloseable {
     public static final String ADDRESS = "127.0.0.1";

@@ -39,11 +39,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a member practise serving clients. One that has only followed since its start gets all of them at once when it takes
- * over, and the JVM would only then begin to compile their path.
+ * Lets a member practise serving clients. A follower may see none until it takes over, and then all of them at once. The JVM
+ * would only then begin to compile their path.
  *
- * <p>So it sends some hundred requests to a second server, which exists for a few seconds on a loopback port. That server
- * runs the same code, but shares nothing with the node: no keys, no metrics, no log of requests.
+ * <p>So the member sends a few hundred requests to a second server, which exists for a few seconds on a loopback port.
+ * That server runs the same code, but shares nothing with the node: no keys, no metrics, no log of requests.
  */
 public final class Understudy {
     /** A system property, for tests that start hundreds of agents: {@code false} spares them the processor time. */
@@ -88,7 +88,7 @@ public final class Understudy {
     }
 
     /** @return how many requests succeeded */
-    static int practise(AgentConfig config) throws Exception {
+    private static int practise(AgentConfig config) throws Exception {
         QueuedThreadPool pool = JettySetup.threadPool();
         pool.setName(NAME);
         Server server = new Server(pool);

@@ -6,8 +6,7 @@ final class LibraryShortcuts {
 
     /** To be called before any library is touched. */
     static void take() {
-        // Jetty lists the thousand locales that Java knows. The agent writes in one, which Java has without any
-        // provider.
+        // Jetty lists the thousand locales that Java knows. The agent needs only the one that is built in.
         System.getProperties().putIfAbsent("java.locale.providers", "SPI");
         // Jetty would start a JMX server to ask how much to pad a queue. This is enough for references of either size.
         System.getProperties().putIfAbsent("org.eclipse.jetty.util.referencesPerCacheLine", "16");

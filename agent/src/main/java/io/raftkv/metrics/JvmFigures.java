@@ -27,7 +27,7 @@ final class JvmFigures {
         JvmRuntimeInfoMetric.builder().register(registry);
         JvmThreadsMetrics.builder().register(registry);
         ProcessMetrics.builder().register(registry);
-        // The library would start a JMX server to find that out, which takes a tenth of a start.
+        // The library would start a JMX server to ask whether it is tracked, which takes a tenth of a start.
         if (tracksNativeMemory()) {
             JvmNativeMemoryMetrics.builder().register(registry);
         }

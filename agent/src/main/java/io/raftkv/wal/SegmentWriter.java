@@ -186,8 +186,7 @@ final class SegmentWriter implements Closeable {
                 ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.min(CHUNK_BYTES, sizeBytes));
                 for (long at = 0; at < sizeBytes && !isClosed(); at += zeros.capacity()) {
                     opened.write(zeros.clear().limit((int) Math.min(zeros.capacity(), sizeBytes - at)), at);
-                    // A force of the log waits for what the disk is writing, and all members get here at the same
-                    // entry.
+                    // In small steps, because a force of the log waits for what the disk is writing.
                     opened.force();
                 }
             }
