@@ -31,6 +31,7 @@ import javax.crypto.spec.SecretKeySpec;
 import javax.net.ssl.SSLHandshakeException;
 import org.eclipse.jetty.client.BufferingResponseListener;
 import org.eclipse.jetty.client.BytesRequestContent;
+import org.eclipse.jetty.client.Connection;
 import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.client.HttpClientTransport;
 import org.eclipse.jetty.client.Request;
@@ -41,6 +42,7 @@ import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.ClientConnector;
+import org.eclipse.jetty.io.EndPoint.SslSessionData;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.Invocable.InvocationType;
 
@@ -55,6 +57,9 @@ final class LeaderClient implements AutoCloseable {
      * connection has an unknown outcome.
      */
     static final Duration CONNECTION_KEPT = Duration.ofSeconds(10);
+
+    /** Reported by {@link javax.net.ssl.SSLEngine#getSession} until the first handshake is complete. */
+    private static final String NO_CIPHER_SUITE = "SSL_NULL_WITH_NULL_NULL";
 
     private static final List<HttpHeader> PASSED_ON =
             List.of(HttpHeader.AUTHORIZATION, HttpHeader.IF_MATCH, HttpHeader.IF_NONE_MATCH);
@@ -150,9 +155,7 @@ final class LeaderClient implements AutoCloseable {
                     exchange.trace().add(Part.FORWARD, System.nanoTime() - startNanos);
                     if (result.isSucceeded()) {
                         passBack(exchange, result, getContent(), noEffect);
-                    } else if (result.getFailure() instanceof SSLHandshakeException && !written.get()) {
-                        // A request begins before the handshake of its connection, and nothing of it is sent until that
-                        // is done.
+                    } else if (!written.get() && failedInHandshake(result)) {
                         exchange.takeBack();
                         noEffect.run();
                     } else {
@@ -163,6 +166,20 @@ final class LeaderClient implements AutoCloseable {
         } catch (RejectedExecutionException e) {
             exchange.error(ErrorCode.OVERLOADED, "too many requests are waiting to be forwarded", null);
         }
+    }
+
+    /**
+     * Jetty begins a request before the TLS handshake, but sends nothing of it until the handshake is complete. A failed
+     * handshake reaches Jetty's reader and writer in a race, and is sometimes reported as a plain end of file. The TLS session
+     * then shows that no cipher suite was negotiated.
+     */
+    private static boolean failedInHandshake(Result result) {
+        if (result.getFailure() instanceof SSLHandshakeException) {
+            return true;
+        }
+        Connection connection = result.getRequest().getConnection();
+        SslSessionData tls = connection == null ? null : connection.getSslSessionData();
+        return result.getFailure() instanceof IOException && tls != null && NO_CIPHER_SUITE.equals(tls.cipherSuite());
     }
 
     /** Makes or keeps a connection to a member. Nothing comes of a failure. */

@@ -17,9 +17,14 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -114,13 +119,27 @@ final class ForwardingTest {
         }
     }
 
-    /** As for a moment after a start, when the node still has the URL that its leader had before the cluster was opened. */
+    /**
+     * A node that has just started may still have the leader's URL from before TLS was disabled. Jetty reports about one failed
+     * handshake in 300 as an end of file, so the test makes many: the follower retries each put for three seconds.
+     */
     @Test
-    void shouldSayNoLeaderWhenTheHandshakeWithItFails() throws IOException {
+    void shouldSayNoLeaderWhenTheHandshakeWithItFails() throws Exception {
+        follower.close();
+        follower = new TestServer().start();
         pointTo(Optional.of(leader.url().replace("http:", "https:")));
-        try (RawClient client = follower.client()) {
-            RawClient.Answer answer = client.put("/keys/a", "x");
-            assertThat(answer.code()).as(answer.text()).isEqualTo("NO_LEADER");
+        Callable<RawClient.Answer> put = () -> {
+            try (RawClient client = follower.client()) {
+                return client.put("/keys/a", "x");
+            }
+        };
+        ExecutorService clients = Executors.newCachedThreadPool();
+        try {
+            for (Future<RawClient.Answer> response : clients.invokeAll(Collections.nCopies(12, put))) {
+                assertThat(response.get().code()).as(response.get().text()).isEqualTo("NO_LEADER");
+            }
+        } finally {
+            clients.shutdownNow();
         }
         assertThat(leader.kv.writes).isZero();
     }
