@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** A promise whose test was renamed or deleted is a promise that nothing holds. */
 class ReliabilityDocumentTest {
     private static final Path DOCUMENT = Path.of("docs/reliability.md");
-    private static final Pattern TEST_NAME = Pattern.compile("`(\\w+(?:Test|IT))`");
+    private static final Pattern TEST_NAME = Pattern.compile("`(\\w+(?:Test|IT|Contract))`");
 
     @Test
     void shouldNameOnlyTestsThatExist() throws IOException {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -73,15 +74,18 @@ final class OverloadIT {
                 "it takes writes again by itself",
                 Duration.ofSeconds(60),
                 () -> leader.put("after", "x").status() == 201);
+        Set<String> stored = Set.copyOf(leader.json("/keys?values=true&prefix=load/&limit=" + CLIENTS)
+                .required("keys")
+                .findValuesAsText("key"));
         for (Map.Entry<String, RawClient.Answer> entry : answers.entrySet()) {
             RawClient.Answer answer = entry.getValue();
             if (answer.status() == 503) {
                 assertThat(answer.header("Retry-After")).isEqualTo("1");
-                assertThat(leader.get("/keys/" + entry.getKey()).status())
-                        .as(answer.code())
-                        .isEqualTo(404);
+                assertThat(stored.contains(entry.getKey()))
+                        .as("%s after %s", entry.getKey(), answer.code())
+                        .isFalse();
             } else if (answer.status() == 201) {
-                assertThat(leader.get("/keys/" + entry.getKey()).status()).isEqualTo(200);
+                assertThat(stored.contains(entry.getKey())).as(entry.getKey()).isTrue();
             } else {
                 assertThat(answer.code()).isEqualTo("OUTCOME_UNKNOWN");
             }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Three real voters, started with the first test class that needs them and ended with the test process. Tests keep out
+ * Three real voters, started with the first test class that needs them and stopped by {@link SharedClusterIT}. Tests keep out
  * of each other's way by prefixes of their own.
  */
 final class SharedAgents implements BeforeAllCallback, AfterTestExecutionCallback {
@@ -33,7 +33,7 @@ final class SharedAgents implements BeforeAllCallback, AfterTestExecutionCallbac
             // Otherwise the leader would write a record of its own every second, and the tests count changes.
             CLUSTER.equip(
                     node -> node.setEnvironment("JAVA_OPTS", TestNode.JAVA_OPTS + " -Draftkv.reachMillis=86400000"));
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> CLUSTER.close(failed)));
+            Runtime.getRuntime().addShutdownHook(new Thread(SharedAgents::stop));
             try {
                 CLUSTER.voters(3);
                 awaitSettledRecords();
@@ -44,6 +44,13 @@ final class SharedAgents implements BeforeAllCallback, AfterTestExecutionCallbac
                     CLUSTER.close(true);
                 }
             }
+        }
+    }
+
+    static synchronized void stop() {
+        if (running) {
+            running = false;
+            CLUSTER.close(failed);
         }
     }
 

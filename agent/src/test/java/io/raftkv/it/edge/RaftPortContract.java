@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What strangers send to the Raft port closes their connection, and changes neither term nor memory. */
-final class RaftPortIT {
+abstract class RaftPortContract {
     private static final int FRAMES = 200;
     private static final int TORTURE_FRAMES = 1_000;
     private static final int FLOODS = 4;

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Bodies of 64 MB, many at once: each is refused, none is stored, and the agent does not grow. */
-final class LargeBodiesIT {
+abstract class LargeBodiesContract {
     private static final int CLIENTS = 24;
     private static final int BODY_BYTES = 64_000_000;
     private static final long GROWTH_BYTES_MAX = 64L << 20;

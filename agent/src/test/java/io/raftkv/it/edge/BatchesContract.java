@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Batches: all or nothing, in order, conditions first, compared with a model after each. */
-final class BatchesIT {
+abstract class BatchesContract {
     private static final int BATCHES = Campaign.scaled(120, 10_000);
     private static final int KEYS = 8;
 

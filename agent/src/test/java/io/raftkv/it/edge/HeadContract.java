@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** HEAD is GET without the content (RFC 9110, section 9.3.2), on every answer there is. */
-final class HeadIT {
+abstract class HeadContract {
     /** They change from one answer to the next. */
     private static final Set<String> VARY = Set.of("date", "x-request-id", "server-timing");
     /** So does the length of what reports figures. */

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A batch that is not exactly what the document describes is refused as a whole, and the answer says where. */
-final class BatchInputIT {
+abstract class BatchInputContract {
     private static final String PUT = "{\"op\":\"put\",\"key\":\"batch-input\",\"value\":\"x\"}";
 
     @RegisterExtension

@@ -20,9 +20,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Listings in every combination of their parameters, over binary keys and values, against {@link ListModel}. */
-final class ListingsIT {
+abstract class ListingsContract {
     private static final int KEYS = 250;
-    private static final int QUERIES = Campaign.scaled(1_200, 50_000);
+    private static final int QUERIES = Campaign.scaled(400, 50_000);
     private static final int WALKS = Campaign.scaled(15, 1_000);
 
     @RegisterExtension

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A request that ends early stores nothing, wherever it ends and however the client went away. */
-final class TruncatedBodiesIT {
+abstract class TruncatedBodiesContract {
     @RegisterExtension
     static final SharedAgents AGENTS = new SharedAgents();
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A key is the bytes that were sent: written on one node, it is read, listed and deleted as those bytes on another. */
-final class OddKeysIT {
+abstract class OddKeysContract {
     private static final int KEY_BYTES_MAX = 4096;
     private static final int RANDOM_KEYS = Campaign.scaled(60, 5_000);
 

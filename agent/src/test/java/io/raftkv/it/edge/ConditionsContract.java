@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Every condition on every state of a key with every method, against RFC 9110 (sections 13.1.1 and 13.1.2) written down
  * a second time here.
  */
-final class ConditionsIT {
+abstract class ConditionsContract {
     /** What a header holds; {@code R} stands for the key's revision, {@code S} for the one before. */
     private static final List<String> HEADERS = List.of(
             "*",

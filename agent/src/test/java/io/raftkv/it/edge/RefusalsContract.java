@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * The contract's "Bad input", for every route of the document: the right code, in JSON, under the caller's request id.
  */
-final class RefusalsIT {
+abstract class RefusalsContract {
     private static final List<String> METHODS = List.of(
             "GET",
             "HEAD",
