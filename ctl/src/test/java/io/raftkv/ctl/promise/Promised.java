@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -18,13 +19,18 @@ final class Promised {
 
     private Promised() {}
 
+    /** Returns the directory of each recorded release. */
+    static List<Path> releases() throws IOException {
+        try (Stream<Path> entries = Files.list(DIRECTORY)) {
+            return entries.filter(Files::isDirectory).toList();
+        }
+    }
+
     /** @param recording the name of a file that every version has */
     static void assertKept(String recording, Set<String> today) throws IOException {
         Set<String> promised = new TreeSet<>();
-        try (Stream<Path> versions = Files.list(DIRECTORY)) {
-            for (Path version : versions.filter(Files::isDirectory).toList()) {
-                promised.addAll(Files.readAllLines(version.resolve(recording)));
-            }
+        for (Path release : releases()) {
+            promised.addAll(Files.readAllLines(release.resolve(recording)));
         }
         Set<String> added = new TreeSet<>(today);
         added.removeAll(promised);

@@ -103,7 +103,7 @@ final class Tour {
         Set<String> answer;
         do {
             answer = visit(station);
-            if (answer.stream().anyMatch(line -> line.endsWith(" " + word))) {
+            if (answer.stream().anyMatch(line -> (line + " ").contains(" " + word + " "))) {
                 return answer;
             }
         } while (System.nanoTime() - begun < PATIENCE_NANOS);
