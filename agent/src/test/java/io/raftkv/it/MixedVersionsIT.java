@@ -31,8 +31,8 @@ class MixedVersionsIT {
     @Test
     void shouldServeAndAdmitMembersOfBothVersionsWhicheverLeads() throws IOException {
         cluster.equip(node -> node.set("wal.segment_size", "256KiB").set("wal.compaction_margin", "0"));
-        TestNode old1 = cluster.newNode("node1").set("raft.bootstrap", "true").running(ReleasedAgent.program());
-        cluster.joining("node2", old1).running(ReleasedAgent.program());
+        TestNode old1 = cluster.newNode("node1").set("raft.bootstrap", "true").running(ReleasedAgent.V1_0_0.program());
+        cluster.joining("node2", old1).running(ReleasedAgent.V1_0_0.program());
         cluster.startTogether();
         try (Writer writer = Writer.start(cluster, 2)) {
             writer.awaitMore(SOME);
@@ -44,7 +44,7 @@ class MixedVersionsIT {
             writer.awaitMore(SOME);
             snapshot(new3);
             TestNode old4 = cluster.joining("node4", new3)
-                    .running(ReleasedAgent.program())
+                    .running(ReleasedAgent.V1_0_0.program())
                     .start();
             cluster.awaitVoters(4);
 
@@ -68,7 +68,7 @@ class MixedVersionsIT {
 
     @Test
     void shouldCloseTheWayBackWithTheFirstLifetimeAndNoSooner() throws IOException {
-        TestNode node = cluster.newNode("node1").set("raft.bootstrap", "true").running(ReleasedAgent.program());
+        TestNode node = cluster.newNode("node1").set("raft.bootstrap", "true").running(ReleasedAgent.V1_0_0.program());
         cluster.awaitReady(node.start());
         assertThat(node.put("permanent", "v").status()).isEqualTo(201);
         node.terminate();
@@ -93,7 +93,7 @@ class MixedVersionsIT {
 
         assertThat(writtenVersions(node)).containsOnly(2);
         assertThat(node.json("/admin/audit").findValuesAsText("first_use")).hasSize(1);
-        cluster.joining("node2", node).running(ReleasedAgent.program()).launch();
+        cluster.joining("node2", node).running(ReleasedAgent.V1_0_0.program()).launch();
         cluster.awaitReady(node.kill9().start());
         assertThat(node.getServed("/keys/a").headers()).containsKey("x-raftkv-expires-in");
         assertThat(node.json("/sessions?session=" + session).path("keys")).hasToString("[\"lock\"]");

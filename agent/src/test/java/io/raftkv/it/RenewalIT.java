@@ -57,7 +57,7 @@ class RenewalIT {
         Http.trust(both);
         TestNode node1 = encrypted(cluster.newNode("node1").set("raft.bootstrap", "true"));
         TestNode node2 = encrypted(cluster.joining("node2", node1));
-        TestNode node3 = encrypted(cluster.joining("node3", node1)).running(ReleasedAgent.program());
+        TestNode node3 = encrypted(cluster.joining("node3", node1)).running(ReleasedAgent.V1_0_0.program());
         List.of(node1, node2).forEach(node -> node.set("raft.tls.peer_name", MEMBER));
         cluster.startTogether();
 

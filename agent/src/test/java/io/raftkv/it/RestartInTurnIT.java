@@ -71,7 +71,7 @@ final class RestartInTurnIT {
     @Test
     void shouldRestartOldAgentsOneAfterAnotherWhenAllAskAtOnceAlsoWithAccessControl() throws Exception {
         cluster.equip(node -> node.set("auth.enabled", "true").setEnvironment("RAFTKV_JWT_SECRET", Tokens.SECRET));
-        cluster.equip(node -> node.running(ReleasedAgent.program()));
+        cluster.equip(node -> node.running(ReleasedAgent.V1_0_0.program()));
         List<Waiting> waiting = new ArrayList<>();
         for (TestNode node : cluster.voters(3)) {
             waiting.add(inTurn(node, "5m"));

@@ -10,18 +10,19 @@ import java.nio.file.StandardOpenOption;
 import org.opentest4j.TestAbortedException;
 
 /**
- * The agent of version 1.0.0, which clusters run when they are upgraded. It is built from the history of this
- * repository, once for all tests of a build.
+ * Released agents for upgrade tests. Each is compiled from the git history when a test first needs it. Without the history
+ * the test is skipped, and {@code packaging/verify} lists it at the end of the run.
  */
-public final class ReleasedAgent {
-    private static final String COMMIT = "3b9aaa9c5ae436e38297baec620d86031de0c7f3";
+public enum ReleasedAgent {
+    V1_0_0("1.0.0", "3b9aaa9c5ae436e38297baec620d86031de0c7f3"),
+    /** Reports 1.1.0, although it has tokens, sessions and history. */
+    V1_1_0_WITH_SESSIONS("1.1.0", "a8b5a7c43e004ea1e40d359e9305c3d48fbda710");
 
     /** Of the script below: nothing is wrong with the product, and nothing is shown of it either. */
     private static final int NO_HISTORY = 77;
 
     private static final Path TARGET =
             Path.of("../agent/target").toAbsolutePath().normalize();
-    private static final Path HOME = TARGET.resolve("released-1.0.0");
 
     /**
      * With the libraries of today's agent, and the one that it no longer uses. Like an installed agent it has RocksDB
@@ -29,10 +30,9 @@ public final class ReleasedAgent {
      */
     private static final String BUILD = """
             set -euo pipefail
-            commit=$1 home=$2 java=$3 compress=$4 dist=$5
+            commit=$1 home=$2 java=$3 compress=$4 dist=$5 version=$6
             git cat-file -e "$commit^{commit}" 2>/dev/null || {
-                echo "commit $commit, version 1.0.0, is not in the history of this clone, so that no upgrade can be" \\
-                    "tested. Remedy: git fetch --unshallow"
+                echo "the git history lacks release $version (${commit:0:8}): run git fetch --unshallow, or use a full clone"
                 exit 77
             }
             rm -rf "$home.part"
@@ -48,44 +48,52 @@ public final class ReleasedAgent {
             cp -r source/dist/bin source/resources/META-INF source/packaging/class-archive -t .
             chmod 755 bin/*
             mv META-INF classes/
-            printf 'version=1.0.0\\nrevision=%s\\n' "${commit:0:12}" >classes/io/raftkv/main/build.properties
+            printf 'version=%s\\nrevision=%s\\n' "$version" "${commit:0:12}" >classes/io/raftkv/main/build.properties
             find source/java -name '*.java' >sources
             "$java/bin/javac" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -nowarn -proc:none -parameters \\
                 -XDignore.symbol.file -encoding UTF-8 -d classes -cp 'lib/*' @sources
-            "$java/bin/jar" --create --file lib/raftkv-agent-1.0.0.jar -C classes .
+            "$java/bin/jar" --create --file "lib/raftkv-agent-$version.jar" -C classes .
             rm -rf source classes sources
             mv -T "$home.part" "$home"
             # The archive is good only where it was made. Without it, the agent starts more slowly.
             cp "$dist/lib/raftkv-agent.classes" "$home/lib/" && bash "$home/class-archive" "$home" || true
             """;
 
-    private ReleasedAgent() {}
+    private final String version;
+    private final String commit;
 
-    /** Its start script. */
-    public static synchronized Path program() {
-        try (FileChannel channel = FileChannel.open(
-                        TARGET.resolve("released-1.0.0.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    ReleasedAgent(String version, String commit) {
+        this.version = version;
+        this.commit = commit;
+    }
+
+    /** Returns the release's launcher. */
+    public synchronized Path program() {
+        Path home = TARGET.resolve("released-" + commit.substring(0, 8));
+        try (FileChannel channel =
+                        FileChannel.open(Path.of(home + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                 FileLock otherTests = channel.lock()) {
-            if (otherTests.isValid() && !Files.exists(HOME)) {
-                build();
+            if (otherTests.isValid() && !Files.exists(home)) {
+                build(home);
             }
-            return HOME.resolve("bin/raftkv-agent");
+            return home.resolve("bin/raftkv-agent");
         } catch (IOException e) {
-            throw new AssertionError("version 1.0.0 was not built", e);
+            throw new AssertionError(this + " was not built", e);
         }
     }
 
-    private static void build() throws IOException {
+    private void build(Path home) throws IOException {
         Process build = new ProcessBuilder(
                         "bash",
                         "-c",
                         BUILD,
                         "build",
-                        COMMIT,
-                        HOME.toString(),
+                        commit,
+                        home.toString(),
                         System.getProperty("java.home"),
                         compressLibrary(),
-                        TARGET.resolve("dist").toString())
+                        TARGET.resolve("dist").toString(),
+                        version)
                 .redirectErrorStream(true)
                 .start();
         String said = new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -93,10 +101,10 @@ public final class ReleasedAgent {
             int status = build.waitFor();
             if (status == NO_HISTORY) {
                 System.err.println(said);
-                throw new TestAbortedException(said);
+                throw new TestAbortedException(said.strip());
             }
             if (status != 0) {
-                throw new AssertionError("version 1.0.0 was not built: " + said);
+                throw new AssertionError(this + " was not built: " + said);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -3,12 +3,8 @@ package io.raftkv.ctl.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.ctl.testing.Await;
-import java.io.IOException;
+import io.raftkv.ctl.testing.RelabeledAgent;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -64,7 +60,12 @@ final class LabPackagesIT {
 
     @BeforeAll
     static void installACluster() throws Exception {
-        lab = Lab.up();
+        lab = Lab.upBare(3);
+        // Every installation starts a warm-up run in the background. One host is enough to show that it disturbs
+        // nothing.
+        on("node1", "sudo systemctl mask raftkv-prepare.service");
+        on("node3", "sudo systemctl mask raftkv-prepare.service");
+        lab.require("install");
         agentPackage = on("node1", "cd / && sudo find root -name 'raftkv-agent_*.deb' -printf %f");
         on("node1", "curl -sf -X PUT -d kept http://localhost:8080/keys/word");
     }
@@ -94,6 +95,14 @@ final class LabPackagesIT {
                 host + " serves what was written",
                 PATIENCE,
                 () -> run(host, "curl -sf http://localhost:8080/keys/word").equals(word));
+    }
+
+    @Test
+    void shouldRunOnDebian12And13() throws Exception {
+        assertThat(on("node1", "cat /etc/debian_version")).startsWith("12.");
+        assertThat(on("node2", "cat /etc/debian_version")).startsWith("13.");
+        awaitWord("node1");
+        awaitWord("node2");
     }
 
     @Test
@@ -194,7 +203,12 @@ final class LabPackagesIT {
     @Test
     void shouldRunTheNewVersionAfterAnUpdateWithRpm(@TempDir Path directory) throws Exception {
         Path rpm = Lab.built("raftkv-agent-*.x86_64.rpm");
-        lab.require("push", "node3", rpm.toString(), earlierJar(directory).toString(), "/home/deploy");
+        lab.require(
+                "push",
+                "node3",
+                rpm.toString(),
+                RelabeledAgent.createJar(directory, EARLIER).toString(),
+                "/home/deploy");
         String version = on("node3", "curl -sf http://localhost:8080/version | jq -j .version");
         on("node3", EARLIER_RPM.formatted(rpm.getFileName(), EARLIER));
         on("node3", "sudo apt-get remove --yes raftkv-agent && sudo rpm --install --nodeps earlier/x86_64/*.rpm");
@@ -210,19 +224,6 @@ final class LabPackagesIT {
         on("node3", "sudo rpm --erase raftkv-agent && " + INSTALL + agentPackage);
         on("node3", "sudo systemctl enable --now raftkv");
         awaitWord("node3");
-    }
-
-    /** The agent's own jar, saying that it is of an earlier version. */
-    private static Path earlierJar(Path directory) throws IOException {
-        Path jar = directory.resolve("raftkv-agent-" + EARLIER + ".jar");
-        try (DirectoryStream<Path> own =
-                Files.newDirectoryStream(Lab.PROJECT.resolve("agent/target/dist/lib"), "raftkv-agent*.jar")) {
-            Files.copy(own.iterator().next(), jar);
-        }
-        try (FileSystem inside = FileSystems.newFileSystem(jar)) {
-            Files.writeString(inside.getPath("io/raftkv/main/build.properties"), "version=" + EARLIER + "\n");
-        }
-        return jar;
     }
 
     @Test

@@ -87,7 +87,7 @@ final class PlaygroundIT {
             assertThat(page.getInputStream()).asString(StandardCharsets.UTF_8).startsWith("HTTP/1.1 403");
         }
         PlaygroundSoftware software = new PlaygroundSoftware(playground, node);
-        String old = ReleasedAgent.program().toString();
+        String old = ReleasedAgent.V1_0_0.program().toString();
 
         assertThat(software.examine(old).problems()).isEmpty();
         software.install(old, Duration.ZERO);
@@ -99,7 +99,7 @@ final class PlaygroundIT {
     @Test
     void shouldRefuseToCloseAnAgentThatIsTooOld() {
         CtlRun run = CtlRun.with(home)
-                .environment("RAFTKV_AGENT", ReleasedAgent.program().toString())
+                .environment("RAFTKV_AGENT", ReleasedAgent.V1_0_0.program().toString())
                 .run("playground", "start", "--access", "closed");
 
         assertThat(run.code()).isEqualTo(ExitCode.REFUSED);

@@ -52,13 +52,15 @@ final class RollingUpgradeIT {
         long seed = Campaign.of("upgrade killed", 1, 1).firstSeed();
         System.out.println("upgrade to be interrupted, seed " + seed);
         random = new Random(seed);
-        program = new MortalProgram(home, random, ReleasedAgent.program());
+        program = new MortalProgram(home, random, ReleasedAgent.V1_0_0.program());
         program.succeed("playground", "start", "--nodes", "3");
     }
 
     @AfterEach
     void stopPlayground() {
-        program.ctl("playground", "stop");
+        if (program != null) {
+            program.ctl("playground", "stop");
+        }
     }
 
     @Test
