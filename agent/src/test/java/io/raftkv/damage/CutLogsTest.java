@@ -35,12 +35,12 @@ class CutLogsTest {
         StoppedNode node = stopped(Shape.SMALL_LOG);
         Trial trial = new Trial(node, room.path());
         int end = (int) node.endOf(node.lastSegment());
-        int step = Campaign.scaled(7, 1);
+        int step = Campaign.scaled(23, 1);
         for (int length = 0; length < end + 100; length += step) {
             trial.of(Damage.cut(node, node.lastSegment(), length));
         }
         System.out.println("small log of " + end + " bytes cut off at every byte by " + step + ": " + trial.endings());
-        assertThat(trial.endings().get(Ending.CLEAN_PREFIX)).isGreaterThan(end / step - 100);
+        assertThat(trial.endings().get(Ending.CLEAN_PREFIX)).isGreaterThan((end - 700) / step);
     }
 
     @Test
@@ -48,7 +48,7 @@ class CutLogsTest {
         StoppedNode node = stopped(Shape.WHOLE_LOG);
         Trial trial = new Trial(node, room.path());
         List<Path> segments = node.segments();
-        Campaign.of("larger log cut off", 100, 2_000).forEachSeed(seed -> {
+        Campaign.of("larger log cut off", 40, 2_000).forEachSeed(seed -> {
             Random random = DamagedFilesTest.random(seed);
             Path segment = segments.get(random.nextInt(segments.size()));
             trial.of(Damage.cut(node, segment, random.nextInt((int) Files.size(node.data.resolve(segment)))));

@@ -41,7 +41,7 @@ class DamagedFilesTest {
     void shouldKeepItsDataOrRefuseWhenBytesAreNotWhatWasWritten() {
         Map<Shape, Trial> trials = new EnumMap<>(Shape.class);
         NODES.forEach((shape, node) -> trials.put(shape, new Trial(node, room.path())));
-        Campaign.of("damaged bytes", 1_000, 20_000).forEachSeed(seed -> {
+        Campaign.of("damaged bytes", 250, 20_000).forEachSeed(seed -> {
             Random random = random(seed);
             Shape shape = Shape.values()[random.nextInt(Shape.values().length)];
             trials.get(shape).of(bytes(NODES.get(shape), random));

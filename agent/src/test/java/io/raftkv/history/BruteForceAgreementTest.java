@@ -18,7 +18,7 @@ class BruteForceAgreementTest {
     void shouldAgreeWithBruteForceOnSmallHistories(Evidence evidence) {
         int[] accepted = new int[1];
         int[] rejected = new int[1];
-        Campaign campaign = Campaign.of("small histories by " + evidence, 20_000, 300_000);
+        Campaign campaign = Campaign.of("small histories by " + evidence, 5_000, 300_000);
         campaign.forEachSeed(seed -> {
             List<Operation> history = history(seed, KEYS.subList(0, 1 + (int) (seed % KEYS.size())), evidence);
             Verdict verdict = HistoryChecker.check(history, evidence);

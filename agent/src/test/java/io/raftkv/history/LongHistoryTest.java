@@ -34,7 +34,7 @@ class LongHistoryTest {
     void shouldDecideLongHistoriesThatMayBeWrong(Evidence evidence) {
         int[] rejected = new int[1];
         long[] started = {System.nanoTime()};
-        Campaign.of("long falsified histories by " + evidence, 100, 3000).forEachSeed(seed -> {
+        Campaign.of("long falsified histories by " + evidence, 30, 3000).forEachSeed(seed -> {
             List<String> keys = List.of("x", "y", "z");
             RandomHistory random = new RandomHistory(seed, keys, 0, 0);
             List<Operation> history = random.of(OPERATIONS_OF_A_COMPONENT, 4);

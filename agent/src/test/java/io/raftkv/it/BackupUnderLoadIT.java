@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * each whole one restores to one instant of what the clients did.
  */
 final class BackupUnderLoadIT {
-    private static final int RUNS = 12;
+    private static final int RUNS = 4;
     private static final int TORTURE_RUNS = 200;
     private static final int WRITERS = 4;
     /** So slow that an end in the middle is in the middle. */

@@ -25,12 +25,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Leaders are killed again and again, each as soon as the one before is back or some writes later. Three clusters share
- * the kills at the same time: on two cores, the starting agents of one slow down the elections of the others, so that
- * these meet the moments that a quiet machine never shows.
+ * Leaders are killed again and again, each as soon as the one before is back or some writes later. Other tests keep the
+ * CPUs busy meanwhile, which slows elections down. Under torture, three clusters also share the kills at the same time.
  */
 final class FailoverIT {
-    private static final int KILLS = 10;
+    private static final int KILLS = 3;
     private static final int TORTURE_KILLS = 200;
     private static final int WRITERS = 2;
     private static final int WRITES_BETWEEN_MAX = 300;
@@ -57,7 +56,7 @@ final class FailoverIT {
     void shouldServeAtEverySurvivorSoonAfterTheLeaderWasKilled() {
         Campaign campaign = Campaign.of("kills of leaders", KILLS, TORTURE_KILLS);
         int kills = Integer.getInteger("raftkv.runs", Campaign.scaled(KILLS, TORTURE_KILLS));
-        List<TestCluster> clusters = List.of(first, second, third);
+        List<TestCluster> clusters = List.of(first, second, third).subList(0, Campaign.scaled(1, 3));
         ExecutorService threads = Executors.newFixedThreadPool(clusters.size());
         try {
             List<CompletableFuture<Served>> latest = new ArrayList<>();

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -65,6 +66,7 @@ class RunbookProceduresIT {
     }
 
     @Test
+    @Tag("smoke")
     void shouldAddAndRemoveANode() throws IOException {
         List<TestNode> founders = cluster.voters(3);
         HttpAnswer written = founders.get(1).put("kept", "value");

@@ -2,6 +2,7 @@ package io.raftkv.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.campaign.Campaign;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.FreePorts;
 import io.raftkv.it.cluster.TestCluster;
@@ -10,10 +11,9 @@ import io.raftkv.it.cluster.Writer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** One node, {@code raft.enabled: false}: a cluster of one on the same path. */
 class SingleNodeIT {
@@ -24,7 +24,7 @@ class SingleNodeIT {
     void shouldKeepEveryAcknowledgedWriteOverKill9() throws IOException {
         TestNode node = cluster.single();
         try (Writer writer = Writer.start(cluster, 4)) {
-            for (int round = 0; round < 3; round++) {
+            for (int round = 0; round < Campaign.scaled(2, 10); round++) {
                 writer.awaitMore(200);
                 node.kill9();
                 node.start();
@@ -36,6 +36,7 @@ class SingleNodeIT {
     }
 
     @Test
+    @Tag("smoke")
     void shouldEndInGoodOrderOnSigterm() throws IOException {
         TestNode node = cluster.single();
         assertThat(node.put("a", "1").status()).isEqualTo(201);
@@ -48,22 +49,26 @@ class SingleNodeIT {
         assertThat(node.get("/keys/a").text()).isEqualTo("1");
     }
 
-    /** The line that the node has logged last when the signal comes. */
-    @ParameterizedTest
-    @ValueSource(strings = {"auth.enabled is false", "start decision", "raft engine started", "http listening"})
-    void shouldEndOnSigtermAtEachMomentOfItsStart(String moment) throws IOException {
+    /** Each moment is the line that the node has logged last when the signal arrives. */
+    @Test
+    void shouldEndOnSigtermAtEachMomentOfItsStart() throws IOException {
         TestNode node = cluster.single();
         assertThat(node.put("a", "1").status()).isEqualTo(201);
         node.terminate();
-        int before = node.logText().length();
 
-        node.launch();
-        Await.that(
-                moment + " in " + node.log(),
-                Duration.ofSeconds(60),
-                () -> node.logText().substring(before).contains(moment));
-        assertThat(node.terminate()).isZero();
-        assertThat(lastLine(node)).contains("SIGTERM");
+        for (String moment :
+                List.of("auth.enabled is false", "start decision", "raft engine started", "http listening")) {
+            int before = node.logText().length();
+            node.launch();
+            Await.that(
+                    moment + " in " + node.log(),
+                    Duration.ofSeconds(60),
+                    () -> node.logText().substring(before).contains(moment));
+
+            assertThat(node.terminate()).as(moment).isZero();
+            assertThat(lastLine(node)).as(moment).contains("SIGTERM");
+        }
+
         assertThat(node.logText()).doesNotContain("is the port taken");
 
         node.start();

@@ -5,6 +5,7 @@ import io.raftkv.it.cluster.TestNode;
 import io.raftkv.it.cluster.Writer;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -14,6 +15,7 @@ class ThreeNodesIT {
     final TestCluster cluster = new TestCluster();
 
     @Test
+    @Tag("smoke")
     void shouldKeepEveryAcknowledgedWriteWhenTheLeaderAFollowerOrAllAreKilled() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
         try (Writer writer = Writer.start(cluster, 4)) {

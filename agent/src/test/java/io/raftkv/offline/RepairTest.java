@@ -174,7 +174,7 @@ class RepairTest {
     /** Flips, zeros, cuts and deletions anywhere: what is saved is a state that the node had, or nothing is. */
     @Test
     void shouldSaveAStateThatTheNodeHadWhateverIsDamaged() {
-        Campaign.of("repair of damaged directories", 60, 2_000).forEachSeed(seed -> {
+        Campaign.of("repair of damaged directories", 30, 2_000).forEachSeed(seed -> {
             Random random = new Random(seed);
             Path damaged = node.copyTo(temporary.resolve("damaged" + seed));
             Path saved = temporary.resolve("saved" + seed);

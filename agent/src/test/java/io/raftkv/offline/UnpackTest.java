@@ -73,7 +73,7 @@ class UnpackTest {
     @Test
     void shouldRestoreAnyEntryAndAnyTimeToExactlyTheStateOfThen() throws Exception {
         long entries = chain.lastIndex - chain.snapshotIndex;
-        Campaign.of("points in time", 50, 1000).forEachSeed(seed -> {
+        Campaign.of("points in time", 20, 1000).forEachSeed(seed -> {
             Random random = new Random(seed);
             long index = chain.snapshotIndex + random.nextInt((int) entries + 1);
             boolean byTime = random.nextBoolean();

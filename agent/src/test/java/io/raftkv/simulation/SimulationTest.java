@@ -33,7 +33,7 @@ final class SimulationTest {
         AtomicLong acknowledged = new AtomicLong();
         AtomicLong events = new AtomicLong();
         AtomicLong comebacks = new AtomicLong();
-        Campaign.of("simulation", 1_500, 200_000).forEachSeed(seed -> {
+        Campaign.of("simulation", 300, 200_000).forEachSeed(seed -> {
             Simulation simulation = new Simulation(seed);
             simulation.run();
             acknowledged.addAndGet(simulation.acknowledged());

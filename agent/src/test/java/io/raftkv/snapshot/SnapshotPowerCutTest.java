@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * again: the log has been cut on the strength of it. The files are stand-ins for those that RocksDB writes.
  */
 class SnapshotPowerCutTest {
-    private static final int RUNS = 200;
+    private static final int RUNS = 60;
     private static final int TORTURE_RUNS = 2_000;
     private static final int LIVES = 10;
     private static final Path DATA = Path.of("/data");

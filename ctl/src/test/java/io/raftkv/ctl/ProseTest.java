@@ -23,6 +23,8 @@ import picocli.CommandLine;
 final class ProseTest {
     private static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
     private static final String PROGRAM = "raftkvctl ";
+    /** Slow to build, and Picocli resets its values for each command line. */
+    private static final CommandLine WHOLE = CommandTree.whole(Map.of(), Console.system());
     /** Within one string literal. */
     private static final Pattern NAMED_IN_A_MESSAGE = Pattern.compile("\"[^\"\\n]*raftkvctl ([a-z]+)[^\"\\n]*\"");
 
@@ -42,9 +44,8 @@ final class ProseTest {
     @ParameterizedTest
     @MethodSource("writtenCommands")
     void shouldUnderstandEveryCommandOfThePages(WrittenCommand command) {
-        CommandLine program = CommandTree.whole(Map.of(), Console.system());
 
-        CommandLine.ParseResult result = program.parseArgs(command.arguments().toArray(String[]::new));
+        CommandLine.ParseResult result = WHOLE.parseArgs(command.arguments().toArray(String[]::new));
 
         while (result.hasSubcommand()) {
             result = result.subcommand();
@@ -55,7 +56,7 @@ final class ProseTest {
         CommandLine prepared = CommandTree.toRun(command.arguments(), Map.of(), Console.system());
         assertThat(values(prepared.parseArgs(command.arguments().toArray(String[]::new))))
                 .as("%s means the same to the model that the build has prepared", command)
-                .isEqualTo(values(program.getParseResult()));
+                .isEqualTo(values(WHOLE.getParseResult()));
     }
 
     private static List<String> values(CommandLine.ParseResult parsed) {
@@ -75,8 +76,7 @@ final class ProseTest {
     /** A remedy that names a command which does not exist is worst of all. */
     @Test
     void shouldHaveEveryCommandThatAMessageNames() throws IOException {
-        Set<String> commands =
-                CommandTree.whole(Map.of(), Console.system()).getSubcommands().keySet();
+        Set<String> commands = WHOLE.getSubcommands().keySet();
         List<String> unknown = new ArrayList<>();
         int named = 0;
         for (String module : List.of("agent", "ctl")) {

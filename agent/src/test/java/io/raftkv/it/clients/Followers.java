@@ -2,6 +2,7 @@ package io.raftkv.it.clients;
 
 import com.fasterxml.jackson.core.JacksonException;
 import io.raftkv.api.WatchLine;
+import io.raftkv.campaign.Campaign;
 import io.raftkv.check.Daemon;
 import io.raftkv.history.WatchChecker.Connection;
 import io.raftkv.it.cluster.Await;
@@ -26,7 +27,8 @@ final class Followers implements AutoCloseable {
     private static final int CLIENTS = 4;
     private static final int STAY_MILLIS_MAX = 8000;
     private static final int FORGETFUL_STAY_MILLIS_MAX = 2000;
-    private static final long RETRY_NANOS = Duration.ofMillis(100).toNanos();
+    private static final long RETRY_NANOS =
+            Duration.ofMillis(Campaign.scaled(500, 100)).toNanos();
     private static final Duration CAUGHT_UP_WITHIN = Duration.ofSeconds(60);
 
     private final Supplier<List<? extends Server>> servers;

@@ -2,6 +2,7 @@ package io.raftkv.it.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.campaign.Campaign;
 import io.raftkv.check.Daemon;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.Http;
@@ -32,7 +33,8 @@ final class Holders implements AutoCloseable {
     private static final int HOLDERS = 3;
     private static final String LOCK = "/keys/held/lock";
     private static final Duration ANSWER_WITHIN = Duration.ofMillis(1500);
-    private static final long PAUSE_NANOS = Duration.ofMillis(100).toNanos();
+    private static final long PAUSE_NANOS =
+            Duration.ofMillis(Campaign.scaled(250, 100)).toNanos();
     private static final Duration FINISHED_WITHIN = Duration.ofSeconds(90);
 
     private final Supplier<List<? extends Server>> servers;

@@ -2,6 +2,7 @@ package io.raftkv.it.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.campaign.Campaign;
 import io.raftkv.history.Evidence;
 import io.raftkv.history.History;
 import io.raftkv.history.HistoryChecker;
@@ -20,9 +21,9 @@ import java.util.function.Supplier;
 
 /** Clients at every node of a cluster, and at last the judgement on what they were told. */
 public final class JudgedClients implements AutoCloseable {
-    public static final int BUSY = 30;
+    public static final int BUSY = Campaign.scaled(300, 30);
     /** Where nodes start again and again, and need the processor more. */
-    public static final int QUIET = 500;
+    public static final int QUIET = Campaign.scaled(3_000, 500);
 
     private static final Duration OPERATIONS_WITHIN = Duration.ofMinutes(10);
 

@@ -5,7 +5,7 @@ import java.util.concurrent.Callable;
 
 /** Waits for something to become true, and says what was seen last when it does not. */
 public final class Await {
-    private static final Duration POLL = Duration.ofMillis(50);
+    private static final Duration POLL = Duration.ofMillis(100);
 
     private Await() {}
 

@@ -110,6 +110,7 @@ public final class SequentialWriters implements AutoCloseable {
 
     private void run(int writer) {
         for (long number = 1; !stopping; number++) {
+            cluster.yieldToStartingNodes();
             attempted.set(writer, number);
             String key = "writer-" + writer + "/" + number % KEYS;
             String value = number + " " + padding(writer, number);

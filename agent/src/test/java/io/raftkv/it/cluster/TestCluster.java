@@ -1,6 +1,7 @@
 package io.raftkv.it.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.campaign.Campaign;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 public final class TestCluster implements BeforeEachCallback, AfterEachCallback {
     public static final Duration LEADER_WITHIN = Duration.ofSeconds(90);
 
+    private static final Duration YIELD = Duration.ofMillis(Campaign.scaled(200, 0));
     private static final Path KEPT = Path.of("target/it");
     private static final Path IN_MEMORY = Path.of("/dev/shm");
     /** Several times what the largest cluster here writes, and another test process has one too. */
@@ -173,6 +176,13 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
 
     public List<TestNode> alive() {
         return nodes.stream().filter(TestNode::isAlive).toList();
+    }
+
+    /** Slows a writer down while an agent starts, except under torture. At full speed, writers take most of the CPU. */
+    void yieldToStartingNodes() {
+        if (nodes.stream().anyMatch(TestNode::isStarting)) {
+            LockSupport.parkNanos(YIELD.toNanos());
+        }
     }
 
     public void awaitReady(TestNode node) {

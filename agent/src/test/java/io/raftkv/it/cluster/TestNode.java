@@ -39,6 +39,7 @@ public final class TestNode implements Server {
     private List<String> launcher = List.of();
     private Path program = binaries().resolve("raftkv-agent");
     private Process process;
+    private volatile boolean hasServed;
 
     /** @param host the address that the node listens on and is reached at */
     public TestNode(String id, Path home, String host, int httpPort, int raftPort) {
@@ -152,6 +153,7 @@ public final class TestNode implements Server {
             }
             builder.redirectErrorStream(true);
             builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
+            hasServed = false;
             process = builder.start();
             return this;
         } catch (IOException e) {
@@ -206,6 +208,11 @@ public final class TestNode implements Server {
 
     public boolean isAlive() {
         return process != null && process.isAlive();
+    }
+
+    /** Whether the process runs, but has not yet responded successfully to {@link #get} or {@link #put}. */
+    boolean isStarting() {
+        return isAlive() && !hasServed;
     }
 
     /** As a power cut that the page cache survives. */
@@ -298,7 +305,14 @@ public final class TestNode implements Server {
     }
 
     public HttpAnswer get(String path, String... headers) throws IOException {
-        return Http.send("GET", url(path), null, headers);
+        return noted(Http.send("GET", url(path), null, headers));
+    }
+
+    private HttpAnswer noted(HttpAnswer response) {
+        if (response.status() < 300) {
+            hasServed = true;
+        }
+        return response;
     }
 
     /** The answer once there is one: on a busy machine a leader may be missing for a moment more. */
@@ -310,7 +324,7 @@ public final class TestNode implements Server {
     }
 
     public HttpAnswer put(String key, String value, String... headers) throws IOException {
-        return Http.send("PUT", url("/keys/" + key), value.getBytes(StandardCharsets.UTF_8), headers);
+        return noted(Http.send("PUT", url("/keys/" + key), value.getBytes(StandardCharsets.UTF_8), headers));
     }
 
     public HttpAnswer delete(String key, String... headers) throws IOException {

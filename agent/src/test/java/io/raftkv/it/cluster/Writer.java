@@ -120,6 +120,7 @@ public final class Writer implements AutoCloseable {
             String value = "value of " + key;
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(
                     Campaign.scaled(ThreadLocalRandom.current().nextInt(PAUSE_MILLIS_MAX), 0)));
+            cluster.yieldToStartingNodes();
             List<TestNode> alive = cluster.alive();
             if (alive.isEmpty()) {
                 continue;

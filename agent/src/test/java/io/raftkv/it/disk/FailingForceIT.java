@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A force that fails with an input/output error: the process ends, it acknowledged nothing that the force was to cover
@@ -96,12 +95,21 @@ class FailingForceIT {
         assertThat(node.get("/keys/before").text()).isEqualTo("1");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void shouldGoOnWithTheOtherTwo(boolean leads) throws IOException {
+    @Test
+    void shouldGoOnWithTheOtherTwo() throws IOException {
         cluster.equip(node -> probes.put(node, DiskProbe.on(node)));
-        List<TestNode> nodes = cluster.voters(3);
-        TestNode failing = leads ? cluster.awaitLeader() : cluster.awaitFollower();
+        cluster.voters(3);
+
+        TestNode first = cluster.awaitLeader();
+        failAndRepair(first);
+        TestNode leader = cluster.awaitLeader();
+        failAndRepair(cluster.nodes().stream()
+                .filter(node -> node != first && node != leader)
+                .findFirst()
+                .orElseThrow());
+    }
+
+    private void failAndRepair(TestNode failing) throws IOException {
         try (Writer writer = Writer.start(cluster, 2)) {
             writer.awaitMore(50);
             order(probes.get(failing), true, "*.wal");
@@ -114,7 +122,7 @@ class FailingForceIT {
             cluster.awaitReady(failing);
             writer.awaitMore(20);
             writer.close();
-            for (TestNode node : nodes) {
+            for (TestNode node : cluster.nodes()) {
                 writer.verify(node);
             }
         }

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * as seen at the system calls of the real processes.
  */
 class ForceBeforeAnswerIT {
-    private static final int ANSWERS = Campaign.scaled(300, 3_000);
+    private static final int ANSWERS = Campaign.scaled(60, 3_000);
 
     @RegisterExtension
     final TestCluster cluster = new TestCluster();

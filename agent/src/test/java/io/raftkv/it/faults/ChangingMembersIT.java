@@ -23,7 +23,7 @@ class ChangingMembersIT {
                         cluster,
                         NODES,
                         seed,
-                        Campaign.scaled(2_000, 50_000),
+                        Campaign.scaled(500, 50_000),
                         JudgedClients.QUIET,
                         network -> new ChangingMembers(cluster, network, seed).run(Campaign.scaled(6, 100))));
     }

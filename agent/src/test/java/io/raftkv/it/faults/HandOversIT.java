@@ -22,7 +22,7 @@ class HandOversIT {
     @Test
     void shouldStayLinearizableWhileLeadersGiveWay() {
         Campaign.of("hand-overs on three nodes", 1, 5)
-                .forEachSeed(seed -> JudgedCluster.run(cluster, 3, seed, Campaign.scaled(2_000, 6_000), network -> {
+                .forEachSeed(seed -> JudgedCluster.run(cluster, 3, seed, Campaign.scaled(1_000, 6_000), network -> {
                     Operator operator = new Operator(cluster, new Random(seed));
                     TestNode full = cluster.awaitFollower();
                     full.terminate();

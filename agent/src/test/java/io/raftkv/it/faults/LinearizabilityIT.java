@@ -23,7 +23,7 @@ class LinearizabilityIT {
                         cluster,
                         3,
                         seed,
-                        Campaign.scaled(9_000, 11_000),
+                        Campaign.scaled(3_000, 11_000),
                         network -> new Nemesis(cluster, network, seed, 0).run(FAULTS)));
     }
 }

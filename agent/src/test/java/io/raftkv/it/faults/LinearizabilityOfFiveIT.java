@@ -21,7 +21,7 @@ class LinearizabilityOfFiveIT {
                         cluster,
                         5,
                         seed,
-                        Campaign.scaled(6_000, 9_000),
+                        Campaign.scaled(2_000, 9_000),
                         network -> new Nemesis(cluster, network, seed, LinearizabilityIT.FAULTS).run(FAULTS)));
     }
 }

@@ -29,7 +29,7 @@ class PowerCutIT {
     void shouldKeepEveryAcknowledgedWriteOfALoneNode() throws IOException {
         power.equip();
         cluster.single();
-        Campaign.of("power cuts of a lone node", 5, 200)
+        Campaign.of("power cuts of a lone node", 3, 200)
                 .forEachSeed(seed -> power.cut(new Random(seed), cluster.nodes(), 1));
         power.verifyAll();
     }

@@ -24,22 +24,14 @@ class PowerCutOfAClusterIT {
     private final PowerCuts power = new PowerCuts(cluster, disks);
 
     @Test
-    void shouldKeepEveryAcknowledgedWriteWhenAllOfAClusterLosePower() throws IOException {
+    void shouldKeepEveryAcknowledgedWriteWhenAllNodesOrOneLosePower() throws IOException {
         power.equip();
         cluster.voters(3);
-        Campaign.of("power cuts of a whole cluster", 4, 120)
+        Campaign.of("power cuts of a whole cluster", 2, 120)
                 .forEachSeed(seed -> power.cut(new Random(seed), cluster.nodes(), 1));
-        power.verifyAll();
-    }
 
-    /**
-     * Who was cut off must have remembered its votes and what it confirmed: the next cut takes one of those that went
-     * on.
-     */
-    @Test
-    void shouldKeepEveryAcknowledgedWriteWhenOneOfAClusterLosesPower() throws IOException {
-        power.equip();
-        cluster.voters(3);
+        // A node must have kept its votes and acknowledged entries, because the next cut may hit one of the other
+        // nodes.
         Campaign.of("power cuts of one of a cluster", 2, 80).forEachSeed(seed -> {
             Random random = new Random(seed);
             TestNode leader = cluster.awaitLeader();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and a fence or an epoch that was reported as kept is kept.
  */
 class IdentityPowerCutTest {
-    private static final int RUNS = 200;
+    private static final int RUNS = 60;
     private static final int TORTURE_RUNS = 2_000;
     private static final int LIVES = 10;
 

@@ -42,9 +42,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @ExtendWith(SilentPlaygroundAgents.class)
 final class AccessCloseIT {
-    /** Eighteen starts need the processors more than the clients do. */
-    private static final int CLIENT_PAUSE_MILLIS_MAX = 1_000;
-
     private static final int STRIDE_MAX = 20;
     private static final int RECORDS_BEFORE_THE_LAST_NODE = 6;
 
@@ -85,8 +82,7 @@ final class AccessCloseIT {
         List<Server> servers = agents.entrySet().stream()
                 .<Server>map(agent -> new ChangingOver(agent.getKey(), agent.getValue()))
                 .toList();
-        try (JudgedClients clients = JudgedClients.start(
-                servers, Campaign.scaled(CLIENT_PAUSE_MILLIS_MAX, JudgedClients.QUIET), random.nextLong())) {
+        try (JudgedClients clients = JudgedClients.start(servers, JudgedClients.QUIET, random.nextLong())) {
             whileWriting(Context.of("before", plain), () -> killedAndResumed(2, "access", "close"));
             shouldWaitForTheClientsThatItNames();
 

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ final class AccessIT {
     }
 
     @Test
+    @Tag("smoke")
     void shouldGiveAccessAndTakeItBackThroughARestoreAndTheLossOfAllTokens() throws Exception {
         program = new MortalProgram(home, new Random());
         program.succeed("playground", "start");

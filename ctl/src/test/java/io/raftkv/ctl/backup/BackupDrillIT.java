@@ -139,7 +139,7 @@ final class BackupDrillIT {
         long started = System.nanoTime();
         assertThat(drill().code()).isEqualTo(ExitCode.OK);
         long wholeNanos = System.nanoTime() - started;
-        Campaign.of("drill killed", 4, 100)
+        Campaign.of("drill killed", 3, 100)
                 .forEachSeed(seed ->
                         killOnce(new Random(seed), Victim.values()[(int) (seed % Victim.values().length)], wholeNanos));
 

@@ -18,6 +18,7 @@ import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,16 +28,23 @@ final class PrivateAuthorityTest {
     private static final String PASSWORD = "changeit";
 
     @TempDir
+    private static Path keyFiles;
+
+    @TempDir
     private Path home;
 
     private HttpsServer server;
 
-    @BeforeEach
-    void serve() throws Exception {
+    @BeforeAll
+    static void createKeys() throws Exception {
         keytool("-genkeypair -keyalg EC -alias node -dname CN=node1 -ext SAN=ip:127.0.0.1 -keystore node.p12");
         keytool("-exportcert -rfc -alias node -file ca.pem -keystore node.p12");
         keytool("-genkeypair -keyalg EC -alias other -dname CN=other -keystore other.p12");
         keytool("-exportcert -rfc -alias other -file other.pem -keystore other.p12");
+    }
+
+    @BeforeEach
+    void serve() throws Exception {
         server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 10);
         server.setHttpsConfigurator(new HttpsConfigurator(context()));
         server.createContext("/keys/k", exchange -> {
@@ -59,7 +67,7 @@ final class PrivateAuthorityTest {
     }
 
     private String file(String name) {
-        return home.resolve(name).toString();
+        return keyFiles.resolve(name).toString();
     }
 
     @Test
@@ -121,7 +129,7 @@ final class PrivateAuthorityTest {
 
     private SSLContext context() throws Exception {
         KeyStore store = KeyStore.getInstance("PKCS12");
-        try (InputStream in = Files.newInputStream(home.resolve("node.p12"))) {
+        try (InputStream in = Files.newInputStream(keyFiles.resolve("node.p12"))) {
             store.load(in, PASSWORD.toCharArray());
         }
         KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
@@ -131,13 +139,13 @@ final class PrivateAuthorityTest {
         return context;
     }
 
-    private void keytool(String arguments) throws Exception {
+    private static void keytool(String arguments) throws Exception {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
         command.addAll(List.of(arguments.split(" ")));
         command.addAll(List.of("-storetype", "PKCS12", "-storepass", PASSWORD));
         Process process = new ProcessBuilder(command)
-                .directory(home.toFile())
+                .directory(keyFiles.toFile())
                 .redirectErrorStream(true)
                 .start();
         String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

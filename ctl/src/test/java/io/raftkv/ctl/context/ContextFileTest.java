@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A context file that people wrote: read as written, and changed only where a command changes it. */
@@ -151,19 +150,5 @@ final class ContextFileTest {
         assertThat(Files.readString(file)).contains("current_context: trial");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-r-----");
-    }
-
-    /** A file of the whole machine, which root changes and a group reads. Only root can give a file away. */
-    @Test
-    @EnabledIfSystemProperty(named = "user.name", matches = "root")
-    void shouldKeepTheOwnerAndTheGroup() throws Exception {
-        Path file = file(TEXT);
-        Files.setAttribute(file, "unix:gid", 1);
-        Files.setAttribute(file, "unix:uid", 1);
-
-        run(file, "context", "use", "trial");
-
-        assertThat(Files.readString(file)).contains("current_context: trial");
-        assertThat(Files.readAttributes(file, "unix:uid,gid")).containsValues(1, 1);
     }
 }

@@ -9,7 +9,6 @@ import io.raftkv.auth.Tokens;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.hosts.FreePorts;
-import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.MortalProgram;
@@ -33,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -96,11 +96,11 @@ final class DoctorIT {
         awaitFound("NODE_DRAINED", "node3");
         assertThat(program.ctl("doctor", "--fix", "--yes").err()).contains("let node3 serve again");
         awaitGone("NODE_DRAINED");
+
+        shouldSeeWhoHasThePortOfANode();
     }
 
-    @Test
-    void shouldSeeWhoHasThePortOfANode() throws Exception {
-        startPlayground();
+    private void shouldSeeWhoHasThePortOfANode() throws Exception {
         int port = URI.create(program.agents().get("node2")).getPort();
         program.succeed("playground", "kill", "node2");
         try (ServerSocket other = new ServerSocket()) {
@@ -137,12 +137,19 @@ final class DoctorIT {
         followRemedy(awaitFound("COMPACTION_OFF", null));
         awaitGone("COMPACTION_OFF");
 
+        followRemedy(whileReading(() -> awaitFound("CACHE_HIT_RATE", "node1")));
+        whileReading(() -> {
+            awaitGone("CACHE_HIT_RATE");
+            return null;
+        });
+    }
+
+    private <T> T whileReading(Callable<T> action) throws Exception {
         AtomicBoolean enough = new AtomicBoolean();
         Thread reader = new Thread(() -> readUntil(enough), "reader");
         reader.start();
         try {
-            followRemedy(awaitFound("CACHE_HIT_RATE", "node1"));
-            awaitGone("CACHE_HIT_RATE");
+            return action.call();
         } finally {
             enough.set(true);
             reader.join();
@@ -153,11 +160,7 @@ final class DoctorIT {
         try (AgentClient client = AgentClient.of(
                 Context.of("reader", List.of(program.agents().get("node1"))), Optional.empty(), FOUND_MAX)) {
             for (int i = 0; !enough.get(); i++) {
-                try {
-                    client.read(("key" + i % KEYS).getBytes(StandardCharsets.UTF_8), false);
-                } catch (CtlException restarting) {
-                    // The remedy restarts the node; it is read from again as soon as it serves.
-                }
+                client.read(("key" + i % KEYS).getBytes(StandardCharsets.UTF_8), false);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

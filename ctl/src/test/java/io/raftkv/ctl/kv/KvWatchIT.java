@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ final class KvWatchIT {
     }
 
     @Test
+    @Tag("smoke")
     void shouldShowEachChangeOnceAndRunTheCommandAfterTheLastOne() throws Exception {
         program = new MortalProgram(home, new Random(0));
         program.succeed("playground", "start");

@@ -10,6 +10,7 @@ import io.raftkv.disk.LocalDisk;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ final class ReplaceIT {
     }
 
     @Test
+    @Tag("smoke")
     void shouldBringTheFounderBackThatLostItsDisk() throws Exception {
         Random random = new Random(Campaign.of("founder replaced", 1, 1).firstSeed());
         program = new MortalProgram(home, random);

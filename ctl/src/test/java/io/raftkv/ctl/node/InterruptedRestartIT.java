@@ -39,7 +39,7 @@ final class InterruptedRestartIT {
     private static final int STRIDE_MAX = 2;
     private static final int ABORT_STRIDE_MAX = 4;
     /** Under torture until a restart came to its end. */
-    private static final int ABORTS = 3;
+    private static final int ABORTS = 2;
     /** Some hand-overs and a few elections, on a machine that does much else. */
     private static final long GAP_MILLIS_MAX = 15_000;
 

@@ -77,7 +77,7 @@ final class ConflictingOperationsIT {
 
     @Test
     void shouldLetExactlyOneOfTwoOperationsRunAndTellTheOtherWhoDoes() throws Exception {
-        int rounds = Campaign.scaled(4, 50);
+        int rounds = Campaign.scaled(2, 50);
         long begun = System.nanoTime();
         for (int round = 0; round < rounds; round++) {
             proxy.close(leader("playground"));

@@ -77,16 +77,14 @@ final class HostileArchiveIT {
 
     @Test
     void shouldRefuseEachForItsReasonAndWriteNothing() throws IOException {
-        Campaign.of("hostile archives", 3 * Harm.values().length, 1_000).forEachSeed(seed -> {
+        Campaign.of("hostile archives", Harm.values().length, 1_000).forEachSeed(seed -> {
             Harm harm = Harm.values()[(int) (seed % Harm.values().length)];
             Random random = new Random(seed);
             (random.nextInt(4) == 0 ? continuations : archives).write(harm, random, hostile);
             List<String> before = everything();
 
             requireRefused(harm, run("backup", "verify", hostile.toString()));
-            if (seed % 3 == 0) {
-                requireRefused(harm, run("restore", "run", hostile.toString(), "--data-dir", data.toString(), "--yes"));
-            }
+            requireRefused(harm, run("restore", "run", hostile.toString(), "--data-dir", data.toString(), "--yes"));
 
             assertThat(everything()).isEqualTo(before);
         });

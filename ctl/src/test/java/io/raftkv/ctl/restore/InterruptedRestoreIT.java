@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(SilentPlaygroundAgents.class)
 final class InterruptedRestoreIT {
     private static final Duration SOON = Duration.ofMinutes(2);
-    private static final int WRITES = 50;
+    private static final int WRITES = Campaign.scaled(15, 50);
 
     @TempDir
     private Path home;

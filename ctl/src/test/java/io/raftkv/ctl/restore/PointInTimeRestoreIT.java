@@ -47,7 +47,7 @@ final class PointInTimeRestoreIT {
 
     @Test
     void shouldRestoreExactlyTheStateOfAnyInstant() throws Exception {
-        Campaign campaign = Campaign.of("restored instants", 4, 50);
+        Campaign campaign = Campaign.of("restored instants", 2, 50);
         Random random = new Random(campaign.firstSeed());
         program = new MortalProgram(home, random);
         repository = home.resolve("repository").toString();

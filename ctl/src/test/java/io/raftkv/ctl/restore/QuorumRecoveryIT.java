@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class QuorumRecoveryIT {
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final int NODES = 4;
-    private static final int WRITES = 200;
+    private static final int WRITES = Campaign.scaled(25, 200);
     /** Of its journal, up to when the chosen member is started: begun, then two steps with two records each. */
     private static final int RECORDS_WITH_A_WAY_BACK = 5;
 

@@ -11,10 +11,10 @@ public final class Await {
     /**
      * The longer it took already, the less a look more or less matters: looking costs what is waited for its processor.
      */
-    private static final long PART_OF_THE_WAIT = 20;
+    private static final long PART_OF_THE_WAIT = 8;
 
     private static final long PAUSE_MILLIS_MIN = 5;
-    private static final long PAUSE_MILLIS_MAX = 250;
+    private static final long PAUSE_MILLIS_MAX = 500;
     /** Often enough to hit a moment. */
     private static final long CLOSE_PAUSE_MILLIS = 1;
 

@@ -20,7 +20,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class SteadyWriter implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final int PAUSE_MILLIS = 40;
+    private static final int PAUSE_MILLIS = 150;
 
     private final AgentClient client;
     private final String prefix;

@@ -3,6 +3,7 @@ package io.raftkv.ctl.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.campaign.Campaign;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.KeyQuery.WriteCondition;
 import io.raftkv.ctl.context.Context;
@@ -212,7 +213,7 @@ final class CertificatesIT {
                 failures.add(key + ": " + e);
             }
         };
-        var unused = writers.scheduleWithFixedDelay(write, 0, 300, TimeUnit.MILLISECONDS);
+        var unused = writers.scheduleWithFixedDelay(write, 0, Campaign.scaled(1_000, 300), TimeUnit.MILLISECONDS);
     }
 
     private Path directory(String id) {
