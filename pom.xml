@@ -54,7 +54,13 @@
     <s3proxy.version>4.1.0</s3proxy.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
+    <raftkv.classArchive.skip>false</raftkv.classArchive.skip>
     <raftkv.it.forks>3</raftkv.it.forks>
+    <!-- The first test tier, which plain "mvn verify" runs. The profiles below select the others. -->
+    <skipTests>false</skipTests>
+    <raftkv.unit.skip>${skipTests}</raftkv.unit.skip>
+    <raftkv.it.tags>smoke</raftkv.it.tags>
+    <raftkv.it.retries>0</raftkv.it.retries>
     <!-- What packaging tests on a lab of real hosts. -->
     <raftkv.lab>**/LabPackagesIT.java</raftkv.lab>
     <!-- The JDK's small HTTP server, which stands for agents in tests, answers 40 ms late without its property. -->
@@ -363,15 +369,14 @@
           <version>3.5.3</version>
           <configuration>
             <!-- Error Prone's exports in .mvn/jvm.config are Maven's own; tests run as the products do. -->
-            <argLine>${raftkv.test.jvm} ${raftkv.test.limit} -Draftkv.fork=${surefire.forkNumber}</argLine>
+            <argLine>${raftkv.test.jvm} ${raftkv.test.limit} ${raftkv.test.brief} -Draftkv.fork=${surefire.forkNumber}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- The thousands of damaged disks and simulated clusters compute, each on one core. -->
             <forkCount>2</forkCount>
             <systemPropertyVariables>
               <raftkv.torture>${raftkv.torture}</raftkv.torture>
             </systemPropertyVariables>
-            <!-- Two cores shared with others: a test that passes only the second time is reported as a flake, and is a defect. -->
-            <rerunFailingTestsCount>1</rerunFailingTestsCount>
+            <skipTests>${raftkv.unit.skip}</skipTests>
           </configuration>
         </plugin>
         <plugin>
@@ -383,7 +388,8 @@
               <!-- They need the packages, so the module that makes these runs them. -->
               <exclude>**/Lab*IT.java</exclude>
             </excludes>
-            <rerunFailingTestsCount>1</rerunFailingTestsCount>
+            <groups>${raftkv.it.tags}</groups>
+            <rerunFailingTestsCount>${raftkv.it.retries}</rerunFailingTestsCount>
             <argLine>${raftkv.test.jvm} ${raftkv.test.limit} ${raftkv.test.brief} -Draftkv.fork=${surefire.forkNumber}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- Several at a time: a cluster waits for disks and deadlines more than it computes. Ports and names are the fork's own. -->
@@ -404,6 +410,30 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <!-- The launchers use every jar in dist/lib, so a jar left by a build of an older version would shadow the new one. -->
+      <plugin>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>stale-jars</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}/dist/lib</directory>
+                  <includes>
+                    <include>**/*.jar</include>
+                  </includes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
       </plugin>
@@ -414,11 +444,35 @@
   </build>
 
   <profiles>
+    <!-- The second test tier. packaging/verify lists each test that was retried. -->
+    <profile>
+      <id>system</id>
+      <properties>
+        <raftkv.unit.skip>true</raftkv.unit.skip>
+        <raftkv.it.tags>!smoke</raftkv.it.tags>
+        <raftkv.it.retries>1</raftkv.it.retries>
+      </properties>
+    </profile>
+    <!-- -Dit.test=NAME runs only that integration test, whichever tier it belongs to. -->
+    <profile>
+      <id>selected-test</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <raftkv.unit.skip>true</raftkv.unit.skip>
+        <raftkv.it.tags/>
+        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
     <!-- The release gate's number of seeds, faults and operations instead of the default build's; takes hours. -->
     <profile>
       <id>torture</id>
       <properties>
         <raftkv.torture>true</raftkv.torture>
+        <raftkv.it.tags/>
         <raftkv.test.brief/>
         <raftkv.test.limit/>
       </properties>
@@ -427,6 +481,7 @@
     <profile>
       <id>lab</id>
       <properties>
+        <raftkv.it.tags/>
         <raftkv.lab>**/Lab*IT.java</raftkv.lab>
       </properties>
     </profile>

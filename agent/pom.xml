@@ -122,6 +122,8 @@
               <goal>test-jar</goal>
             </goals>
             <configuration>
+              <!-- Maven resolves this jar for raftkvctl even when no tests are compiled. -->
+              <skip>false</skip>
               <includes>
                 <include>io/raftkv/auth/Tokens*</include>
                 <include>io/raftkv/backup/HostileArchives*</include>
@@ -207,7 +209,7 @@
                 <!-- Outside a git checkout, or without git, the revision is unknown and the build goes on. -->
                 <exec executable="git" dir="${basedir}" outputproperty="git.revision" errorproperty="git.error"
                       resultproperty="git.result" failonerror="false" failifexecutionfails="false">
-                  <arg line="rev-parse --short=12 HEAD"/>
+                  <arg line="--git-dir=../.git rev-parse --short=12 HEAD"/>
                 </exec>
                 <condition property="build.revision" value="${git.revision}" else="unknown">
                   <equals arg1="${git.result}" arg2="0"/>
@@ -272,6 +274,18 @@
                 <chmod perm="755" type="file">
                   <fileset dir="${project.build.directory}/dist/bin"/>
                 </chmod>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <id>class-archive</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <skip>${raftkv.classArchive.skip}</skip>
+              <target>
                 <exec executable="bash" failonerror="false">
                   <env key="JAVA_HOME" value="${java.home}"/>
                   <arg value="${basedir}/src/main/packaging/class-archive"/>

@@ -12,7 +12,6 @@
   <name>raftkvctl</name>
 
   <properties>
-    <skipTests>false</skipTests>
     <s3.libraries>software.amazon.awssdk,org.reactivestreams</s3.libraries>
   </properties>
 
@@ -129,16 +128,14 @@
         </configuration>
       </plugin>
       <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <argLine>${raftkv.test.jvm} ${raftkv.test.limit} ${raftkv.test.brief} -Draftkv.fork=${surefire.forkNumber}</argLine>
-        </configuration>
-      </plugin>
-      <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <!-- Upgrades take longest, so they begin. In the order of the file system they may run alone at the end. -->
           <runOrder>reversealphabetical</runOrder>
+          <environmentVariables>
+            <!-- Playground agents inherit this. Their warm-up costs as much CPU as their start; DemoIT and the lab keep it. -->
+            <JAVA_OPTS>-Draftkv.understudy=${raftkv.torture}</JAVA_OPTS>
+          </environmentVariables>
         </configuration>
       </plugin>
       <plugin>
@@ -233,6 +230,18 @@
                 <chmod perm="755" type="file">
                   <fileset dir="${project.build.directory}/dist/bin"/>
                 </chmod>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <id>class-archive</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <skip>${raftkv.classArchive.skip}</skip>
+              <target>
                 <exec executable="sh" failonerror="false">
                   <env key="JAVA_HOME" value="${java.home}"/>
                   <arg value="${basedir}/src/main/packaging/class-archive"/>

@@ -16,6 +16,8 @@
 
   <properties>
     <trees>${project.build.directory}/trees</trees>
+    <!-- The packages that lay-out prepares. packaging/install selects the two that it copies. -->
+    <raftkv.trees>agent-amd64,agent-arm64,ctl,single</raftkv.trees>
     <!-- Lines as the package tools show them. -->
     <agent.description>Keeps a replicated key space and serves it over HTTP. A write is
 acknowledged once a majority of the nodes has forced it to disk.</agent.description>
@@ -79,6 +81,8 @@ restore, join, remove, restart, health and recovery.</ctl.description>
                   <patternset includes="librocksdbjni-linux64.so,librocksdbjni-linux-aarch64.so"/>
                 </unzip>
                 <delete file="${classes}"/>
+                <!-- Packages from a build of another version. -->
+                <delete dir="${project.build.directory}" includes="*.deb,*.rpm" excludes="*${project.version}*"/>
                 <zip destfile="${classes}">
                   <zipfileset src="${rocksdb}" excludes="*.so"/>
                 </zip>
@@ -88,6 +92,7 @@ restore, join, remove, restart, health and recovery.</ctl.description>
                   <arg value="${classes}"/>
                   <arg value="${project.build.directory}/arm64/netty-transport-native-epoll-${netty.version}-linux-aarch_64.jar"/>
                   <arg value="${trees}"/>
+                  <arg value="${raftkv.trees}"/>
                 </exec>
               </target>
             </configuration>
