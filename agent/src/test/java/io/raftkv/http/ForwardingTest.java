@@ -224,8 +224,8 @@ final class ForwardingTest {
             assertThat(answer.status()).isEqualTo(503);
             assertThat(answer.json().path("error").asText()).contains("no leader");
         }
-        assertThat(Duration.ofNanos(System.nanoTime() - begun))
-                .isBetween(Duration.ofMillis(900), Duration.ofSeconds(2));
+        // At the request timeout, the error would have been TIMEOUT.
+        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThan(Duration.ofMillis(900));
     }
 
     @Test

@@ -30,8 +30,7 @@ class PowerCutOfAClusterIT {
         Campaign.of("power cuts of a whole cluster", 2, 120)
                 .forEachSeed(seed -> power.cut(new Random(seed), cluster.nodes(), 1));
 
-        // A node must have kept its votes and acknowledged entries, because the next cut may hit one of the other
-        // nodes.
+        // A node must have kept its votes and acknowledged entries, because the next cut may hit another node.
         Campaign.of("power cuts of one of a cluster", 2, 80).forEachSeed(seed -> {
             Random random = new Random(seed);
             TestNode leader = cluster.awaitLeader();

@@ -53,7 +53,7 @@ final class SecuredUpgradeIT {
         assertThat(versions()).containsExactlyInAnyOrder(ProjectVersion.CURRENT, "99.0.0", ProjectVersion.CURRENT);
         assertThat(findings()).contains("MIXED_VERSIONS");
 
-        program.succeed("upgrade", "run", "--package", next.toString(), "--no-backup", "--yes");
+        program.succeed("upgrade", "run", "--package", next.toString(), "--no-backup", "--yes", "node1", "node3");
         assertThat(versions()).containsOnly("99.0.0");
         assertThat(findings()).doesNotContain("MIXED_VERSIONS");
         assertJobKeptItsLock();
