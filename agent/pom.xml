@@ -206,10 +206,10 @@
             </goals>
             <configuration>
               <target>
-                <!-- Outside a git checkout, or without git, the revision is unknown and the build goes on. -->
-                <exec executable="git" dir="${basedir}" outputproperty="git.revision" errorproperty="git.error"
+                <!-- Outside a git checkout, or without git, the revision is unknown. Through env, a missing git logs no error. -->
+                <exec executable="env" dir="${basedir}" outputproperty="git.revision" errorproperty="git.error"
                       resultproperty="git.result" failonerror="false" failifexecutionfails="false">
-                  <arg line="--git-dir=../.git rev-parse --short=12 HEAD"/>
+                  <arg line="git --git-dir=../.git rev-parse --short=12 HEAD"/>
                 </exec>
                 <condition property="build.revision" value="${git.revision}" else="unknown">
                   <equals arg1="${git.result}" arg2="0"/>

@@ -94,6 +94,7 @@ final class ChangeOverSettingsTest {
     }
 
     private LoadedConfig load() throws InvalidConfigException {
+        flags.put("storage.data_dir", directory.toString());
         return ConfigLoader.load(new ConfigSources(flags, Map.of(), Optional.empty()), new TestHost());
     }
 }

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
 /** {@code packaging/config/config.yaml} shows every default, and is a configuration itself. */
@@ -38,9 +39,10 @@ class PackagedConfigurationTest {
     }
 
     @Test
-    void shouldBeValidAsItIs() throws Exception {
+    void shouldBeValidAsItIs(@TempDir Path data) throws Exception {
+        Map<String, String> writable = Map.of("storage.data_dir", data.toString());
         LoadedConfig loaded =
-                ConfigLoader.load(new ConfigSources(Map.of(), Map.of(), Optional.of(FILE)), new TestHost());
+                ConfigLoader.load(new ConfigSources(writable, Map.of(), Optional.of(FILE)), new TestHost());
 
         assertThat(loaded.warnings())
                 .singleElement()

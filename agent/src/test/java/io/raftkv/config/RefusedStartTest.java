@@ -29,8 +29,9 @@ class RefusedStartTest {
                 "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -keyout node.key -out node.pem -days 2 -subj /CN=node");
         openssl(
                 "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -keyout other.key -out other.pem -days 2 -subj /CN=other");
-        openssl("req -new -key node.key -out node.csr -subj /CN=node");
-        openssl("x509 -req -in node.csr -signkey node.key -days -1 -out expired.pem");
+        TestAuthority.put(
+                directory.resolve("expired.pem"),
+                TestAuthority.named("old").member(-2, -1).pem());
     }
 
     @Test
@@ -43,7 +44,7 @@ class RefusedStartTest {
 
     @Test
     void shouldRefuseAnExpiredCertificate() {
-        tls("tls", "expired.pem", "node.key");
+        tls("tls", "expired.pem", "expired.pem");
         assertProblem("tls.certificate: " + directory.resolve("expired.pem") + " expired at ");
     }
 
