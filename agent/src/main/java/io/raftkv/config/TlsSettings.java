@@ -2,9 +2,13 @@ package io.raftkv.config;
 
 import io.raftkv.config.AgentConfig.Tls;
 import io.raftkv.config.ConfigKeys.ConfigKey;
+import io.raftkv.pem.CertificateChain;
+import io.raftkv.pem.CertificateDefect;
+import io.raftkv.pem.CertificateValidation;
 import io.raftkv.pem.PeerName;
 import io.raftkv.pem.PemFiles;
 import io.raftkv.pem.PlainConnections;
+import io.raftkv.pem.PortFiles;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -12,7 +16,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -88,7 +91,7 @@ record TlsSettings(
 
     private static void requireName(Settings settings, PeerName name, Path file) {
         try {
-            name.objectionTo(PemFiles.certificates(file).get(0))
+            name.objectionTo(CertificateChain.of(PemFiles.certificates(file)).leaf())
                     .ifPresent(objection -> settings.problem(RAFT.certificate, file + " " + objection));
         } catch (IOException reportedWithItsKey) {
             // The section was read before.
@@ -107,41 +110,26 @@ record TlsSettings(
         }
     }
 
-    /** What would keep the agent from using them together. */
+    /** Reports fatal defects under their keys. Warnings depend on the whole configuration: see {@link TlsPorts}. */
     private void checkCertificate(
             Settings settings,
             Tls tls,
-            List<X509Certificate> chain,
+            List<X509Certificate> unsorted,
             Optional<PrivateKey> secret,
             Optional<List<X509Certificate>> authorities) {
-        X509Certificate own = chain.get(0);
-        Instant now = Instant.now();
-        String file = tls.certificate().map(Path::toString).orElse("");
-        if (own.getNotAfter().toInstant().isBefore(now)) {
-            settings.problem(
-                    certificate,
-                    file + " expired at " + own.getNotAfter().toInstant() + ": renew the certificate of this node");
+        Path file = tls.certificate().orElseThrow();
+        Path keyFile = tls.key().orElse(file);
+        Optional<CertificateChain> matching = secret.flatMap(found -> CertificateChain.of(unsorted, found));
+        if (secret.isPresent() && matching.isEmpty()) {
+            settings.problem(key, PemFiles.keyMismatch(file, keyFile));
         }
-        if (secret.isPresent() && !PemFiles.isPair(own, secret.get())) {
-            settings.problem(
-                    key,
-                    tls.key().orElseThrow() + " does not belong to the certificate in " + file
-                            + ": use the key with which that certificate was requested");
-        }
-        if (this.equals(HTTP)) {
-            return;
-        }
-        if (own.getNotBefore().toInstant().isAfter(now)) {
-            settings.problem(
-                    certificate,
-                    file + " is valid only from " + own.getNotBefore().toInstant()
-                            + " on: wait until then, or correct the clock of this machine");
-        }
-        if (authorities.isPresent() && chain.stream().noneMatch(link -> PemFiles.isSigned(link, authorities.get()))) {
-            settings.problem(
-                    certificate,
-                    file + " is not signed by any CA in " + tls.ca().orElseThrow());
-        }
+        PortFiles files = this.equals(RAFT) && authorities.isPresent()
+                ? PortFiles.ofMembers(file, keyFile, tls.ca().orElseThrow(), Optional.empty())
+                : PortFiles.ofHttp(file, keyFile, tls.ca());
+        CertificateChain chain = matching.orElseGet(() -> CertificateChain.of(unsorted));
+        CertificateValidation.defects(files, chain, authorities.orElse(List.of())).stream()
+                .filter(defect -> defect.severity() == CertificateDefect.Severity.FATAL)
+                .forEach(defect -> settings.problem(certificate, defect.message()));
     }
 
     private static <T> Optional<T> readable(Settings settings, ConfigKey<Path> part, Path file, PemReader<T> reader) {

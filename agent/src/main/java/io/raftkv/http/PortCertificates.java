@@ -1,11 +1,14 @@
 package io.raftkv.http;
 
 import io.raftkv.api.AccessResponse.CertificateInUse;
+import io.raftkv.api.CertificateValidity;
 import io.raftkv.api.Problem;
 import io.raftkv.check.Daemon;
 import io.raftkv.config.AgentConfig;
+import io.raftkv.config.TlsPorts;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.metrics.MetricsCatalogue;
+import io.raftkv.pem.CertificateChain;
 import io.raftkv.pem.CertificateNames;
 import io.raftkv.pem.Credentials;
 import io.raftkv.pem.PemFiles;
@@ -42,7 +45,7 @@ public final class PortCertificates implements AutoCloseable {
 
     /** @throws IOException if the files of a port cannot be used */
     public static PortCertificates watch(AgentConfig config) throws IOException {
-        PortCertificates ports = new PortCertificates(TlsSetup.of(config.tls()), ofMembers(config.raft()));
+        PortCertificates ports = new PortCertificates(TlsSetup.of(config), ofMembers(config));
         long millis = LOOK_EVERY.toMillis();
         for (WatchedFiles port : ports.all) {
             ports.thread.scheduleWithFixedDelay(port::look, millis, millis, TimeUnit.MILLISECONDS);
@@ -50,16 +53,9 @@ public final class PortCertificates implements AutoCloseable {
         return ports;
     }
 
-    private static Optional<WatchedFiles> ofMembers(AgentConfig.Raft raft) throws IOException {
-        AgentConfig.Tls tls = raft.tls();
-        if (!raft.enabled() || !tls.enabled()) {
-            return Optional.empty();
-        }
-        return Optional.of(new WatchedFiles(PortFiles.ofMembers(
-                tls.certificate().orElseThrow(),
-                tls.key().orElseThrow(),
-                tls.ca().orElseThrow(),
-                raft.peerName())));
+    private static Optional<WatchedFiles> ofMembers(AgentConfig config) throws IOException {
+        Optional<PortFiles> files = TlsPorts.raft(config);
+        return files.isPresent() ? Optional.of(new WatchedFiles(files.get())) : Optional.empty();
     }
 
     public Optional<TlsSetup> http() {
@@ -87,16 +83,22 @@ public final class PortCertificates implements AutoCloseable {
     void register(Metrics metrics) {
         for (Path file :
                 all.stream().map(port -> port.files().certificate()).distinct().toList()) {
-            metrics.gauge(MetricsCatalogue.TLS_NOT_AFTER, () -> firstEndSeconds(file), file.toString());
+            metrics.gauge(
+                    MetricsCatalogue.TLS_NOT_AFTER,
+                    () -> firstToExpire(file).getNotAfter().toInstant().getEpochSecond(),
+                    file.toString());
+            metrics.gauge(
+                    MetricsCatalogue.TLS_NOT_BEFORE,
+                    () -> firstToExpire(file).getNotBefore().toInstant().getEpochSecond(),
+                    file.toString());
         }
     }
 
-    private long firstEndSeconds(Path file) {
+    private X509Certificate firstToExpire(Path file) {
         return all.stream()
                 .filter(port -> port.files().certificate().equals(file))
-                .mapToLong(port ->
-                        port.current().certificate().getNotAfter().toInstant().getEpochSecond())
-                .min()
+                .map(port -> port.current().firstToExpire())
+                .min(CertificateChain.BY_EXPIRY)
                 .orElseThrow();
     }
 
@@ -116,7 +118,9 @@ public final class PortCertificates implements AutoCloseable {
                 certificate.getNotAfter().getTime(),
                 port.files().ca().map(Path::toString).orElse(null),
                 current.authorities().stream().map(PemFiles::fingerprint).toList(),
-                port.problem().orElse(null));
+                port.problem().orElse(null),
+                CertificateValidity.of(current.firstToExpire()),
+                current.warnings());
     }
 
     private static List<String> names(X509Certificate certificate) {

@@ -1,11 +1,11 @@
 package io.raftkv.http;
 
 import io.raftkv.config.AgentConfig;
+import io.raftkv.config.TlsPorts;
 import io.raftkv.pem.Credentials;
 import io.raftkv.pem.PortFiles;
 import io.raftkv.pem.WatchedFiles;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
@@ -27,18 +27,15 @@ public final class TlsSetup {
      * @return empty if TLS is not enabled
      * @throws IOException if a file is missing or damaged, or the files do not fit each other
      */
-    public static Optional<TlsSetup> of(AgentConfig.Tls config) throws IOException {
-        if (!config.enabled()) {
+    public static Optional<TlsSetup> of(AgentConfig config) throws IOException {
+        Optional<PortFiles> files = TlsPorts.http(config);
+        if (files.isEmpty()) {
             return Optional.empty();
         }
-        Path certificate = config.certificate()
-                .orElseThrow(() -> new IOException("tls is enabled, but tls.certificate is not set"));
-        Path key = config.key().orElseThrow(() -> new IOException("tls is enabled, but tls.key is not set"));
-        if (config.clientAuth() && config.ca().isEmpty()) {
+        if (config.tls().clientAuth() && config.tls().ca().isEmpty()) {
             throw new IOException("tls.client_auth needs tls.ca, the CA that signs client certificates");
         }
-        return Optional.of(
-                new TlsSetup(new WatchedFiles(PortFiles.ofHttp(certificate, key, config.ca())), config.clientAuth()));
+        return Optional.of(new TlsSetup(new WatchedFiles(files.get()), config.tls().clientAuth()));
     }
 
     WatchedFiles files() {

@@ -3,11 +3,14 @@ package io.raftkv.main;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.Json;
+import io.raftkv.check.ProblemWords;
 import io.raftkv.config.ConfigLoader;
 import io.raftkv.config.ConfigLoader.ConfigSources;
 import io.raftkv.config.ConfigLoader.LoadedConfig;
 import io.raftkv.config.EnvironmentFile;
 import io.raftkv.config.InvalidConfigException;
+import io.raftkv.config.TlsPorts;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +18,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -113,9 +117,7 @@ final class AgentCommand implements Callable<Integer> {
             return AgentExitCode.FAILURE.value();
         }
         if (validate) {
-            loaded.warnings().forEach(warning -> err.println("warning: " + warning));
-            spec.commandLine().getOut().println("configuration is valid");
-            return AgentExitCode.OK.value();
+            return finishValidation(loaded, err).value();
         }
         if (printSettings) {
             spec.commandLine().getOut().println(Json.mapper().writeValueAsString(loaded.response()));
@@ -138,6 +140,18 @@ final class AgentCommand implements Callable<Integer> {
         AgentProcess process = new AgentProcess(loaded, throwaway, cache, BuildInfo.load());
         int outcome = process.run(err);
         return outcome == RUNNING && rehearsed != null ? process.rehearse(rehearsed, err) : outcome;
+    }
+
+    private AgentExitCode finishValidation(LoadedConfig loaded, PrintWriter err) {
+        try {
+            Stream.concat(loaded.warnings().stream(), TlsPorts.validate(loaded.config()).stream())
+                    .forEach(warning -> err.println("warning: " + warning));
+        } catch (IOException e) {
+            err.println("raftkv-agent: " + ProblemWords.of(e));
+            return AgentExitCode.FAILURE;
+        }
+        spec.commandLine().getOut().println("configuration is valid");
+        return AgentExitCode.OK;
     }
 
     /** What the command line, the environment and the file say. */

@@ -94,7 +94,7 @@ final class InTurnCommand implements Callable<Integer> {
                         .showsSecretsTo(config.server().advertiseHttp());
         Optional<Jwts> jwts = signs ? Optional.of(Agent.jwts(config)) : Optional.empty();
         Agents agents = new Agents(
-                Agent.startedClient(TlsSetup.of(config.tls())),
+                Agent.startedClient(TlsSetup.of(config)),
                 () -> jwts.map(signer -> signer.sign(node, Role.ADMIN, TOKEN_LIFE)));
         return new RestartInTurn(node, config.server().advertiseHttp(), agents, wait, this::say).run(restart);
     }

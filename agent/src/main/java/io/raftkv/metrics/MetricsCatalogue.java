@@ -236,7 +236,12 @@ public enum MetricsCatalogue {
     TLS_NOT_AFTER(
             "raftkv_tls_certificate_not_after_timestamp_seconds",
             GAUGE,
-            "Unix time at which the certificate expires.",
+            "Unix time of the earliest expiry in the certificate chain, including its CA.",
+            "file"),
+    TLS_NOT_BEFORE(
+            "raftkv_tls_certificate_not_before_timestamp_seconds",
+            GAUGE,
+            "Unix time from which the certificate with the earliest expiry is valid.",
             "file"),
     TOKEN_EXPIRY(
             "raftkv_token_expiry_timestamp_seconds",

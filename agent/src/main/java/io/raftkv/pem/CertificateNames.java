@@ -65,9 +65,18 @@ public record CertificateNames(List<String> names) {
                         .toList();
     }
 
-    /** Who signed it, for people: without the {@code CN=} where that is all. */
+    /** Returns the issuer's name for messages. */
     public static String issuer(X509Certificate certificate) {
-        return certificate.getIssuerX500Principal().getName().replaceFirst("^CN=([^=]*)$", "$1");
+        return shortened(certificate.getIssuerX500Principal().getName());
+    }
+
+    /** Returns the subject's name for messages. */
+    public static String subject(X509Certificate certificate) {
+        return shortened(certificate.getSubjectX500Principal().getName());
+    }
+
+    private static String shortened(String distinguishedName) {
+        return distinguishedName.replaceFirst("^CN=([^=]*)$", "$1");
     }
 
     /** Whether a certificate can have this as the name of a host, perhaps with {@code *} as its first label. */
@@ -94,8 +103,8 @@ public record CertificateNames(List<String> names) {
     }
 
     /** @param host a name or an address, as in a URL */
-    public boolean include(String host) throws UnknownHostException {
-        String written = host.contains(":") ? InetAddress.getByName(host).getHostAddress() : host;
+    public boolean include(String host) {
+        String written = address(host).map(InetAddress::getHostAddress).orElse(host);
         String wildcard = written.replaceFirst("^[^.]+", "*");
         return names.stream().anyMatch(name -> name.equalsIgnoreCase(written) || name.equalsIgnoreCase(wildcard));
     }

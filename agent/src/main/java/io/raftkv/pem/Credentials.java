@@ -2,84 +2,65 @@ package io.raftkv.pem;
 
 import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * What the files of a port held at one time, ready for connections.
+ * The validated contents of a port's files, ready for connections.
  *
- * @param chain the node's certificate first
- * @param authorities empty if no CA is named: then those of the JVM count
+ * @param authorities empty if no CA file is configured, in which case the system's CAs apply
+ * @param firstToExpire the leaf, intermediate or root certificate that expires first
+ * @param warnings defects that did not prevent the files from being used
  */
-public record Credentials(List<X509Certificate> chain, List<X509Certificate> authorities, SSLContext context) {
-    /** All that a node speaks. */
+public record Credentials(
+        CertificateChain chain,
+        List<X509Certificate> authorities,
+        X509Certificate firstToExpire,
+        List<String> warnings,
+        SSLContext context) {
+    /** The TLS versions that a node supports. */
     public static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
 
-    private static final char[] NO_PASSWORD = new char[0];
-
     public Credentials {
-        chain = List.copyOf(chain);
         authorities = List.copyOf(authorities);
+        warnings = List.copyOf(warnings);
     }
 
     static Credentials of(
-            PortFiles files, List<X509Certificate> chain, PrivateKey key, List<X509Certificate> authorities)
+            PortFiles files, CertificateChain chain, PrivateKey key, List<X509Certificate> authorities, List<String> warnings)
             throws IOException {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(showing(chain, key), authorities.isEmpty() ? null : trusting(files, chain, authorities), null);
-            return new Credentials(chain, authorities, context);
+            context.init(
+                    KeyStores.keyManagers(chain, key),
+                    authorities.isEmpty() ? null : trustManagers(files.usage(), chain, authorities),
+                    null);
+            X509Certificate firstToExpire = chain.firstToExpire(KeyStores.orSystemAuthorities(authorities));
+            return new Credentials(chain, authorities, firstToExpire, warnings, context);
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot set up TLS with " + files.certificate() + ": " + e.getMessage(), e);
         }
     }
 
-    /** That of the node itself. */
+    /** Returns the node's own certificate. */
     public X509Certificate certificate() {
-        return chain.get(0);
+        return chain.leaf();
     }
 
-    private static KeyManager[] showing(List<X509Certificate> chain, PrivateKey key)
-            throws GeneralSecurityException, IOException {
-        KeyStore store = emptyStore();
-        store.setKeyEntry("node", key, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
-        KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        keys.init(store, NO_PASSWORD);
-        return keys.getKeyManagers();
-    }
-
-    private static TrustManager[] trusting(
-            PortFiles files, List<X509Certificate> chain, List<X509Certificate> authorities)
+    private static TrustManager[] trustManagers(
+            CertificateUsage usage, CertificateChain chain, List<X509Certificate> authorities)
             throws GeneralSecurityException, IOException {
         List<X509Certificate> trusted = new ArrayList<>(authorities);
-        if (files.members()) {
-            // Members that share one certificate take each other, even if it was made only for servers.
-            trusted.add(chain.get(0));
+        if (usage.raftPort()) {
+            // Members that share one certificate accept each other, even if it lacks clientAuth.
+            trusted.add(chain.leaf());
         }
-        KeyStore store = emptyStore();
-        for (int i = 0; i < trusted.size(); i++) {
-            store.setCertificateEntry("trusted-" + i, trusted.get(i));
-        }
-        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-        trust.init(store);
-        X509ExtendedTrustManager signed = (X509ExtendedTrustManager) trust.getTrustManagers()[0];
-        return new TrustManager[] {
-            files.peerName().isPresent() ? files.peerName().get().besides(signed) : signed
-        };
-    }
-
-    private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
-        KeyStore store = KeyStore.getInstance("PKCS12");
-        store.load(null, NO_PASSWORD);
-        return store;
+        X509ExtendedTrustManager signed = KeyStores.trustManager(trusted);
+        return new TrustManager[] {usage.peerName().map(name -> name.besides(signed)).orElse(signed)};
     }
 }

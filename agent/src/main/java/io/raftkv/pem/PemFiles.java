@@ -19,6 +19,7 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -36,41 +37,44 @@ public final class PemFiles {
 
     private PemFiles() {}
 
-    /** The certificates of a file, in its order: the node's first, then those that sign it. */
+    /** Returns a file's certificates in the file's order. {@link CertificateChain} sorts them. */
     public static List<X509Certificate> certificates(Path file) throws IOException {
-        return certificates(file, Files.readAllBytes(file));
+        return certificates(file, bytes(file));
     }
 
     /** @param saved what the file holds, which may be on another machine */
     public static List<X509Certificate> certificates(Path file, byte[] saved) throws IOException {
-        byte[] content = saved;
-        if (content.length > 0 && content[0] != Der.SEQUENCE) {
-            StringBuilder blocks = new StringBuilder();
-            for (Block block : blocks(file, content)) {
-                if (CERTIFICATES.contains(block.label())) {
-                    blocks.append(block.text()).append('\n');
-                }
-            }
-            content = blocks.toString().getBytes(StandardCharsets.ISO_8859_1);
-        }
+        List<Block> blocks = blocks(file, saved);
         List<X509Certificate> certificates = new ArrayList<>();
         try {
-            for (var certificate :
-                    CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(content))) {
-                certificates.add((X509Certificate) certificate);
+            if (blocks.isEmpty() && saved.length > 0 && saved[0] == Der.SEQUENCE) {
+                certificates.addAll(parseCertificates(saved));
             }
-        } catch (GeneralSecurityException e) {
-            throw new IOException(file + " contains no PEM certificate: " + e.getMessage(), e);
+            for (Block block : blocks) {
+                if (CERTIFICATES.contains(block.label())) {
+                    certificates.addAll(parseCertificates(Base64.getMimeDecoder().decode(block.body())));
+                }
+            }
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            throw new IOException(file + " contains a damaged certificate: " + e.getMessage(), e);
         }
         if (certificates.isEmpty()) {
-            throw new IOException(file + " contains no PEM certificate");
+            List<String> labels = blocks.stream().map(Block::label).distinct().toList();
+            throw new IOException(file + " contains no PEM certificate"
+                    + (labels.isEmpty() ? "" : ", only: " + String.join(", ", labels)));
         }
         return certificates;
     }
 
+    private static List<X509Certificate> parseCertificates(byte[] der) throws GeneralSecurityException {
+        return CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(der)).stream()
+                .map(X509Certificate.class::cast)
+                .toList();
+    }
+
     /** The first private key of a file: PKCS #8, or the older forms of RSA (PKCS #1) and EC (SEC 1). */
     public static PrivateKey privateKey(Path file) throws IOException {
-        for (Block block : blocks(file, Files.readAllBytes(file))) {
+        for (Block block : blocks(file, bytes(file))) {
             if (!block.label().endsWith("PRIVATE KEY")) {
                 continue;
             }
@@ -93,12 +97,22 @@ public final class PemFiles {
         throw new IOException(file + " contains no private key (BEGIN PRIVATE KEY, PKCS #8); " + CONVERT);
     }
 
-    /** @throws IOException if a block begins and does not end, which the methods above pass over */
-    static void requireWhole(Path file) throws IOException {
-        String text = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
-        if (BLOCK.matcher(text).replaceAll("").contains("-----BEGIN")) {
-            throw new IOException(file + " is not complete: a block in it has no END line");
-        }
+    /** Returns a message if a block has no END line. The methods above skip such a block. */
+    static Optional<String> truncation(Path file) throws IOException {
+        String text = new String(bytes(file), StandardCharsets.ISO_8859_1);
+        return BLOCK.matcher(text).replaceAll("").contains("-----BEGIN")
+                ? Optional.of(file + " is not complete: a block in it has no END line")
+                : Optional.empty();
+    }
+
+    /** Returns the message for a private key that matches none of a file's certificates. */
+    public static String keyMismatch(Path certificate, Path key) {
+        return key + " does not belong to the certificate in " + certificate
+                + ": use the key with which that certificate was requested";
+    }
+
+    private static byte[] bytes(Path file) throws IOException {
+        return Files.readAllBytes(file);
     }
 
     public static String text(X509Certificate certificate) {
@@ -176,7 +190,8 @@ public final class PemFiles {
                 file + " contains a key of an unsupported kind; supported are " + String.join(", ", KEY_ALGORITHMS));
     }
 
-    private static List<Block> blocks(Path file, byte[] content) {
+    private static List<Block> blocks(Path file, byte[] content) throws IOException {
+        ForeignFormats.reject(file, content);
         String text;
         try {
             text = TextFile.decode(file.toString(), content);
@@ -184,7 +199,8 @@ public final class PemFiles {
             // The blocks are ASCII. Only the notes around them can be in another encoding, and nobody reads those.
             text = new String(content, StandardCharsets.ISO_8859_1);
         }
-        return BLOCK.matcher(text)
+        // Values copied from JSON or an environment variable have escaped line breaks. Base64 has no backslash.
+        return BLOCK.matcher(text.replace("\\r", "\r").replace("\\n", "\n"))
                 .results()
                 .map(found -> new Block(found.group(1), found.group(2), found.group()))
                 .toList();

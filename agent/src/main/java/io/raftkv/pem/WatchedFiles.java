@@ -28,11 +28,12 @@ public final class WatchedFiles {
 
     /** @throws IOException if the files cannot be used; the node must then not start, and never without TLS */
     public WatchedFiles(PortFiles files) throws IOException {
-        this.port = files.members() ? "raft" : "http";
+        this.port = files.usage().raftPort() ? "raft" : "http";
         this.files = files;
         lastSeen = signs(files);
         lastRead = lastSeen;
         current = files.read();
+        logWarnings();
     }
 
     /** {@code http} or {@code raft}. */
@@ -66,7 +67,7 @@ public final class WatchedFiles {
         }
         lastRead = seen;
         try {
-            take(files.readInPlaceOf(current));
+            take(CertificateReload.read(files, current));
         } catch (IOException | RuntimeException e) {
             refuse(ProblemWords.of(e));
         }
@@ -80,8 +81,15 @@ public final class WatchedFiles {
                 port,
                 files.certificate(),
                 PemFiles.fingerprint(next.certificate()),
-                next.certificate().getNotAfter().toInstant(),
+                next.firstToExpire().getNotAfter().toInstant(),
                 next.authorities().size());
+        logWarnings();
+    }
+
+    private void logWarnings() {
+        for (String warning : current.warnings()) {
+            LOG.warn("peers may reject this certificate port={} reason=\"{}\"", port, warning);
+        }
     }
 
     private void refuse(String reason) {

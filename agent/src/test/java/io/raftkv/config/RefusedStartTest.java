@@ -84,6 +84,32 @@ class RefusedStartTest {
     }
 
     @Test
+    void shouldWarnAboutAServerOnlyCertificateWhereMembersPresentItAsClients() throws Exception {
+        openssl("req -x509 -key node.key -out server.pem -days 2 -subj /CN=node -addext extendedKeyUsage=serverAuth"
+                + " -addext subjectAltName=IP:::1");
+        String ca = directory.resolve("server.pem").toString();
+        flags.putAll(Map.of("raft.enabled", "true", "server.advertise_http", "https://[::1]:8080", "tls.ca", ca));
+        tls("tls", "server.pem", "node.key");
+        assertThat(TlsPorts.validate(load().config())).isEmpty();
+
+        flags.put("tls.client_auth", "true");
+        assertThat(TlsPorts.validate(load().config())).singleElement().asString().contains("usage clientAuth");
+
+        flags.putAll(Map.of("tls.client_auth", "false", "raft.tls.ca", ca));
+        tls("raft.tls", "server.pem", "node.key");
+        assertThat(TlsPorts.validate(load().config())).singleElement().asString().contains("usage clientAuth");
+    }
+
+    @Test
+    void shouldWarnAboutAnHttpCertificateThatOtherMembersWouldReject() throws Exception {
+        flags.putAll(Map.of("raft.enabled", "true", "server.advertise_http", "https://kv.corp:8080"));
+        tls("tls", "node.pem", "node.key");
+
+        assertThat(String.join("; ", TlsPorts.validate(load().config())))
+                .contains("no subject alternative name", "advertised host kv.corp", "the system's trust store");
+    }
+
+    @Test
     void shouldRefuseADataDirectoryBelowAFile() {
         flags.put("storage.data_dir", directory.resolve("node.pem/data").toString());
         assertProblem("storage.data_dir: " + directory.resolve("node.pem") + " is a file, not a directory");

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManagerFactory;
@@ -80,11 +81,32 @@ final class TlsTest {
     }
 
     @Test
+    void shouldServeAnUnsortedChainAndReportItsEarliestExpiry() throws Exception {
+        openssl("req -x509 -key ec.key -CA ca.pem -CAkey ca.key -days 1 -subj /CN=issuing -out issuing.pem");
+        openssl("x509 -req -in node.csr -CA issuing.pem -CAkey ec.key -days 365 -extfile ext -out leaf.pem");
+        X509Certificate issuing = PemFiles.certificates(directory.resolve("issuing.pem")).get(0);
+        Files.writeString(
+                directory.resolve("chain.pem"),
+                Files.readString(directory.resolve("leaf.pem")) + Files.readString(directory.resolve("ca.pem")) + PemFiles.text(issuing));
+        try (TestServer server = new TestServer()) {
+            server.tls = tls("chain.pem", "node.key", null, false);
+            server.start();
+            try (RawClient client = client(server, "TLSv1.3", null)) {
+                assertThat(client.get("/metrics").text().lines()
+                                .filter(line -> line.startsWith("raftkv_tls_certificate_not_"))
+                                .sorted()
+                                .map(line -> Instant.ofEpochSecond((long) Double.parseDouble(line.replaceFirst(".* ", "")))))
+                        .containsExactly(issuing.getNotAfter().toInstant(), issuing.getNotBefore().toInstant());
+            }
+        }
+    }
+
+    @Test
     void shouldServeWithAnEllipticKey() throws Exception {
         try (TestServer server = new TestServer()) {
             server.tls = tls("ec.pem", "ec.key", null, false);
             server.start();
-            assertThat(TlsSetup.of(server.tls)).isPresent();
+            assertThat(server.port()).isPositive();
         }
     }
 

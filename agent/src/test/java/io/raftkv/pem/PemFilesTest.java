@@ -8,7 +8,9 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -70,6 +72,49 @@ class PemFilesTest {
     private static CertificateNames names(String file) throws IOException {
         return CertificateNames.of(
                 PemFiles.certificates(directory.resolve(file)).get(0));
+    }
+
+    @Test
+    void shouldReadEscapedFoldedAndIndentedLines() throws Exception {
+        String both = Files.readString(directory.resolve("node.pem")) + Files.readString(directory.resolve("rsa.key"));
+        for (String lineBreak : List.of("\\n", "\\r\\n", " ", "\n    ")) {
+            Path file = written(both.replace("\n", lineBreak), StandardCharsets.UTF_8);
+
+            assertThat(PemFiles.certificates(file)).isEqualTo(PemFiles.certificates(directory.resolve("node.pem")));
+            assertThat(PemFiles.privateKey(file)).isEqualTo(PemFiles.privateKey(directory.resolve("rsa.key")));
+        }
+    }
+
+    @Test
+    void shouldReadCertificatesInDerAndPkcs7() throws Exception {
+        openssl("x509 -in node.pem -outform DER -out node.der");
+        openssl("crl2pkcs7 -nocrl -certfile node.pem -out node.p7b");
+        openssl("crl2pkcs7 -nocrl -certfile node.pem -outform DER -out node.p7c");
+
+        for (String file : List.of("node.der", "node.p7b", "node.p7c")) {
+            assertThat(PemFiles.certificates(directory.resolve(file)))
+                    .isEqualTo(PemFiles.certificates(directory.resolve("node.pem")));
+        }
+    }
+
+    @Test
+    void shouldNameOtherFormatsAndTheirConversion() throws Exception {
+        openssl("pkcs12 -export -in node.pem -inkey rsa.key -passout pass:x -out node.p12");
+        openssl("pkey -in ec.key -outform DER -out key.der");
+        openssl("base64 -in rsa.key -out key.base64");
+        openssl("req -new -key ec.key -subj /CN=node -out node.csr");
+        Files.write(directory.resolve("node.jks"), HexFormat.of().parseHex("feedfeed00000002"));
+
+        Map.of("node.p12", "PKCS #12 file, not PEM: convert it with openssl pkcs12 -in",
+                        "key.der", "openssl pkey -inform DER",
+                        "key.base64", "base64 -d",
+                        "node.jks", "keytool -importkeystore")
+                .forEach((file, remedy) -> {
+                    assertThatThrownBy(() -> PemFiles.privateKey(directory.resolve(file))).hasMessageContaining(remedy);
+                    assertThatThrownBy(() -> PemFiles.certificates(directory.resolve(file))).hasMessageContaining(remedy);
+                });
+        assertThatThrownBy(() -> PemFiles.certificates(directory.resolve("node.csr")))
+                .hasMessageEndingWith("only: CERTIFICATE REQUEST");
     }
 
     @Test

@@ -114,7 +114,7 @@ final class MemberTls {
 
     /** Without {@code raft.tls.peer_name}, the certificate of a member need not name its host. */
     private SSLEngine clientOf(InetSocketAddress member) {
-        if (files.files().peerName().isEmpty()) {
+        if (files.files().usage().peerName().isEmpty()) {
             return client(files.current().context().createSSLEngine());
         }
         SSLEngine engine = client(files.current().context().createSSLEngine(member.getHostString(), member.getPort()));

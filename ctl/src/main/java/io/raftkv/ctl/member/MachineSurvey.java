@@ -11,6 +11,7 @@ import io.raftkv.ctl.hosts.Service;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.ctl.output.HumanSize;
+import io.raftkv.pem.CertificateChain;
 import io.raftkv.pem.CertificateNames;
 import io.raftkv.pem.PemFiles;
 import java.io.IOException;
@@ -187,7 +188,7 @@ final class MachineSurvey {
             if (file == null) {
                 continue;
             }
-            List<X509Certificate> chain = certificates(host, file);
+            List<X509Certificate> chain = CertificateChain.of(certificates(host, file)).certificates();
             CertificateNames names = CertificateNames.of(chain.get(0));
             if (section.equals("tls.") && !names.include(name)) {
                 throw new CtlException(

@@ -7,6 +7,7 @@ import io.raftkv.config.ConfigLoader.ConfigSources;
 import io.raftkv.config.ConfigLoader.LoadedConfig;
 import io.raftkv.config.InvalidConfigException;
 import io.raftkv.config.InvalidConfigException.ConfigProblem;
+import io.raftkv.config.TlsPorts;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,8 +69,10 @@ public final class ConfigCommand extends GroupCommand {
             }
         }
 
-        private Report valid(LoadedConfig loaded) {
+        private Report valid(LoadedConfig loaded) throws IOException {
             AgentConfig config = loaded.config();
+            List<String> warnings = new ArrayList<>(loaded.warnings());
+            warnings.addAll(TlsPorts.validate(config));
             String dataDir = config.storage().dataDir().toString();
             Report report = Report.of(
                             "ConfigVerdict",
@@ -78,11 +82,11 @@ public final class ConfigCommand extends GroupCommand {
                                     config.raft().nodeId(),
                                     dataDir,
                                     List.of(),
-                                    loaded.warnings()))
+                                    warnings))
                     .line(file, ": ", Cell.of("valid", Style.GOOD))
                     .line("  node ", config.raft().nodeId(), ", data in ", dataDir)
                     .name(file.toString());
-            loaded.warnings().forEach(warning -> report.line(Cell.of("  warning: ", Style.WARNING), warning));
+            warnings.forEach(warning -> report.line(Cell.of("  warning: ", Style.WARNING), warning));
             return report;
         }
 

@@ -12,6 +12,7 @@ import io.raftkv.ctl.node.RollingChange;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.tls.AuthorityChange.Parameters;
 import io.raftkv.ctl.tls.AuthorityChange.Reach;
+import io.raftkv.pem.CertificateChain;
 import io.raftkv.pem.PemFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -133,7 +134,7 @@ final class AuthorityPlanner {
         TlsFiles files = invocation.context().tls();
         if (files.certificate().isEmpty()
                 || !PemFiles.isSigned(
-                        PemFiles.certificates(files.certificate().get()).get(0), former)) {
+                        CertificateChain.of(PemFiles.certificates(files.certificate().get())).leaf(), former)) {
             return;
         }
         Path own = files.certificate().get();

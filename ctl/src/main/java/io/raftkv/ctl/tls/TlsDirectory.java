@@ -11,6 +11,7 @@ import io.raftkv.ctl.hosts.RemoteFile;
 import io.raftkv.ctl.hosts.RemoteFile.Rights;
 import io.raftkv.ctl.hosts.Service;
 import io.raftkv.ctl.output.CtlException;
+import io.raftkv.pem.CertificateChain;
 import io.raftkv.pem.CertificateMaker.Issued;
 import io.raftkv.pem.CertificateNames;
 import io.raftkv.pem.PemFiles;
@@ -81,7 +82,13 @@ final class TlsDirectory {
 
     /** The certificate of the node itself. */
     Optional<X509Certificate> own() {
-        return certificates(nodeFile()).stream().findFirst();
+        return chain(nodeFile()).map(CertificateChain::leaf);
+    }
+
+    /** Returns the chain in a certificate file, or nothing if the file does not exist. */
+    Optional<CertificateChain> chain(RemoteFile file) {
+        List<X509Certificate> unsorted = certificates(file);
+        return unsorted.isEmpty() ? Optional.empty() : Optional.of(CertificateChain.of(unsorted));
     }
 
     boolean trusts(X509Certificate authority) {

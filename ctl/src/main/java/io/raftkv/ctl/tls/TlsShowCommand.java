@@ -1,11 +1,14 @@
 package io.raftkv.ctl.tls;
 
 import io.raftkv.api.AccessResponse.CertificateInUse;
+import io.raftkv.api.CertificateValidity;
 import io.raftkv.api.ExitCode;
 import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.AgentClient;
+import io.raftkv.ctl.client.CertificateExpiry;
+import io.raftkv.ctl.client.CertificateExpiry.Threshold;
 import io.raftkv.ctl.cluster.AtOnce;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.output.CtlException;
@@ -13,11 +16,13 @@ import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.output.Report.Cell;
 import io.raftkv.ctl.output.Report.Table;
+import io.raftkv.pem.CertificateChain;
 import io.raftkv.pem.CertificateNames;
 import io.raftkv.pem.PemFiles;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +39,6 @@ import picocli.CommandLine.Command;
             "For a node that does not tell, it shows the files on its host. It ends with exit code 3 if it has neither."
         })
 final class TlsShowCommand extends CtlCommand {
-    private static final Duration SOON = Duration.ofDays(14);
     private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
 
     /**
@@ -90,12 +94,16 @@ final class TlsShowCommand extends CtlCommand {
         ConfigFile configuration = there.file("config.yaml").settings();
         List<CertificateInUse> found = new ArrayList<>();
         for (String port : List.of("http", "raft")) {
-            Optional<String> file =
-                    configuration.value(port.equals("http") ? "tls.certificate" : "raft.tls.certificate");
+            String section = port.equals("http") ? "tls." : "raft.tls.";
+            Optional<String> file = configuration.value(section + "certificate");
             if (file.isPresent()) {
-                X509Certificate own = there.certificates(there.file(file.get())).stream()
-                        .findFirst()
+                CertificateChain chain = there.chain(there.file(file.get()))
                         .orElseThrow(() -> new IOException("there is no " + file.get() + " on its host"));
+                List<X509Certificate> authorities = configuration
+                        .value(section + "ca")
+                        .map(ca -> there.certificates(there.file(ca)))
+                        .orElse(List.of());
+                X509Certificate own = chain.leaf();
                 found.add(new CertificateInUse(
                         port,
                         file.get(),
@@ -105,7 +113,9 @@ final class TlsShowCommand extends CtlCommand {
                         TlsCommand.endMillis(own),
                         null,
                         List.of(),
-                        null));
+                        null,
+                        CertificateValidity.of(chain.firstToExpire(authorities)),
+                        List.of()));
             }
         }
         return found;
@@ -114,7 +124,8 @@ final class TlsShowCommand extends CtlCommand {
     private static void addRows(Table table, NodeCertificates node) {
         List<CertificateInUse> ports = node.certificates();
         boolean shared =
-                ports.size() == 2 && ports.get(0).sha256().equals(ports.get(1).sha256());
+                ports.size() == 2 && ports.get(0).sha256().equals(ports.get(1).sha256())
+                        && Objects.equals(ports.get(0).firstToExpire(), ports.get(1).firstToExpire());
         if (ports.isEmpty()) {
             table.row(node.node(), node.source() == null ? "unknown" : "no TLS", "-", "-", "-");
         }
@@ -123,19 +134,25 @@ final class TlsShowCommand extends CtlCommand {
                     node.node(),
                     shared ? "both" : port.port(),
                     port.issuer(),
-                    end(port.notAfterMs()),
+                    end(port),
                     String.join(", ", port.names()));
         }
     }
 
-    private static Cell end(long millis) {
-        Duration left = Duration.ofMillis(millis - System.currentTimeMillis());
+    private static Cell end(CertificateInUse port) {
+        CertificateValidity first =
+                Objects.requireNonNullElse(port.firstToExpire(), new CertificateValidity("", 0, port.notAfterMs()));
+        CertificateExpiry expiry = new CertificateExpiry(
+                port.file(), Instant.ofEpochMilli(first.notBeforeMs()), Instant.ofEpochMilli(first.notAfterMs()));
+        Instant now = Instant.now();
+        Duration left = expiry.remaining(now);
+        String day = TlsCommand.day(first.notAfterMs()).toString();
+        String cause = first.notAfterMs() < port.notAfterMs() ? ", limited by " + first.subject() : "";
         if (left.isNegative()) {
-            return Cell.of(TlsCommand.day(millis) + " (expired)", Style.BAD);
+            return Cell.of(day + " (expired)" + cause, Style.BAD);
         }
-        String text = TlsCommand.day(millis)
-                + (left.toDays() < 2 ? " (in " + left.toHours() + " h)" : " (in " + left.toDays() + " days)");
-        return left.compareTo(SOON) < 0 ? Cell.of(text, Style.WARNING) : Cell.of(text);
+        String text = day + " (in " + (left.toDays() < 2 ? left.toHours() + " h)" : left.toDays() + " days)") + cause;
+        return expiry.isWithin(Threshold.WARNING, now) ? Cell.of(text, Style.WARNING) : Cell.of(text);
     }
 
     private static void warn(Invocation invocation, NodeCertificates node) {
@@ -148,5 +165,9 @@ final class TlsShowCommand extends CtlCommand {
                 .filter(Objects::nonNull)
                 .distinct()
                 .forEach(problem -> invocation.warn(node.node() + " cannot use its new files: " + problem));
+        node.certificates().stream()
+                .flatMap(port -> port.warnings().stream())
+                .distinct()
+                .forEach(warning -> invocation.warn(node.node() + ": " + warning));
     }
 }
