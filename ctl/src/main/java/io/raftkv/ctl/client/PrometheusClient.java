@@ -60,7 +60,7 @@ public final class PrometheusClient implements Closeable {
                 .map(text -> Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8)))
                 .map(text -> Map.of("Authorization", "Basic " + text))
                 .orElse(Map.of());
-        this.transport = new SocketTransport(new TlsSockets(tls));
+        this.transport = new SocketTransport(TlsSockets.withSystemAuthorities(tls));
         this.requests =
                 new Requests(List.of(endpoint), transport, new ClusterGuard(Optional.empty()), Optional.empty());
         this.timeout = timeout;
@@ -123,7 +123,7 @@ public final class PrometheusClient implements Closeable {
         } catch (IOException notJson) {
             answer = MissingNode.getInstance();
         } catch (CtlException e) {
-            throw Requests.isMistrust(e) ? e : ofPrometheus(e);
+            throw ofPrometheus(e);
         }
         if (!"success".equals(answer.path("status").asText())) {
             throw new CtlException(ExitCode.FAILURE, url() + " does not answer like a Prometheus server", EXAMPLE);
@@ -133,6 +133,14 @@ public final class PrometheusClient implements Closeable {
 
     /** The remedies that come with it are about agents. */
     private CtlException ofPrometheus(CtlException e) {
+        if (Requests.isMistrust(e)) {
+            return new CtlException(
+                    e.exitCode(),
+                    "Prometheus: " + e.getMessage(),
+                    "check that its certificate names this host; if it has a private CA, put that CA and the"
+                            + " cluster's CA into one file: --ca FILE",
+                    e.getCause());
+        }
         return e.exitCode() == ExitCode.ACCESS_DENIED
                 ? new CtlException(
                         e.exitCode(),

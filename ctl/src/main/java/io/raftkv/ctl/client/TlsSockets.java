@@ -4,31 +4,42 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.check.ProblemWords;
 import io.raftkv.ctl.context.Context.TlsFiles;
 import io.raftkv.ctl.output.CtlException;
+import io.raftkv.pem.CertificateChain;
+import io.raftkv.pem.KeyStores;
 import io.raftkv.pem.PemFiles;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.PrivateKey;
-import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 
 /** TLS over a connected socket: the server's name is always checked; nothing falls back to plain. */
 public final class TlsSockets {
     private final TlsFiles files;
+    private final boolean addSystemAuthorities;
     private SSLContext context;
 
+    /** Trusts only the CA file if there is one, so that no public CA can vouch for an agent. */
     TlsSockets(TlsFiles files) {
+        this(files, false);
+    }
+
+    private TlsSockets(TlsFiles files, boolean addSystemAuthorities) {
         this.files = files;
+        this.addSystemAuthorities = addSystemAuthorities;
+    }
+
+    /** Trusts the system's CAs as well as the CA file, for servers that are not part of the cluster. */
+    static TlsSockets withSystemAuthorities(TlsFiles files) {
+        return new TlsSockets(files, true);
     }
 
     Socket over(Socket socket, String host, int port) throws IOException {
@@ -59,19 +70,19 @@ public final class TlsSockets {
     }
 
     private TrustManager[] trustManagers() throws IOException, GeneralSecurityException {
-        return files.ca().isEmpty() ? null : trusting(files.ca().get()); // null: the system's authorities
+        if (files.ca().isEmpty()) {
+            return null; // The JDK then uses the system's CAs.
+        }
+        List<X509Certificate> trusted = new ArrayList<>(PemFiles.certificates(files.ca().get()));
+        if (addSystemAuthorities) {
+            trusted.addAll(KeyStores.systemAuthorities());
+        }
+        return new TrustManager[] {KeyStores.trustManager(trusted)};
     }
 
     /** @param authorities the only ones that are trusted, in a PEM file */
     public static TrustManager[] trusting(Path authorities) throws IOException, GeneralSecurityException {
-        KeyStore store = emptyStore();
-        int number = 0;
-        for (Certificate certificate : PemFiles.certificates(authorities)) {
-            store.setCertificateEntry("ca-" + number++, certificate);
-        }
-        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(store);
-        return factory.getTrustManagers();
+        return new TrustManager[] {KeyStores.trustManager(PemFiles.certificates(authorities))};
     }
 
     private KeyManager[] keyManagers() throws IOException, GeneralSecurityException {
@@ -81,22 +92,10 @@ public final class TlsSockets {
         if (files.certificate().isEmpty() || files.key().isEmpty()) {
             throw new IOException("a client certificate needs both --cert and --key");
         }
-        List<X509Certificate> chain = PemFiles.certificates(files.certificate().get());
+        List<X509Certificate> unsorted = PemFiles.certificates(files.certificate().get());
         PrivateKey key = PemFiles.privateKey(files.key().get());
-        if (!PemFiles.isPair(chain.get(0), key)) {
-            throw new IOException(files.key().get() + " does not belong to the certificate in "
-                    + files.certificate().get());
-        }
-        KeyStore store = emptyStore();
-        store.setKeyEntry("client", key, new char[0], chain.toArray(new Certificate[0]));
-        KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        factory.init(store, new char[0]);
-        return factory.getKeyManagers();
-    }
-
-    private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-        store.load(null, null);
-        return store;
+        CertificateChain chain = CertificateChain.of(unsorted, key)
+                .orElseThrow(() -> new IOException(PemFiles.keyMismatch(files.certificate().get(), files.key().get())));
+        return KeyStores.keyManagers(chain, key);
     }
 }

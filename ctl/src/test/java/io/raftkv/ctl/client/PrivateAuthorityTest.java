@@ -1,10 +1,12 @@
 package io.raftkv.ctl.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.context.Context.TlsFiles;
 import io.raftkv.ctl.testing.CtlRun;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -13,8 +15,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
@@ -109,6 +113,36 @@ final class PrivateAuthorityTest {
             assertThat(run.code()).isEqualTo(ExitCode.FAILURE);
             assertThat(run.out()).isEmpty();
             assertThat(run.err()).contains(url()).contains("certificat").contains("--ca");
+        }
+    }
+
+    @Test
+    void shouldTrustTheSystemAuthoritiesForPrometheusButNotForAgents() {
+        server.createContext("/api/v1/targets", exchange -> {
+            byte[] body = "{\"status\":\"success\"}".getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
+        queryPrometheus("ca.pem");
+        assertThatThrownBy(() -> queryPrometheus("other.pem")).hasMessageContaining("not trusted");
+
+        System.setProperty("javax.net.ssl.trustStore", file("node.p12"));
+        System.setProperty("javax.net.ssl.trustStorePassword", PASSWORD);
+        try {
+            queryPrometheus("other.pem");
+            CtlRun agent = CtlRun.with(home).endpoints(url()).run("kv", "get", "k", "--ca", file("other.pem"));
+            assertThat(agent.err()).contains("not trusted");
+        } finally {
+            System.clearProperty("javax.net.ssl.trustStore");
+            System.clearProperty("javax.net.ssl.trustStorePassword");
+        }
+    }
+
+    private void queryPrometheus(String ca) {
+        TlsFiles tls = new TlsFiles(Optional.of(keyFiles.resolve(ca)), Optional.empty(), Optional.empty());
+        try (PrometheusClient prometheus = new PrometheusClient(url(), tls, Duration.ofSeconds(30))) {
+            assertThat(prometheus.targets()).isEmpty();
         }
     }
 
