@@ -168,12 +168,14 @@ groups:
         expr: |
           0 < raftkv_tls_certificate_not_after_timestamp_seconds
             and raftkv_tls_certificate_not_after_timestamp_seconds - time() < 14 * 86400
+            unless raftkv_tls_certificate_not_after_timestamp_seconds - time()
+              >= (raftkv_tls_certificate_not_after_timestamp_seconds - raftkv_tls_certificate_not_before_timestamp_seconds) / 6
         for: 10m
         labels:
           severity: warning
         annotations:
           summary: "A certificate of {{ $labels.instance }} expires soon"
-          description: "{{ $labels.file }} expires within 14 days. After that, clients or members are refused."
+          description: "A certificate in the chain of {{ $labels.file }} expires within 14 days and is in the last sixth of its validity. Clients and members will then reject the node."
           runbook: "CertificateExpiresSoon"
 
       - alert: TokenExpiresSoon

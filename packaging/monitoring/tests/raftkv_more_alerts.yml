@@ -272,6 +272,21 @@ tests:
       - expr: count(ALERTS{alertname="CertificateExpiresSoon",alertstate="firing"}) or vector(0)
         eval_time: 130m
         exp_samples: [{labels: '{}', value: 0}]
+  # A 24-hour certificate has five hours left and is not renewed. The alert fires in the last four.
+  - name: CertificateExpiresSoon
+    interval: 1m
+    input_series:
+      - series: 'raftkv_tls_certificate_not_after_timestamp_seconds{cluster="prod",job="raftkv",instance="node1",file="server.pem"}'
+        values: '18000x99'
+      - series: 'raftkv_tls_certificate_not_before_timestamp_seconds{cluster="prod",job="raftkv",instance="node1",file="server.pem"}'
+        values: '-68400x99'
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="CertificateExpiresSoon",alertstate="firing"}) or vector(0)
+        eval_time: 55m
+        exp_samples: [{labels: '{}', value: 0}]
+      - expr: count(ALERTS{alertname="CertificateExpiresSoon",alertstate="firing"}) or vector(0)
+        eval_time: 90m
+        exp_samples: [{labels: '{}', value: 1}]
   # It ends after 14 days and one hour, and is rotated; nobody uses a token on node2.
   - name: TokenExpiresSoon
     interval: 1m

@@ -2,6 +2,8 @@ package io.raftkv.ctl.doctor;
 
 import io.raftkv.api.NodeApi.ConfigResponse;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.client.CertificateExpiry;
+import io.raftkv.ctl.client.CertificateExpiry.Threshold;
 import io.raftkv.ctl.client.MetricsSample;
 import io.raftkv.ctl.cluster.ClusterStatus.Finding.Severity;
 import io.raftkv.ctl.doctor.Examination.NodeFacts;
@@ -30,8 +32,6 @@ final class AgentChecks {
     private static final int HEARTBEATS_MIN = 3;
     private static final double SLOW_ROUND_TRIP_SECONDS = 0.15;
     private static final Duration TOKEN_MIN = Duration.ofDays(14);
-    private static final Duration CERTIFICATE_MIN = Duration.ofDays(14);
-    private static final Duration CERTIFICATE_URGENT = Duration.ofDays(2);
 
     private final Invocation invocation;
     private final NodeFacts node;
@@ -243,8 +243,7 @@ final class AgentChecks {
                             + "m   # its lines 'thread' show the reason; please report them",
                     "InstanceRestarting"));
         }
-        figures.ofEach("raftkv_tls_certificate_not_after_timestamp_seconds", "file")
-                .forEach(this::certificate);
+        CertificateExpiry.of(figures).forEach(this::certificate);
         long tokenEnd = Math.round(figures.sum("raftkv_token_expiry_timestamp_seconds"));
         Duration left = Duration.between(Instant.now(), Instant.ofEpochSecond(tokenEnd));
         if (tokenEnd > 0 && left.compareTo(TOKEN_MIN) < 0) {
@@ -259,17 +258,18 @@ final class AgentChecks {
         }
     }
 
-    private void certificate(String file, double endSeconds) {
-        Duration left = Duration.between(Instant.now(), Instant.ofEpochSecond(Math.round(endSeconds)));
-        if (left.compareTo(CERTIFICATE_MIN) < 0) {
+    private void certificate(CertificateExpiry expiry) {
+        Instant now = Instant.now();
+        Duration left = expiry.remaining(now);
+        if (expiry.isWithin(Threshold.WARNING, now)) {
             complaints.add(Complaint.of(
-                    left.compareTo(CERTIFICATE_URGENT) < 0 ? Severity.FAILURE : Severity.WARNING,
+                    expiry.isWithin(Threshold.CRITICAL, now) ? Severity.FAILURE : Severity.WARNING,
                     "CERTIFICATE",
                     id,
-                    "its certificate " + file
+                    "its certificate " + expiry.file()
                             + (left.isNegative() ? " has expired" : " expires in " + HumanDuration.of(left)),
-                    "clients and members refuse it from then on",
-                    "put a renewed one in its place; with the CA of raftkvctl: raftkvctl tls renew " + id,
+                    "this is the earliest expiry in its chain, after which clients and members reject it",
+                    "find the certificate to renew: raftkvctl tls show; with the CA of raftkvctl: raftkvctl tls renew " + id,
                     "CertificateExpiresSoon"));
         }
     }

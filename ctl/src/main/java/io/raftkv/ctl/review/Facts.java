@@ -3,6 +3,7 @@ package io.raftkv.ctl.review;
 import io.raftkv.api.HistoryApi.Step;
 import io.raftkv.ctl.access.Protection;
 import io.raftkv.ctl.backup.ScheduledRuns;
+import io.raftkv.ctl.client.CertificateExpiry;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.monitor.FiredAlerts.Episode;
@@ -75,7 +76,7 @@ record Facts(
     record Snapshots(String node, Optional<Instant> newest, long logEntries) {}
 
     /** What protects one node. */
-    record Guard(String node, Protection protection, Optional<Instant> certificateEnd) {}
+    record Guard(String node, Protection protection, List<CertificateExpiry> certificates) {}
 
     /**
      * A token, as one node knows it.

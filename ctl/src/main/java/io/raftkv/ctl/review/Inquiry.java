@@ -16,6 +16,7 @@ import io.raftkv.ctl.cli.CommandAudit.UserTrail;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.AgentException;
+import io.raftkv.ctl.client.CertificateExpiry;
 import io.raftkv.ctl.client.MetricsSample;
 import io.raftkv.ctl.cluster.AtOnce;
 import io.raftkv.ctl.cluster.ClusterStatus;
@@ -203,11 +204,8 @@ final class Inquiry {
 
     private static Seen<Guard> guard(String id, AgentClient agent) {
         Protection protection = Protection.of(agent.config());
-        Optional<Instant> end = MetricsSample.parse(agent.metrics())
-                .smallest("raftkv_tls_certificate_not_after_timestamp_seconds")
-                .filter(seconds -> seconds > 0)
-                .map(seconds -> Instant.ofEpochSecond(Math.round(seconds)));
-        return Seen.of(List.of(new Guard(id, protection, end)));
+        List<CertificateExpiry> certificates = CertificateExpiry.of(MetricsSample.parse(agent.metrics()));
+        return Seen.of(List.of(new Guard(id, protection, certificates)));
     }
 
     /** Each node knows all tokens, but only their use on itself. */

@@ -3,25 +3,22 @@ package io.raftkv.ctl.review;
 import io.raftkv.api.HistoryApi.Measure;
 import io.raftkv.ctl.access.Protection;
 import io.raftkv.ctl.access.Stage;
+import io.raftkv.ctl.client.CertificateExpiry;
+import io.raftkv.ctl.client.CertificateExpiry.Threshold;
 import io.raftkv.ctl.review.Checks.Cause;
 import io.raftkv.ctl.review.Facts.Credential;
 import io.raftkv.ctl.review.Facts.Guard;
 import io.raftkv.ctl.review.Facts.Run;
 import io.raftkv.ctl.review.Item.Draft;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /** The four tasks that need a person, each with what the cluster can contribute. */
 final class QuarterlyChecks extends Checks {
-    /** From here on {@code status} reminds of it. */
-    private static final Duration CERTIFICATE_NOTICE = Duration.ofDays(60);
-    /** As in the alert {@code CertificateExpiresSoon}. */
-    private static final Duration CERTIFICATE_DUE = Duration.ofDays(14);
-
     QuarterlyChecks(Facts facts) {
         super(facts);
     }
@@ -56,10 +53,9 @@ final class QuarterlyChecks extends Checks {
             item.figure("administrators: " + Words.some(admins));
         }
         facts.guards().found().stream()
-                .filter(guard -> guard.certificateEnd().isPresent())
-                .min(Comparator.comparing(guard -> guard.certificateEnd().get()))
-                .ifPresent(first ->
-                        certificate(item, first.node(), first.certificateEnd().get()));
+                .flatMap(guard -> guard.certificates().stream().map(expiry -> Map.entry(guard.node(), expiry)))
+                .min(Map.Entry.comparingByValue(mostUrgentFirst()))
+                .ifPresent(first -> certificate(item, first.getKey(), first.getValue()));
         recurring(
                 item,
                 lastDone(item, Optional.empty()),
@@ -75,12 +71,20 @@ final class QuarterlyChecks extends Checks {
                 .toList();
     }
 
-    private void certificate(Draft item, String node, Instant end) {
+    /** A fresh short-lived certificate must not hide a long-lived one that is due. */
+    private Comparator<CertificateExpiry> mostUrgentFirst() {
+        return Comparator.comparing((CertificateExpiry each) -> !each.isWithin(Threshold.WARNING, facts.now()))
+                .thenComparing(each -> !each.isWithin(Threshold.NOTICE, facts.now()))
+                .thenComparing(CertificateExpiry::notAfter);
+    }
+
+    private void certificate(Draft item, String node, CertificateExpiry expiry) {
+        Instant end = expiry.notAfter();
         String words = "the certificate of " + node + (end.isBefore(facts.now()) ? " expired on " : " expires on ")
                 + facts.day(end);
-        if (end.isBefore(facts.now().plus(CERTIFICATE_DUE))) {
+        if (expiry.isWithin(Threshold.WARNING, facts.now())) {
             item.due(words, "raftkvctl tls renew");
-        } else if (end.isBefore(facts.now().plus(CERTIFICATE_NOTICE))) {
+        } else if (expiry.isWithin(Threshold.NOTICE, facts.now())) {
             item.note(words, "raftkvctl tls renew");
         } else {
             item.figure("certificates last until " + facts.day(end));

@@ -2,6 +2,8 @@ package io.raftkv.ctl.status;
 
 import io.raftkv.api.Problem;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.client.CertificateExpiry;
+import io.raftkv.ctl.client.CertificateExpiry.Threshold;
 import io.raftkv.ctl.client.MetricsSample;
 import io.raftkv.ctl.cluster.AtOnce;
 import io.raftkv.ctl.cluster.ClusterStatus;
@@ -19,9 +21,7 @@ import java.util.Optional;
 
 /** Certificates and tokens that end soon, from the agents' metrics. They leave the verdict as it is. */
 final class Reminders {
-    private static final String CERTIFICATE_END = "raftkv_tls_certificate_not_after_timestamp_seconds";
     private static final String TOKEN_END = "raftkv_token_expiry_timestamp_seconds";
-    private static final Duration CERTIFICATE_NOTICE = Duration.ofDays(60);
     private static final Duration TOKEN_NOTICE = Duration.ofDays(14);
 
     private Reminders() {}
@@ -33,7 +33,6 @@ final class Reminders {
         List<Finding> findings = new ArrayList<>();
         for (Ends each : ends) {
             each.certificate()
-                    .filter(left -> left.compareTo(CERTIFICATE_NOTICE) < 0)
                     .ifPresent(left -> findings.add(reminder(
                             "CERTIFICATE",
                             each.node(),
@@ -56,10 +55,18 @@ final class Reminders {
         String node = agent.node().id();
         try {
             MetricsSample figures = MetricsSample.parse(agent.client().metrics());
-            return new Ends(node, left(figures, CERTIFICATE_END), left(figures, TOKEN_END));
+            return new Ends(node, expiringCertificate(figures), left(figures, TOKEN_END));
         } catch (CtlException notTold) {
             return new Ends(node, Optional.empty(), Optional.empty());
         }
+    }
+
+    private static Optional<Duration> expiringCertificate(MetricsSample metrics) {
+        Instant now = Instant.now();
+        return CertificateExpiry.of(metrics).stream()
+                .filter(expiry -> expiry.isWithin(Threshold.NOTICE, now))
+                .map(expiry -> expiry.remaining(now))
+                .findFirst();
     }
 
     private static Optional<Duration> left(MetricsSample figures, String metric) {

@@ -9,6 +9,7 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.EarlierAgents;
 import io.raftkv.ctl.client.MetricsSample;
 import io.raftkv.ctl.cluster.ClusterStatus;
+import io.raftkv.ctl.cluster.ClusterStatus.Finding.Severity;
 import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.doctor.Examination.NodeFacts;
 import io.raftkv.ctl.hosts.ExitReason;
@@ -16,6 +17,7 @@ import io.raftkv.ctl.hosts.Service.ServiceStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -96,6 +98,28 @@ final class ChecksTest {
                                 .get(0))
                         .toList(),
                 null);
+    }
+
+    @Test
+    void shouldCapCertificateThresholdsAtAShareOfTheValidity() {
+        assertThat(certificateFindings(24, 7)).isEmpty();
+        assertThat(certificateFindings(24, 3)).containsExactly(Severity.WARNING);
+        assertThat(certificateFindings(24, 1)).containsExactly(Severity.FAILURE);
+        assertThat(certificateFindings(24, -1)).containsExactly(Severity.FAILURE);
+        assertThat(certificateFindings(365 * 24, 15 * 24)).isEmpty();
+        assertThat(certificateFindings(365 * 24, 13 * 24)).containsExactly(Severity.WARNING);
+        assertThat(certificateFindings(365 * 24, 47)).containsExactly(Severity.FAILURE);
+    }
+
+    private static List<Severity> certificateFindings(long validityHours, long remainingHours) {
+        long notAfter = Instant.now().getEpochSecond() + remainingHours * 3600;
+        String metrics = HEALTHY + """
+                raftkv_tls_certificate_not_before_timestamp_seconds{file="node.pem"} %d
+                raftkv_tls_certificate_not_after_timestamp_seconds{file="node.pem"} %d
+                """.formatted(notAfter - validityHours * 3600, notAfter);
+        return AgentChecks.of(null, node(true, metrics, Map.of(), ServiceStatus.State.RUNNING)).stream()
+                .map(complaint -> complaint.finding().severity())
+                .toList();
     }
 
     private static HostFacts look(Map<String, String> facts, double ahead, double error) {

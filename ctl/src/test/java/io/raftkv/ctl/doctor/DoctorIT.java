@@ -14,6 +14,10 @@ import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.MortalProgram;
 import io.raftkv.ctl.testing.SilentPlaygroundAgents;
 import io.raftkv.ctl.testing.SmallDisk;
+import io.raftkv.pem.CertificateMaker;
+import io.raftkv.pem.CertificateMaker.Issued;
+import io.raftkv.pem.PemFiles;
+import io.raftkv.pem.TestAuthority;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -239,15 +243,11 @@ final class DoctorIT {
     }
 
     private void certifyFor(int days) throws Exception {
-        String request = "openssl req -x509 -newkey rsa:2048 -nodes -keyout node.key -out node.pem -subj /CN=node"
-                + " -addext subjectAltName=IP:127.0.0.1 -days " + days;
-        assertThat(new ProcessBuilder(request.split(" "))
-                        .directory(home.toFile())
-                        .redirectErrorStream(true)
-                        .redirectOutput(home.resolve("openssl.log").toFile())
-                        .start()
-                        .waitFor())
-                .isZero();
+        CertificateMaker maker = TestAuthority.days(-365, days);
+        Issued authority = maker.authority("CA");
+        Issued node = maker.node(authority, "node", List.of("127.0.0.1"));
+        Files.writeString(home.resolve("node.key"), PemFiles.text(node.key()));
+        Files.writeString(home.resolve("node.pem"), PemFiles.text(node.certificate()) + PemFiles.text(authority.certificate()));
         Files.copy(home.resolve("node.pem"), home.resolve("member.pem"), StandardCopyOption.REPLACE_EXISTING);
     }
 

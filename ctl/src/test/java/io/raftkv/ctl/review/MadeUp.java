@@ -6,6 +6,7 @@ import io.raftkv.api.HistoryApi.Sample;
 import io.raftkv.api.HistoryApi.Step;
 import io.raftkv.ctl.access.Protection;
 import io.raftkv.ctl.backup.ScheduledRuns;
+import io.raftkv.ctl.client.CertificateExpiry;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.ClusterStatus.Finding;
 import io.raftkv.ctl.cluster.NodeStatus;
@@ -56,6 +57,9 @@ final class MadeUp {
     Seen<Shelf> shelves = shelf(ago(5), Optional.of(daysAgo(9)), Optional.empty());
     Protection protection = Protection.CLOSED;
     Instant certificateEnd = daysAgo(-300);
+    /** A fresh 24-hour certificate, which is never due and must not hide the other certificate. */
+    final CertificateExpiry shortLived = new CertificateExpiry("member.pem", ago(1), ago(-23));
+
     Instant snapshot = ago(2);
 
     interface Spoiler {
@@ -140,7 +144,7 @@ final class MadeUp {
                         .map(id -> new Snapshots(id, Optional.of(snapshot), 4120))
                         .toList()),
                 Seen.of(NODES.stream()
-                        .map(id -> new Guard(id, protection, Optional.of(certificateEnd)))
+                        .map(id -> new Guard(id, protection, List.of(shortLived, new CertificateExpiry("node.pem", daysAgo(400), certificateEnd))))
                         .toList()),
                 tokens,
                 shelves,

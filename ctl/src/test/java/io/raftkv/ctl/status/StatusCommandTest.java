@@ -11,6 +11,7 @@ import io.raftkv.ctl.testing.FakeCluster;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,7 +45,12 @@ final class StatusCommandTest {
         try (FakeCluster cluster = FakeCluster.of(3)) {
             cluster.node(1).measure(ends(59, 15));
             cluster.node(2).measure(ends(61, 13));
-            cluster.node(3).measure("raftkv_token_expiry_timestamp_seconds 0.0");
+            long now = Instant.now().getEpochSecond();
+            cluster.node(3).measure("""
+                    raftkv_token_expiry_timestamp_seconds 0.0
+                    raftkv_tls_certificate_not_before_timestamp_seconds{file="daily.pem"} %d
+                    raftkv_tls_certificate_not_after_timestamp_seconds{file="daily.pem"} %d
+                    """.formatted(now - 16 * 3600, now + 8 * 3600));
 
             CtlRun run = CtlRun.with(home).endpoints(cluster.endpoints()).run("status");
 
@@ -52,7 +58,7 @@ final class StatusCommandTest {
             assertThat(run.out())
                     .contains("HEALTHY", "WARN CERTIFICATE node1: its certificate expires in 58d", "tls renew")
                     .contains("WARN TOKEN_EXPIRY: a token that is in use expires in 12d")
-                    .doesNotContain("CERTIFICATE node2");
+                    .doesNotContain("CERTIFICATE node2", "CERTIFICATE node3");
         }
     }
 
