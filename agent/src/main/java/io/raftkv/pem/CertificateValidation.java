@@ -78,7 +78,7 @@ public final class CertificateValidation {
             }
             String state = expired ? "expired at " + notAfter : "is valid only from " + notBefore + " on";
             if (!link.equals(chain.leaf())) {
-                String place = chain.certificates().contains(link) ? "that file" : trustStore();
+                String place = chain.certificates().contains(link) ? "the certificate file" : trustStore();
                 add(Kind.CA_NOT_VALID, Severity.WARNING,
                         "depends on the CA certificate '" + CertificateNames.subject(link) + "', which " + state
                                 + ": put a valid certificate of that CA into " + place);
@@ -175,7 +175,7 @@ public final class CertificateValidation {
             add(Kind.UNTRUSTED, fatal ? Severity.FATAL : warningInCluster(),
                     "is not signed by any CA in " + trustStore() + ": add the certificate of '"
                             + CertificateNames.issuer(last) + "' to the certificate file if it is an intermediate CA,"
-                            + " or to " + (usage.raftPort() ? "raft.tls.ca" : "tls.ca") + " if it is a root CA");
+                            + " or to " + (files.ca().isPresent() ? "the CA file" : "tls.ca") + " if it is a root CA");
         }
     }
 

@@ -36,7 +36,7 @@ public final class KeyStores {
         return trustManagerOf(store);
     }
 
-    /** Returns the CAs in the JVM's default trust store. As in the JDK, an unreadable store counts as empty. */
+    /** Returns the CAs in the JVM's default trust store. An unreadable store counts as empty. */
     public static List<X509Certificate> systemAuthorities() {
         try {
             return List.of(trustManagerOf(null).getAcceptedIssuers());
