@@ -11,6 +11,7 @@ import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -18,7 +19,7 @@ import java.nio.file.Path;
  * Text as people save it. A byte order mark is dropped. One of UTF-16 says that the text is in UTF-16; any other text
  * must be UTF-8. Nothing is ever replaced or guessed: what cannot be read is an {@link EncodingException}.
  *
- * <p>Line breaks stay as they are.
+ * <p>Line breaks stay as they are. Use this class whenever a user's file is read whole, because it limits the size.
  */
 public final class TextFile {
     /** What {@link #read} takes; larger files are read with {@link #reader}. */
@@ -33,13 +34,43 @@ public final class TextFile {
      * @throws IOException if it cannot be read, or has more than {@link #SMALL_BYTES_MAX}
      */
     public static String read(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(SMALL_BYTES_MAX + 1);
-            if (bytes.length > SMALL_BYTES_MAX) {
-                throw new IOException("it has more than " + (SMALL_BYTES_MAX >> 20) + " MiB, too much for such a file");
-            }
-            return decode(file.toString(), bytes);
+        return decode(file.toString(), bytes(file));
+    }
+
+    /** Reads a whole file of at most {@link #SMALL_BYTES_MAX} without decoding it. */
+    public static byte[] bytes(Path file) throws IOException {
+        return bytes(file, SMALL_BYTES_MAX);
+    }
+
+    /**
+     * Reads a whole file, pipe or device without decoding it.
+     *
+     * @throws FileTooLargeException if it exceeds the limit; a regular file is refused without being read
+     */
+    public static byte[] bytes(Path file, int bytesMax) throws IOException {
+        if (Files.isDirectory(file)) {
+            throw new FileSystemException(file.toString(), null, "this is a directory, not a file");
         }
+        if (Files.size(file) > bytesMax) {
+            throw new FileTooLargeException(file.toString(), bytesMax);
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            return bytes(file.toString(), in, bytesMax);
+        }
+    }
+
+    /**
+     * Reads a stream to its end, and leaves it open.
+     *
+     * @param name the stream's name in messages
+     * @throws FileTooLargeException as soon as the stream exceeds the limit
+     */
+    public static byte[] bytes(String name, InputStream in, int bytesMax) throws IOException {
+        byte[] bytes = in.readNBytes(bytesMax + 1);
+        if (bytes.length > bytesMax) {
+            throw new FileTooLargeException(name, bytesMax);
+        }
+        return bytes;
     }
 
     /**
@@ -140,7 +171,7 @@ public final class TextFile {
             CharBuffer chars = CharBuffer.wrap(target, offset, length);
             while (true) {
                 CoderResult result = decoder.decode(bytes, chars, ended);
-                int count = chars.position();
+                int count = chars.position() - offset;
                 if (count > 0) {
                     countLines(target, offset, count);
                     return count;

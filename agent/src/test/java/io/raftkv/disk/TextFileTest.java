@@ -69,4 +69,18 @@ class TextFileTest {
     void shouldReadAnEmptyText() throws IOException {
         assertThat(TextFile.decode("empty", new byte[0])).isEmpty();
     }
+
+    @Test
+    void shouldLimitInputOfUnknownSize() throws IOException {
+        assertThat(TextFile.bytes("stdin", new ByteArrayInputStream(new byte[10]), 10)).hasSize(10);
+        assertThatThrownBy(() -> TextFile.bytes(Path.of("/dev/zero"), 10))
+                .hasMessage("/dev/zero: it is larger than the limit of 10 bytes");
+    }
+
+    @Test
+    void shouldReadIntoTheMiddleOfABuffer() throws IOException {
+        Reader reader = TextFile.reader("text", new ByteArrayInputStream(new byte[] {'a', 'b'}));
+
+        assertThat(reader.read(new char[8], 3, 5)).isEqualTo(2);
+    }
 }

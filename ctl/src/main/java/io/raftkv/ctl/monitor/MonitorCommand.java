@@ -17,10 +17,13 @@ import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.output.Report.Cell;
+import io.raftkv.disk.TextFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,12 +55,17 @@ public final class MonitorCommand extends GroupCommand {
 
         private record Written(String directory, List<String> files) {}
 
+        private static boolean hasContent(Path file, String text) throws IOException {
+            byte[] expected = text.getBytes(StandardCharsets.UTF_8);
+            return Files.size(file) == expected.length && Arrays.equals(TextFile.bytes(file), expected);
+        }
+
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             Map<String, String> files = MonitoringFiles.of(invocation.context());
             for (Map.Entry<String, String> file : files.entrySet()) {
                 Path path = directory.resolve(file.getKey());
-                if (!overwrite && Files.exists(path) && !Files.readString(path).equals(file.getValue())) {
+                if (!overwrite && Files.exists(path) && !hasContent(path, file.getValue())) {
                     throw new CtlException(
                             ExitCode.REFUSED,
                             path + " exists and is different; nothing was written",

@@ -5,6 +5,7 @@ import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.backup.BackupKey.BackupKeyException;
 import io.raftkv.backup.InsufficientSpaceException;
 import io.raftkv.backup.RestoreTarget.PointOutOfReachException;
+import io.raftkv.disk.FileTooLargeException;
 import io.raftkv.snapshot.SnapshotInvalidException;
 import io.raftkv.wal.WalVerdict.WalCorruptException;
 import java.io.IOException;
@@ -92,7 +93,7 @@ public class CtlException extends RuntimeException {
         if (problem instanceof NoSuchFileException) {
             return ExitCode.NOT_FOUND;
         }
-        if (problem instanceof NotDirectoryException || words.endsWith("Not a directory")) {
+        if (problem instanceof FileTooLargeException || problem instanceof NotDirectoryException || words.endsWith("Not a directory")) {
             return ExitCode.USAGE;
         }
         return words.endsWith("Read-only file system") ? ExitCode.NOT_WRITABLE : ExitCode.FAILURE;

@@ -5,6 +5,7 @@ import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.context.Context.TlsFiles;
 import io.raftkv.ctl.hosts.ProcessIdentity;
 import io.raftkv.ctl.playground.PlaygroundPlan.PlaygroundNode;
+import io.raftkv.disk.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -87,7 +88,7 @@ record NodeDirectory(Path path) {
     private Map<String, Optional<String>> settings() {
         Map<String, Optional<String>> settings = new HashMap<>();
         try {
-            ConfigFile.read(config().toString(), Files.readAllBytes(config()))
+            ConfigFile.read(config().toString(), TextFile.bytes(config()))
                     .settings()
                     .forEach(setting -> settings.put(setting.key(), setting.value()));
         } catch (IOException removed) {

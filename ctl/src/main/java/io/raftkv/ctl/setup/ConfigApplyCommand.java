@@ -16,8 +16,8 @@ import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.node.RollingChange;
 import io.raftkv.ctl.output.CtlException;
+import io.raftkv.disk.TextFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -153,7 +153,7 @@ final class ConfigApplyCommand extends CtlCommand {
 
     /** What the file sets, and some node has differently. */
     private List<ConfigEdit> ofFile(Invocation invocation, ClusterStatus status, List<String> ids) throws IOException {
-        ConfigFile read = ConfigFile.read(file.toString(), Files.readAllBytes(file));
+        ConfigFile read = ConfigFile.read(file.toString(), TextFile.bytes(file));
         if (!read.problems().isEmpty()) {
             throw new CtlException(
                     ExitCode.USAGE,

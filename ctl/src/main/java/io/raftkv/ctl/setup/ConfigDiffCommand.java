@@ -19,8 +19,8 @@ import io.raftkv.ctl.output.Report.Table;
 import io.raftkv.ctl.setup.ConfigDiffCommand.ConfigDiffReport.NodeView;
 import io.raftkv.ctl.setup.ConfigDiffCommand.ConfigDiffReport.Pending;
 import io.raftkv.ctl.setup.ConfigDiffCommand.KeyDifference.Value;
+import io.raftkv.disk.TextFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -93,7 +93,7 @@ public final class ConfigDiffCommand extends CtlCommand {
 
     private ConfigFile localFile() {
         try {
-            ConfigFile read = ConfigFile.read(file.toString(), Files.readAllBytes(file));
+            ConfigFile read = ConfigFile.read(file.toString(), TextFile.bytes(file));
             if (!read.problems().isEmpty()) {
                 throw new CtlException(
                         ExitCode.USAGE,

@@ -7,6 +7,7 @@ import io.raftkv.api.Json;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.testing.CtlRun;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -140,7 +141,7 @@ final class MonitoringFilesTest {
         List<String> files = new ArrayList<>(written.outLines());
         assertThat(files).allSatisfy(file -> assertThat(Path.of(file)).exists());
 
-        Files.writeString(into.resolve("raftkv_alerts.yml"), "mine");
+        Files.writeString(into.resolve("raftkv_alerts.yml"), "# geprüft", StandardCharsets.ISO_8859_1);
         assertThat(berlin.run("monitor", "generate", into.toString()).err())
                 .contains("raftkv_alerts.yml exists and is different");
     }
