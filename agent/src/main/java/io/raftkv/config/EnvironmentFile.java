@@ -1,6 +1,8 @@
 package io.raftkv.config;
 
+import io.raftkv.disk.TextFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -31,7 +33,8 @@ public final class EnvironmentFile {
     private static void read(Path file, Map<String, String> variables) {
         List<String> lines;
         try {
-            lines = Files.readAllLines(file);
+            // Decoded leniently, because systemd accepts comments in any encoding.
+            lines = new String(TextFile.bytes(file), StandardCharsets.UTF_8).lines().toList();
         } catch (IOException unreadable) {
             return; // systemd would start the service without it, too
         }

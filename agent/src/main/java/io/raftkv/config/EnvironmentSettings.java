@@ -1,16 +1,17 @@
 package io.raftkv.config;
 
+import io.raftkv.check.ProblemWords;
 import io.raftkv.config.ConfigKeys.ConfigKey;
 import io.raftkv.config.InvalidConfigException.ConfigProblem;
 import io.raftkv.config.Settings.Setting;
 import io.raftkv.config.Settings.SettingSource;
 import io.raftkv.disk.TextFile;
 import io.raftkv.disk.TextFile.EncodingException;
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -104,7 +105,7 @@ final class EnvironmentSettings {
             } catch (EncodingException e) {
                 problems.add(new ConfigProblem(JWT_SECRET_FILE, key, e.getMessage()));
             } catch (IOException | IllegalArgumentException e) {
-                problems.add(new ConfigProblem(JWT_SECRET_FILE, key, "cannot read " + file + ": " + e));
+                problems.add(new ConfigProblem(JWT_SECRET_FILE, key, unreadable(file, e)));
             }
         }
     }
@@ -128,7 +129,7 @@ final class EnvironmentSettings {
      * byte order mark. Only the line break with which an editor ends a file is no part of it.
      */
     private static String secretIn(Path file) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
+        byte[] bytes = TextFile.bytes(file);
         try {
             return StandardCharsets.UTF_8
                     .newDecoder()
@@ -138,5 +139,15 @@ final class EnvironmentSettings {
         } catch (CharacterCodingException e) {
             return Values.bare(TextFile.decode(file.toString(), bytes));
         }
+    }
+
+    /** Shows the variable's value only if it names an existing directory or a file in one: it may be the secret itself. */
+    private static String unreadable(String file, Exception failure) {
+        int slash = file.lastIndexOf('/');
+        if (new File(file).exists() || (slash > 0 && new File(file.substring(0, slash)).isDirectory())) {
+            return "cannot read " + file + ": " + ProblemWords.reason(failure);
+        }
+        return "cannot read the file: the path is not accessible, and is not shown because it may be the secret itself;"
+                + " to pass the secret directly, use " + JWT_SECRET;
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkv.config;
 
+import io.raftkv.check.InvisibleCharacters;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -27,7 +28,7 @@ public final class InvalidConfigException extends Exception {
     public record ConfigProblem(String origin, String key, String message) {
         @Override
         public String toString() {
-            return origin + ": " + (key.isEmpty() ? "" : key + ": ") + message;
+            return origin + ": " + InvisibleCharacters.reveal((key.isEmpty() ? "" : key + ": ") + message);
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.raftkv.config;
 
+import io.raftkv.check.InvisibleCharacters;
+import io.raftkv.check.ProblemWords;
 import io.raftkv.config.ConfigKeys.ConfigKey;
 import io.raftkv.config.InvalidConfigException.ConfigProblem;
 import io.raftkv.config.Settings.Setting;
@@ -9,6 +11,7 @@ import io.raftkv.disk.TextFile.EncodingException;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;
+import java.io.StringWriter;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -63,7 +66,7 @@ final class YamlSettings {
     static Map<String, Setting> read(Path file, Map<String, String> environment, List<ConfigProblem> problems) {
         YamlSettings reading = new YamlSettings(file.toString(), Optional.of(environment), problems);
         try {
-            reading.read(new StringReader(TextFile.read(file)));
+            reading.read(TextFile.read(file));
         } catch (EncodingException e) {
             problems.add(new ConfigProblem(file.toString(), "", e.reason()));
         } catch (NoSuchFileException e) {
@@ -71,7 +74,7 @@ final class YamlSettings {
         } catch (AccessDeniedException e) {
             problems.add(new ConfigProblem(file.toString(), "", "this user may not read it; try with sudo"));
         } catch (IOException e) {
-            problems.add(new ConfigProblem(file.toString(), "", "cannot be read: " + e.getMessage()));
+            problems.add(new ConfigProblem(file.toString(), "", "cannot be read: " + ProblemWords.reason(e)));
         }
         return reading.settings;
     }
@@ -79,7 +82,15 @@ final class YamlSettings {
     /** As written: variables belong to another machine and are not replaced. */
     static YamlSettings written(String name, Reader text, List<ConfigProblem> problems) {
         YamlSettings reading = new YamlSettings(name, Optional.empty(), problems);
-        reading.read(text);
+        try {
+            StringWriter whole = new StringWriter();
+            text.transferTo(whole);
+            reading.read(whole.toString());
+        } catch (EncodingException e) {
+            problems.add(new ConfigProblem(name, "", e.reason()));
+        } catch (IOException e) {
+            problems.add(new ConfigProblem(name, "", "cannot be read: " + ProblemWords.reason(e)));
+        }
         return reading;
     }
 
@@ -92,7 +103,17 @@ final class YamlSettings {
         return unexpanded;
     }
 
-    private void read(Reader text) {
+    private void read(String text) {
+        int first = problems.size();
+        parse(new StringReader(text));
+        if (problems.size() > first) {
+            ConfigProblem problem = problems.get(first);
+            String message = problem.message() + InvisibleCharacters.hintForYaml(text);
+            problems.set(first, new ConfigProblem(problem.origin(), problem.key(), message));
+        }
+    }
+
+    private void parse(Reader text) {
         try {
             Node root = new Yaml(new LoaderOptions()).compose(text);
             if (root != null) {
@@ -102,12 +123,7 @@ final class YamlSettings {
             int line = e.getProblemMark() == null ? 1 : e.getProblemMark().getLine() + 1;
             problems.add(new ConfigProblem(file + ":" + line, "", "not valid YAML: " + e.getProblem()));
         } catch (YAMLException e) {
-            problems.add(new ConfigProblem(
-                    file,
-                    "",
-                    e.getCause() instanceof EncodingException encoding
-                            ? encoding.reason()
-                            : "cannot be read: " + (e.getCause() == null ? e : e.getCause()).getMessage()));
+            problems.add(new ConfigProblem(file, "", "cannot be read: " + e.getMessage()));
         }
     }
 

@@ -5,6 +5,7 @@ import io.raftkv.check.Daemon;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ConfigLoader.LoadedConfig;
 import io.raftkv.config.InvalidConfigException;
+import io.raftkv.config.UnresolvedAddress;
 import io.raftkv.node.start.StartRefusedException;
 import io.raftkv.past.Chronicle;
 import java.io.IOException;
@@ -69,7 +70,7 @@ final class AgentProcess {
                 return ended(err, stop.endOfStart(e), stop.exitCode());
             }
             log.debug("start failed", e);
-            return notStarted(err, "cannot start: " + reason(e));
+            return notStarted(err, "cannot start: " + UnresolvedAddress.explain(config, e).orElse(reason(e)));
         } catch (InterruptedException e) {
             // Nobody but the signal interrupts this thread.
             StopSignal stop = stopRequest.get();

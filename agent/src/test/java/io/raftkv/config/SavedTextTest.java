@@ -102,6 +102,28 @@ class SavedTextTest {
         assertThat(loaded.warnings()).anyMatch(warning -> warning.startsWith("auth.jwt_secret"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"log:\n  level:_info", "log:_\n  level: info", "log:\n__level: info", "log:\n  level: info_"})
+    void shouldNameANoBreakSpace(String text) throws Exception {
+        Path file = Files.writeString(directory.resolve("config.yaml"), text.replace('_', '\u00A0'));
+
+        assertThatThrownBy(() -> load(Map.of(), file)).hasMessageContaining("U+00A0 NO-BREAK SPACE");
+    }
+
+    @Test
+    void shouldNotPrintASecretThatWasGivenAsAFileName() {
+        assertThatThrownBy(() -> load(Map.of("RAFTKV_JWT_SECRET_FILE", SECRET)))
+                .hasMessageContaining("may be the secret itself")
+                .hasMessageNotContaining(SECRET);
+    }
+
+    @Test
+    void shouldReadAnEnvironmentFileWithALatin1Comment() throws Exception {
+        Files.writeString(directory.resolve("raftkv.env"), "# geprüft\nA=1\n", StandardCharsets.ISO_8859_1);
+
+        assertThat(EnvironmentFile.beside(Optional.of(directory.resolve("config.yaml")), Map.of())).containsEntry("A", "1");
+    }
+
     private static LoadedConfig load(Map<String, String> environment, Path... file) throws InvalidConfigException {
         Optional<Path> given = file.length == 0 ? Optional.empty() : Optional.of(file[0]);
         return ConfigLoader.load(new ConfigSources(Map.of(), environment, given), new TestHost());

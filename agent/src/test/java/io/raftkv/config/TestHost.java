@@ -7,6 +7,7 @@ import java.util.Optional;
 final class TestHost implements Host {
     String name = "host4";
     String loopback = "";
+    String unresolved;
     long memoryBytes = 64L << 30;
     boolean served;
 
@@ -17,7 +18,7 @@ final class TestHost implements Host {
 
     @Override
     public Optional<Boolean> isLoopback(String asked) {
-        return Optional.of(asked.equals(loopback));
+        return asked.equals(unresolved) ? Optional.empty() : Optional.of(asked.equals(loopback));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.raftkv.ctl.context;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.check.Check;
+import io.raftkv.check.InvisibleCharacters;
 import io.raftkv.config.Values;
 import io.raftkv.ctl.context.Context.Prometheus;
 import io.raftkv.ctl.context.Context.TlsFiles;
@@ -63,7 +64,7 @@ final class ContextYaml {
                     "write each key once, with everything that belongs to it below",
                     e);
         } catch (YAMLException | IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, path + ": " + e.getMessage(), null, e);
+            throw new CtlException(ExitCode.USAGE, path + ": " + e.getMessage() + InvisibleCharacters.hintForYaml(text), null, e);
         }
     }
 

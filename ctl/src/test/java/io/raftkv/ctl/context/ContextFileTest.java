@@ -1,6 +1,7 @@
 package io.raftkv.ctl.context;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.testing.CtlRun;
@@ -150,5 +151,11 @@ final class ContextFileTest {
         assertThat(Files.readString(file)).contains("current_context: trial");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-r-----");
+    }
+
+    @Test
+    void shouldNameANoBreakSpace() {
+        assertThatThrownBy(() -> ContextFile.parse(Path.of("config.yaml"), "contexts:\n- name:\u00A0prod\n"))
+                .hasMessageContaining("line 2, column 8 contains U+00A0 NO-BREAK SPACE");
     }
 }

@@ -1,0 +1,27 @@
+package io.raftkv.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.config.ConfigLoader.ConfigSources;
+import java.io.IOException;
+import java.net.UnknownHostException;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+final class UnresolvedAddressTest {
+    @Test
+    void shouldBlameTheHostNameOnlyIfItCausedTheFailure() throws Exception {
+        TestHost host = new TestHost();
+        Map<String, String> settings = Map.of("raft.enabled", "true", "raft.bootstrap", "true", "raft.raft_addr", "kv-0:7000");
+        AgentConfig config = ConfigLoader.load(new ConfigSources(settings, Map.of(), Optional.empty()), host).config();
+        IOException failure = new IOException(new UnknownHostException());
+        assertThat(UnresolvedAddress.explain(config, failure, host)).isEmpty();
+
+        host.unresolved = "kv-0";
+
+        assertThat(UnresolvedAddress.explain(config, failure, host).orElseThrow())
+                .startsWith("raft.raft_addr: this node's own host name kv-0 does not resolve");
+        assertThat(UnresolvedAddress.explain(config, new IOException("disk full"), host)).isEmpty();
+    }
+}
