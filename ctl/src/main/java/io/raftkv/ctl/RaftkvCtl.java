@@ -14,6 +14,7 @@ import io.raftkv.ctl.context.HomeOwner;
 import io.raftkv.ctl.output.Console;
 import io.raftkv.ctl.output.Console.OutputLostException;
 import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.output.LocalZone;
 import io.raftkv.ctl.output.Palette;
 import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.PlaceException;
@@ -59,6 +60,10 @@ public final class RaftkvCtl {
     public static void main(String[] arguments) {
         if (arguments.length > 0 && !arguments[0].equals("--version")) {
             HeadStart.begin();
+        }
+        String zone = System.getenv("TZ");
+        if (zone != null && System.getProperty("user.timezone", "").isEmpty()) {
+            LocalZone.install(zone, System.err);
         }
         int status = run(List.of(arguments), System.getenv(), Console.system());
         // Since Java 21, System.exit first searches all jars for a logger. The last thread ends the process without it.
