@@ -8,6 +8,8 @@ import io.raftkv.ctl.output.CtlException;
 import io.raftkv.disk.TextFile.EncodingException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +27,11 @@ import java.util.Optional;
  * read only once, such as a pipe, is kept in a temporary file, which has no name and so goes away with this process.
  */
 final class CheckedFile implements RecordSource {
+    /** An etcd snapshot is a bbolt database, which has this magic number after its first page header. */
+    private static final int BBOLT_MAGIC = 0xED0CDAED;
+
+    private static final int BBOLT_MAGIC_OFFSET = 16;
+
     private final FileChannel file;
     private final RecordReader records;
     private final long count;
@@ -84,6 +91,7 @@ final class CheckedFile implements RecordSource {
 
     private static CheckedFile check(String name, FileChannel file, Told told) throws IOException {
         try {
+            refuseEtcdSnapshot(name, file);
             long count = 0;
             long bytes = 0;
             TimedKeys timed = TimedKeys.NONE;
@@ -104,6 +112,16 @@ final class CheckedFile implements RecordSource {
         } catch (IOException | CtlException e) {
             file.close();
             throw e;
+        }
+    }
+
+    private static void refuseEtcdSnapshot(String name, FileChannel file) throws IOException {
+        ByteBuffer magic = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        if (file.read(magic, BBOLT_MAGIC_OFFSET) == Integer.BYTES && magic.getInt(0) == BBOLT_MAGIC) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    name + " is an etcd snapshot (a bbolt database), which cannot be imported",
+                    "export the keys from a running etcd: etcdctl get \"\" --prefix --write-out=json >export.json");
         }
     }
 

@@ -74,18 +74,21 @@ final class CsvRows {
         List<String> cells = new ArrayList<>();
         StringBuilder cell = new StringBuilder();
         boolean closed = false;
+        boolean blank = true;
         while (each != END && each != '\n' && each != '\r') {
             if (isDelimiter(each)) {
                 cells.add(finished(cell, closed));
                 cell.setLength(0);
                 closed = false;
-            } else if (each == '"' && cell.toString().isBlank() && !closed) {
+                blank = true;
+            } else if (each == '"' && blank && !closed) {
                 cell.setLength(0); // some write a blank after each separator
                 readQuoted(cell);
                 closed = true;
             } else if (!closed || !Character.isWhitespace(each)) {
                 Check.argument(!closed, "text follows a closing quotation mark; write \"\" for one inside a text");
                 append(cell, each);
+                blank &= Character.isWhitespace(each);
             }
             each = read();
         }

@@ -3,6 +3,7 @@ package io.raftkv.ctl.kv;
 import static io.raftkv.ctl.kv.LifeWords.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.check.Check;
 import io.raftkv.ctl.client.KeyLife;
@@ -10,6 +11,7 @@ import io.raftkv.ctl.output.CtlException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -86,6 +88,14 @@ public final class ExportedRecords {
     /** What Consul exports in place of a byte that is not text. */
     private static final char REPLACED = '\uFFFD';
 
+    /** Fields that are imported, have their own warning, or hold only a store's metadata. */
+    private static final Set<String> KNOWN_FIELDS = Set.of(
+            "key", "value", "encoding", "key_encoding", "revision", "ttl_ms", "expires_in_ms", "session", "lease", "flags",
+            "create_revision", "mod_revision", "version", "lockindex", "createindex", "modifyindex");
+
+    private static final int IGNORED_FIELDS_MAX = 10;
+
+    private final Set<String> ignoredFields = new LinkedHashSet<>();
     private final String name;
     private final Told told;
     private final Set<Store> doubts = EnumSet.of(Store.ETCD, Store.CONSUL);
@@ -94,7 +104,6 @@ public final class ExportedRecords {
     private long withLease;
     private long withForeignSession;
     private long ofSessions;
-    private long withTextTtl;
     private long withFlags;
     private long withReplacedKey;
     private long elsewhere;
@@ -114,7 +123,16 @@ public final class ExportedRecords {
         // Only Consul's own answer has these two; its export has neither.
         boolean ofConsul = record.has("lockindex") && record.has("createindex");
         Store store = told.store().orElse(inAnswer ? Store.ETCD : ofConsul ? Store.CONSUL : Store.RAFTKV);
+        if (record instanceof ObjectNode fields && fields.has("mod_revision") && !fields.has("value")) {
+            fields.put("value", ""); // etcd omits empty values
+            ofEtcd = true;
+        }
         KeyRecord item = store.read(record);
+        record.fieldNames().forEachRemaining(field -> {
+            if (!KNOWN_FIELDS.contains(field) && record.hasNonNull(field) && ignoredFields.size() < IGNORED_FIELDS_MAX) {
+                ignoredFields.add(field);
+            }
+        });
         withValue += item.value().length > 0 ? 1 : 0;
         if (store == Store.ETCD) {
             ofEtcd = true;
@@ -130,6 +148,12 @@ public final class ExportedRecords {
         return Optional.of(item.life().equals(KeyLife.PERMANENT) ? withForeignLife(item, record) : item);
     }
 
+    /** Converts a known field's name to lower case, and leaves other names as they are for warnings. */
+    static String fieldName(String written) {
+        String name = written.toLowerCase(Locale.ROOT);
+        return KNOWN_FIELDS.contains(name) ? name : written;
+    }
+
     /** Whatever the store is said to be: a file that was decoded since its export still has these fields. */
     private KeyRecord withForeignLife(KeyRecord item, JsonNode record) {
         if (record.path("lease").asLong(0) != 0) {
@@ -137,7 +161,6 @@ public final class ExportedRecords {
         } else if (!record.path(KeyRecord.SESSION).asText("").isEmpty()) {
             withForeignSession++;
         } else {
-            withTextTtl += record.hasNonNull("ttl") ? 1 : 0;
             return item;
         }
         return new KeyRecord(item.key(), item.value(), item.revision(), told.leased());
@@ -191,9 +214,9 @@ public final class ExportedRecords {
         if (ofSessions > 0) {
             losses.add(keys(ofSessions, "belongs to a session, and is", "belong to sessions, and are") + " left out");
         }
-        if (withTextTtl > 0) {
-            losses.add(
-                    keys(withTextTtl, "has", "have") + " a field ttl, which is not imported; write " + KeyRecord.TTL);
+        if (!ignoredFields.isEmpty()) {
+            losses.add("these fields are not imported: " + String.join(", ", ignoredFields)
+                    + "; to set a TTL, write " + KeyRecord.TTL + " in milliseconds");
         }
         if (withFlags > 0) {
             losses.add(keys(withFlags, "has", "have") + " flags: flags are not imported");

@@ -29,6 +29,11 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyLife life) {
     private static final long LEFT_MILLIS_MAX = Lifetime.Ttl.MAX.plusMinutes(1).toMillis();
 
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
+    /** Accepts 3600000.0 and 3.6E6, but not 60.000, whose dot may be a thousands separator. */
+    private static final Pattern DECIMAL =
+            Pattern.compile("(?![0-9]{1,3}\\.000$)[0-9]{1,18}(\\.[0-9]{1,18})?([eE]\\+?[0-9]{1,2})?");
+
+    private static final int DISPLAY_LENGTH_MAX = 200;
 
     /** @throws IllegalArgumentException if it is not such an object */
     public static KeyRecord parse(JsonNode node) {
@@ -65,12 +70,13 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyLife life) {
     }
 
     private static KeyLife timed(String field, String millis) {
+        double number = DECIMAL.matcher(millis).matches() ? Double.parseDouble(millis) : -1;
         Check.argument(
-                NUMBER.matcher(millis).matches() && Long.parseLong(millis) <= LEFT_MILLIS_MAX,
+                number >= 0 && number == Math.rint(number) && (long) number <= LEFT_MILLIS_MAX,
                 "%s is %s, but must be a whole number of milliseconds, at most 366 days; leave it out for a key that stays",
                 field,
                 millis);
-        return new KeyLife.Timed(Long.parseLong(millis));
+        return new KeyLife.Timed((long) number);
     }
 
     /**
@@ -81,6 +87,12 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyLife life) {
     static KeyRecord of(String key, String keyEncoding, String value, String encoding, String ttlMillis) {
         KeyLife life = ttlMillis.isBlank() ? KeyLife.PERMANENT : timed(TTL, ttlMillis.strip());
         return new KeyRecord(decode(key, keyEncoding), decode(value, encoding), 0, life);
+    }
+
+    /** Formats a key for a message: shortened if it is long, and in base64 if it is not text. */
+    static String displayName(byte[] key) {
+        String name = Utf8.decode(key).orElseGet(() -> "base64:" + Base64.getEncoder().encodeToString(key));
+        return name.length() > DISPLAY_LENGTH_MAX ? name.substring(0, DISPLAY_LENGTH_MAX) + "..." : name;
     }
 
     public boolean isOfSession() {

@@ -12,6 +12,7 @@ import io.raftkv.ctl.kv.ExportedRecords.Store;
 import io.raftkv.ctl.kv.ExportedRecords.Told;
 import io.raftkv.ctl.kv.KeyImport.ImportSummary;
 import io.raftkv.ctl.kv.RecordSource.DirectorySource;
+import io.raftkv.ctl.kv.RecordSource.TransferRecord;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.ctl.output.HumanSize;
@@ -19,6 +20,7 @@ import io.raftkv.ctl.output.Progress;
 import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.output.StopRequest.Interruption;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +40,8 @@ import picocli.CommandLine.Parameters;
                     + " --from=consul, consul kv export printed.",
             "A key with ttl_ms or expires_in_ms (in CSV: a column ttl_ms) expires that long after its import, after a second at"
                     + " the earliest. Keys that belong to a session of RaftKV are left out.",
-            "The whole input is checked before anything is written.",
+            "The format of the whole input is checked before anything is written. --dry-run also names the keys that exceed"
+                    + " the cluster's size limits, and then exits 3.",
             "An import is safe to repeat: it sets each key to the same value again. Exit 3 if only part of it was done, 6"
                     + " if keys have a ttl and an agent is too old for that."
         })
@@ -103,6 +106,7 @@ final class KvImportCommand extends CtlCommand {
                     List.of("write what is in " + name() + contents(source)),
                     consequences);
             if (!new Confirmation(invocation, change).permitsEveryday(plan)) {
+                checkSizes(invocation, source);
                 return ExitCode.OK;
             }
             timed.begin();
@@ -116,6 +120,27 @@ final class KvImportCommand extends CtlCommand {
                 progress.close();
                 return conclude(invocation, summary, copy.stopped());
             }
+        }
+    }
+
+    /** Completes a dry run by naming the records that the cluster would refuse. */
+    private static void checkSizes(Invocation invocation, RecordSource source) throws IOException {
+        SizeLimits limits = SizeLimits.of(invocation);
+        long oversized = 0;
+        for (TransferRecord next = source.next(); next != null; next = source.next()) {
+            Optional<String> violation = limits.violation(next);
+            if (violation.isPresent() && ++oversized <= FAILURES_SHOWN_MAX) {
+                invocation.warn(violation.get());
+            }
+        }
+        if (oversized > FAILURES_SHOWN_MAX) {
+            invocation.warn("and " + (oversized - FAILURES_SHOWN_MAX) + " more");
+        }
+        if (oversized > 0 && limits.confirmed()) {
+            throw new CtlException(
+                    ExitCode.PARTIAL,
+                    LifeWords.keys(oversized, "is", "are") + " too large to be imported",
+                    "raise the limit on all nodes, or remove these keys from the input");
         }
     }
 
@@ -160,7 +185,8 @@ final class KvImportCommand extends CtlCommand {
         summary.skipped().forEach(reason -> invocation.warn("skipped " + reason));
         summary.failed().stream()
                 .limit(FAILURES_SHOWN_MAX)
-                .forEach(each -> invocation.warn(each.origin() + ": " + each.reason()));
+                .forEach(each -> invocation.warn(each.origin() + ": " + each.reason() + " (key "
+                        + KeyRecord.displayName(each.key().getBytes(StandardCharsets.UTF_8)) + ")"));
         if (summary.failed().size() > FAILURES_SHOWN_MAX) {
             invocation.warn("and " + (summary.failed().size() - FAILURES_SHOWN_MAX) + " more");
         }

@@ -3,6 +3,7 @@ package io.raftkv.ctl.kv;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -143,6 +144,14 @@ interface RecordReader {
                         return checked(item.get(), origin);
                     }
                 }
+            } catch (StreamConstraintsException e) {
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        name + ":" + (linesBefore + json.currentLocation().getLineNr())
+                                + ": the record is too large or too deeply nested; a JSON string may have "
+                                + json.streamReadConstraints().getMaxStringLength() + " characters",
+                        "write a larger value with raftkvctl kv put KEY --file FILE",
+                        e);
             } catch (JsonProcessingException e) {
                 throw notJson(e, line);
             } catch (IllegalArgumentException e) {
@@ -177,7 +186,7 @@ interface RecordReader {
         private static ObjectNode plain(ObjectNode fields) {
             ObjectNode plain = Json.mapper().createObjectNode();
             fields.fields().forEachRemaining(field -> {
-                String name = field.getKey().toLowerCase(Locale.ROOT);
+                String name = ExportedRecords.fieldName(field.getKey());
                 plain.set(name, fields.has(name) ? fields.get(name) : field.getValue());
             });
             return plain;

@@ -3,6 +3,7 @@ package io.raftkv.ctl.kv;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanSize;
+import io.raftkv.disk.TextFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -38,9 +39,6 @@ interface RecordSource extends Closeable {
      * the root may be a link.
      */
     public final class DirectorySource implements RecordSource {
-        /** The largest {@code limits.max_request_size} that an agent can have. */
-        private static final long VALUE_BYTES_MAX = 64L << 20;
-
         private static final Pattern LEFT_BEHIND =
                 Pattern.compile("\\.DS_Store|Thumbs\\.db|desktop\\.ini|\\.~lock\\..*#|\\..+\\.sw[a-p]|.+~|#.+#|\\._.+");
 
@@ -92,11 +90,11 @@ interface RecordSource extends Closeable {
         }
 
         private static void check(Path file, long bytes) {
-            if (bytes > VALUE_BYTES_MAX) {
+            if (bytes > SizeLimits.VALUE_BYTES_MAX) {
                 throw new CtlException(
                         ExitCode.USAGE,
                         file + " has " + HumanSize.of(bytes) + ", but a value has at most "
-                                + HumanSize.of(VALUE_BYTES_MAX),
+                                + HumanSize.of(SizeLimits.VALUE_BYTES_MAX),
                         "nothing was written; move the file away, or choose others with --include");
             }
             if (!Files.isReadable(file)) {
@@ -119,7 +117,7 @@ interface RecordSource extends Closeable {
             Found found = files.get(position++);
             return new TransferRecord(
                     found.key().getBytes(StandardCharsets.UTF_8),
-                    Files.readAllBytes(found.file()),
+                    TextFile.bytes(found.file(), SizeLimits.VALUE_BYTES_MAX),
                     Optional.empty(),
                     found.file().toString());
         }

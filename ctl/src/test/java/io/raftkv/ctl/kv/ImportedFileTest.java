@@ -2,13 +2,16 @@ package io.raftkv.ctl.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.client.KeyLife;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeCluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -309,5 +312,61 @@ final class ImportedFileTest {
         assertThat(run("kv", "put", "k", "-v").err()).contains("raftkvctl kv put KEY -- VALUE");
         assertThat(run("kv", "put", "k", "--", "-abc").code()).isEqualTo(ExitCode.OK);
         assertThat(cluster.value("k")).isEqualTo("-abc");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"3600000.0", "3.6E+06"})
+    void shouldAcceptAWholeTtlInFloatingPointNotation(String ttl) {
+        given("key,value,ttl_ms\na,1," + ttl + "\nb,2,\n", "kv", "import");
+
+        assertThat(cluster.life("a")).isEqualTo(new KeyLife.Timed(3_600_000));
+        assertThat(cluster.life("b")).isEqualTo(KeyLife.PERMANENT);
+        assertThat(given("key;value;ttl_ms\nc;1;60.000\n", "kv", "import").code()).isEqualTo(ExitCode.USAGE);
+    }
+
+    @Test
+    void shouldNameIgnoredFields() {
+        String record = "{\"key\":\"a\",\"value\":\"1\",\"ttlMs\":9000,\"ttl_seconds\":9}";
+
+        assertThat(given(record, "kv", "import").err()).contains("not imported: ttlMs, ttl_seconds", "ttl_ms");
+    }
+
+    @Test
+    void shouldRecognizeEtcdRecordsWithAnOmittedValue() {
+        String records = "[{\"key\":\"YQ==\",\"mod_revision\":2,\"value\":\"MQ==\"},{\"key\":\"Yg==\",\"mod_revision\":3}]";
+
+        assertThat(given(records, "kv", "import").err()).contains("--from=etcd to decode it");
+        assertThat(given(records, "kv", "import", "--from=etcd").err()).isEmpty();
+        assertThat(cluster.value("a")).isEqualTo("1");
+        assertThat(cluster.value("b")).isEmpty();
+    }
+
+    @Test
+    void shouldRecognizeAnEtcdSnapshot() throws Exception {
+        Path file = Files.write(home.resolve("snapshot.db"), HexFormat.of().parseHex("00000000000000000400000000000000edda0ced02000000"));
+
+        assertThat(run("kv", "import", file.toString()).err()).contains("is an etcd snapshot", "etcdctl get");
+    }
+
+    @Test
+    void shouldCheckTheClustersSizeLimitsInADryRun() {
+        String rows = "key,value\nbig," + "x".repeat(1_400_000);
+
+        CtlRun refused = given(rows, "kv", "import", "--dry-run");
+        assertThat(refused.code()).isEqualTo(ExitCode.PARTIAL);
+        assertThat(refused.err()).contains("the value of big has 1400000 bytes, but limits.max_request_size is 1048576");
+
+        cluster.node(1).configure("limits.max_request_size", "2MiB", "file", false);
+        assertThat(given(rows, "kv", "import", "--dry-run").code()).isEqualTo(ExitCode.OK);
+
+        cluster.node(1).failNext(ErrorCode.FORBIDDEN);
+        CtlRun unconfirmed = given(rows, "kv", "import", "--dry-run");
+        assertThat(unconfirmed.code()).isEqualTo(ExitCode.OK);
+        assertThat(unconfirmed.err()).contains("1048576 by default");
+    }
+
+    @Test
+    void shouldExplainALimitOfTheJsonParser() {
+        assertThat(given("{\"key\":" + "[".repeat(2000), "kv", "import").err()).contains("stdin:1: the record is too large");
     }
 }
