@@ -16,6 +16,7 @@ import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
 import io.raftkv.ctl.cli.GivenValue;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.KeyPrefix;
 import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.context.SecretFile;
 import io.raftkv.ctl.output.CtlException;
@@ -142,6 +143,8 @@ public final class TokenCommand extends GroupCommand {
         protected ExitCode run(Invocation invocation) throws IOException {
             checked(name);
             List<Grant> grants = grants();
+            readable.forEach(prefix -> KeyPrefix.warnIfPattern(invocation, prefix));
+            writable.forEach(prefix -> KeyPrefix.warnIfPattern(invocation, prefix));
             Long end = secret.lifetime.endMillis();
             if (secret.out != null && Files.exists(secret.out)) {
                 throw new CtlException(ExitCode.REFUSED, secret.out + " exists already", "name another file");

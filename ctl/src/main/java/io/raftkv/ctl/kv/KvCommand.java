@@ -8,12 +8,12 @@ import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
 import io.raftkv.ctl.cli.CtlCommand.Redacted;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.KeyPrefix;
 import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.client.KeyLife;
 import io.raftkv.ctl.client.KeyQuery;
 import io.raftkv.ctl.client.KeyQuery.StoredEntry;
 import io.raftkv.ctl.client.KeyQuery.WriteCondition;
-import io.raftkv.ctl.kv.KvCommand.KvDeleteCommand;
 import io.raftkv.ctl.kv.KvCommand.KvGetCommand;
 import io.raftkv.ctl.kv.KvCommand.KvListCommand;
 import io.raftkv.ctl.kv.KvCommand.KvPutCommand;
@@ -24,6 +24,7 @@ import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.output.Report.Cell;
 import io.raftkv.ctl.output.Report.Table;
 import io.raftkv.ctl.output.Report.Table.Column;
+import io.raftkv.disk.TextFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -33,7 +34,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -191,7 +191,7 @@ public final class KvCommand extends GroupCommand {
                 if (value != null) {
                     throw new CtlException(ExitCode.USAGE, "give a value or --file, not both");
                 }
-                return Files.readAllBytes(file);
+                return TextFile.bytes(file, SizeLimits.VALUE_BYTES_MAX);
             }
             if (value != null && !value.equals("-")) {
                 return value.getBytes(StandardCharsets.UTF_8);
@@ -202,7 +202,7 @@ public final class KvCommand extends GroupCommand {
                         "no value was given",
                         "raftkvctl kv put KEY VALUE, --file FILE, or - for stdin");
             }
-            byte[] content = invocation.output().console().in().readAllBytes();
+            byte[] content = TextFile.bytes("stdin", invocation.output().console().in(), SizeLimits.VALUE_BYTES_MAX);
             if (content.length == 0) {
                 throw new CtlException(
                         ExitCode.USAGE,
@@ -211,36 +211,6 @@ public final class KvCommand extends GroupCommand {
                                 + " -- VALUE");
             }
             return content;
-        }
-    }
-
-    /** {@code raftkvctl kv delete}. */
-    @Command(name = "delete", description = "Delete a key. This also succeeds if the key does not exist.")
-    static final class KvDeleteCommand extends CtlCommand {
-        @Mixin
-        private KeyArgument key;
-
-        @Option(names = "--if-revision", paramLabel = "N", description = "Only if the key has this revision.")
-        private Long revision;
-
-        @Mixin
-        private ChangeOptions change;
-
-        @Override
-        protected ExitCode run(Invocation invocation) throws IOException {
-            Plan plan = new Plan(
-                    "Delete " + key.text() + " in " + invocation.context().name(),
-                    List.of("delete the key"),
-                    List.of());
-            if (!new Confirmation(invocation, change).permitsEveryday(plan)) {
-                return ExitCode.OK;
-            }
-            WriteCondition condition = revision == null ? WriteCondition.ALWAYS : WriteCondition.ifRevision(revision);
-            invocation.client().delete(key.bytes(), condition);
-            invocation.print(Report.of("KeyDeleted", Map.of("key", key.text()))
-                    .line(key.text(), "  deleted")
-                    .name(key.text()));
-            return ExitCode.OK;
         }
     }
 
@@ -254,6 +224,9 @@ public final class KvCommand extends GroupCommand {
     static final class KvListCommand extends CtlCommand {
         @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "Only keys with this prefix.")
         private String prefix;
+
+        @Option(names = "--prefix", arity = "0..1", paramLabel = "PREFIX", description = "The same as the PREFIX argument.")
+        private String prefixOption;
 
         @Option(names = "--start", paramLabel = "KEY", description = "Start at this key.")
         private String start;
@@ -287,7 +260,7 @@ public final class KvCommand extends GroupCommand {
             boolean withValues = values || invocation.output().format() == OutputFormat.WIDE;
             int page = KeyPages.firstPage(withValues);
             KeyQuery query = new KeyQuery(
-                    Optional.ofNullable(prefix),
+                    KeyPrefix.choose(invocation, prefix, prefixOption),
                     Optional.ofNullable(start),
                     Optional.ofNullable(end),
                     reverse,
@@ -332,30 +305,6 @@ public final class KvCommand extends GroupCommand {
             Table table = Table.of(Arrays.copyOf(columns, shown));
             rows.forEach(row -> table.row(Arrays.copyOf(row, shown)));
             return table;
-        }
-    }
-
-    /** The key that a command is about. Keys are bytes; most are text. */
-    static final class KeyArgument {
-        @Parameters(index = "0", paramLabel = "KEY", description = "The key. If it begins with -, put -- before it.")
-        private String key;
-
-        @Option(names = "--key-base64", description = "KEY is base64, for keys that are not text.")
-        private boolean base64;
-
-        String text() {
-            return key;
-        }
-
-        byte[] bytes() {
-            if (key.isEmpty()) {
-                throw new CtlException(ExitCode.USAGE, "the key is empty");
-            }
-            try {
-                return base64 ? Base64.getDecoder().decode(key) : key.getBytes(StandardCharsets.UTF_8);
-            } catch (IllegalArgumentException e) {
-                throw new CtlException(ExitCode.USAGE, "the key is not base64: " + e.getMessage(), null, e);
-            }
         }
     }
 

@@ -6,6 +6,7 @@ import io.raftkv.api.Json;
 import io.raftkv.check.ProblemWords;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.KeyPrefix;
 import io.raftkv.ctl.client.KeyQuery;
 import io.raftkv.ctl.context.HomePath;
 import io.raftkv.ctl.kv.KeyRecord.Utf8;
@@ -46,7 +47,7 @@ import picocli.CommandLine.Parameters;
                     + " time, use raftkvctl backup. Exit 3 if a key cannot be written as a file."
         })
 final class KvExportCommand extends CtlCommand {
-    @Parameters(arity = "0..1", paramLabel = "FILE", description = "NDJSON file to write (default: -, for stdout).")
+    @Parameters(arity = "0..1", paramLabel = "FILE", description = "NDJSON file to write (default: -, for stdout). An argument that ends with / is a prefix.")
     private String file;
 
     @Option(names = "--dir", paramLabel = "DIR", description = "Empty directory to fill: key = path, value = content.")
@@ -68,7 +69,14 @@ final class KvExportCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
-        KeyQuery query = KeyQuery.ofPrefix(Optional.ofNullable(prefix), true, KeyPages.firstPage(true));
+        if (prefix == null && file != null && file.endsWith("/") && !Files.isDirectory(HomePath.of(file))) {
+            invocation.say("'" + file + "' ends with /, so it is used as the prefix; to export into a directory, use --dir");
+            prefix = file;
+            file = null;
+        } else if (file != null && directory != null) {
+            invocation.warn("'" + file + "' is ignored, because --dir is given; to select keys, use --prefix");
+        }
+        KeyQuery query = KeyQuery.ofPrefix(KeyPrefix.choose(invocation, null, prefix), true, KeyPages.firstPage(true));
         KeyPages pages = new KeyPages(invocation.client(), query, 0);
         boolean toStdout = directory == null && (file == null || file.equals("-"));
         Summary summary;

@@ -7,6 +7,7 @@ import io.raftkv.ctl.backup.RepositoryOption;
 import io.raftkv.ctl.backup.TemporaryPlace.WorkDirectory;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.KeyPrefix;
 import io.raftkv.ctl.hosts.HostCommand;
 import io.raftkv.ctl.kv.FoundChanges.Gap;
 import io.raftkv.ctl.kv.FoundChanges.Item;
@@ -114,6 +115,10 @@ final class KvHistoryCommand extends CtlCommand {
         if (keys.isEmpty() && prefixes.isEmpty()) {
             throw new CtlException(ExitCode.USAGE, "no keys were given", "give KEYs or --prefix PREFIX");
         }
+        prefixes.forEach(prefix -> KeyPrefix.warnIfPattern(invocation, prefix));
+        if (!base64) {
+            keys.forEach(key -> KeyPrefix.warnIfPrefix(invocation, key));
+        }
         if (limit < 1 || limit > LIMIT_MAX) {
             throw new CtlException(ExitCode.USAGE, "--limit must be between 1 and " + LIMIT_MAX);
         }
@@ -149,7 +154,7 @@ final class KvHistoryCommand extends CtlCommand {
     private List<String> words(OutputFormat format) {
         List<String> words = new ArrayList<>(List.of("--base64"));
         for (String key : keys) {
-            words.add("--key=" + Base64.getEncoder().encodeToString(bytes(key)));
+            words.add("--key=" + Base64.getEncoder().encodeToString(KeyArgument.decode(key, base64)));
         }
         for (String prefix : prefixes) {
             words.add("--prefix=" + Base64.getEncoder().encodeToString(prefix.getBytes(StandardCharsets.UTF_8)));
@@ -159,17 +164,6 @@ final class KvHistoryCommand extends CtlCommand {
             words.add("--values=" + (program ? Integer.MAX_VALUE : SHORT_VALUE_BYTES));
         }
         return words;
-    }
-
-    private byte[] bytes(String key) {
-        if (key.isEmpty()) {
-            throw new CtlException(ExitCode.USAGE, "the key is empty");
-        }
-        try {
-            return base64 ? Base64.getDecoder().decode(key) : key.getBytes(StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, "the key is not base64: " + e.getMessage(), null, e);
-        }
     }
 
     private Report report(Query query, FoundChanges found, List<Item> items) {

@@ -5,6 +5,7 @@ import io.raftkv.api.WatchLine.Change;
 import io.raftkv.ctl.cli.ChildCommand;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.KeyPrefix;
 import io.raftkv.ctl.client.WatchStream.Bookmark;
 import io.raftkv.ctl.client.WatchStream.Query;
 import io.raftkv.ctl.kv.KeyWatch.GapException;
@@ -14,6 +15,7 @@ import io.raftkv.ctl.output.Report;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -34,8 +36,11 @@ final class KvWatchCommand extends CtlCommand {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "PREFIX", description = "Keys with this prefix; '' for all.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Keys with this prefix; '' for all.")
     private String prefix;
+
+    @Option(names = "--prefix", arity = "0..1", paramLabel = "PREFIX", description = "The same as the PREFIX argument.")
+    private String prefixOption;
 
     @Parameters(
             index = "1..*",
@@ -56,12 +61,27 @@ final class KvWatchCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
+        resolvePrefix(invocation);
         if (command.isEmpty()) {
             show(invocation);
         } else {
             react(invocation, program());
         }
         return ExitCode.OK;
+    }
+
+    /** In {@code --prefix PREFIX -- COMMAND}, the parser assigns the program's name to the PREFIX argument. */
+    private void resolvePrefix(Invocation invocation) {
+        if (prefixOption != null && prefix != null) {
+            List<String> words = Stream.concat(Stream.of(prefix), command.stream()).toList();
+            if (ChildCommand.behindDelimiter(spec, words).isPresent()) {
+                command = words;
+                prefix = null;
+            }
+        }
+        prefix = KeyPrefix.choose(invocation, prefix, prefixOption)
+                .orElseThrow(() -> new CtlException(
+                        ExitCode.USAGE, "no prefix was given", "raftkvctl kv watch PREFIX, or '' for all keys"));
     }
 
     private void show(Invocation invocation) throws IOException {

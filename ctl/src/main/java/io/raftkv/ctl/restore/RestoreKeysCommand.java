@@ -10,6 +10,7 @@ import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.KeyPrefix;
 import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.kv.TimedWrites;
 import io.raftkv.ctl.output.CtlException;
@@ -107,6 +108,8 @@ final class RestoreKeysCommand extends CtlCommand {
                     "no keys were given",
                     "give KEYs or --prefix PREFIX; for the whole cluster: raftkvctl restore run");
         }
+        prefixes.forEach(prefix -> KeyPrefix.warnIfPattern(invocation, prefix));
+        keys.forEach(key -> KeyPrefix.warnIfPrefix(invocation, key));
         point.in(backups);
         Path directory = workDirectory.choose(invocation);
         Optional<String> living = Optional.ofNullable(invocation.survey().take().clusterId());

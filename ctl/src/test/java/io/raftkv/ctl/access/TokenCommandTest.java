@@ -82,4 +82,10 @@ final class TokenCommandTest {
         assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
         assertThat(file.getParent().toFile().list()).containsExactly("token");
     }
+
+    @Test
+    void shouldWarnAboutACommaSeparatedListOfPrefixes() {
+        assertThat(run("token", "create", "app", "--read", "a/,b/", "--dry-run").err())
+                .contains("a comma does not separate prefixes");
+    }
 }

@@ -6,13 +6,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
+import io.raftkv.command.Bytes;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeCluster;
+import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class KvCommandTest {
     @TempDir
@@ -186,5 +190,27 @@ final class KvCommandTest {
 
         assertThat(setup().run("kv", "delete", "--key-base64", "/wA=").code()).isEqualTo(ExitCode.OK);
         assertThat(cluster.keyCount()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"list a/", "list --prefix a/", "list a/ --prefix", "export a/", "export --prefix a/"})
+    void shouldAcceptAPrefixAsArgumentOrOption(String form) {
+        cluster.put(Bytes.utf8("a/1"), new byte[0]);
+        cluster.put(Bytes.utf8("b/1"), new byte[0]);
+
+        assertThat(setup().run(("kv " + form).split(" ")).out()).contains("a/1").doesNotContain("b/1");
+    }
+
+    @Test
+    void shouldRefuseAHugeFileWithoutReadingIt() throws Exception {
+        Path file = home.resolve("huge");
+        try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {
+            sparse.setLength(3L << 30);
+        }
+
+        CtlRun run = setup().run("kv", "put", "k", "--file", file.toString());
+
+        assertThat(run.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(run.err()).contains(file + ": it is larger than the limit of 64 MiB");
     }
 }

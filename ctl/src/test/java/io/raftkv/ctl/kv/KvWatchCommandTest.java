@@ -128,6 +128,16 @@ final class KvWatchCommandTest {
         assertThat(absent.err()).contains("cannot run no-such-program --reload: No such file", "sh -c");
     }
 
+    @Test
+    void shouldAcceptThePrefixOptionAndWarnAboutAGlob() throws IOException {
+        node("200 {'revision':10}\n");
+
+        assertThat(watch("--prefix", "a/*", "--", "no-such-program").err())
+                .contains("* is not a wildcard; did you mean 'a/'?", "cannot run no-such-program");
+        watch("--prefix", "b/");
+        assertThat(asked).contains("values=true&prefix=b/");
+    }
+
     private CtlRun watch(String... arguments) {
         List<String> words = new ArrayList<>(List.of("kv", "watch"));
         words.addAll(List.of(arguments));

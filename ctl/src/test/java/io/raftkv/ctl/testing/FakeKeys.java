@@ -23,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
@@ -99,7 +100,8 @@ final class FakeKeys {
         long revision = entry == null ? 0 : entry.revision();
         String match = exchange.getRequestHeaders().getFirst("If-Match");
         boolean absent = "*".equals(exchange.getRequestHeaders().getFirst("If-None-Match"));
-        if ((absent && entry != null) || (match != null && !match.equals("\"" + revision + "\""))) {
+        boolean matches = match == null || (match.equals("*") ? entry != null : match.equals("\"" + revision + "\""));
+        if ((absent && entry != null) || !matches) {
             throw new FakeFailure(ErrorCode.CONDITION_FAILED, "the key has revision " + revision, revision);
         }
     }
@@ -113,7 +115,7 @@ final class FakeKeys {
                 throw new FakeFailure(ErrorCode.CONDITION_FAILED, "a key has revision " + revision, revision);
             }
         }
-        if (request.operations().stream().anyMatch(each -> each.key().equals(LOST))) {
+        if (request.operations().stream().anyMatch(each -> Bytes.wrap(decode(each.key(), each.keyEncoding())).equals(Bytes.utf8(LOST)))) {
             throw new FakeFailure(ErrorCode.OUTCOME_UNKNOWN, "no result came", null);
         }
         List<BatchResponse.Result> results = new ArrayList<>();
@@ -146,6 +148,7 @@ final class FakeKeys {
         Bytes start = Bytes.utf8(parameters.getOrDefault("start", ""));
         Bytes cursor = Bytes.utf8(parameters.getOrDefault("cursor", ""));
         List<JsonNode> keys = new ArrayList<>();
+        List<Integer> percentEncoded = new ArrayList<>();
         for (Map.Entry<Bytes, StoredEntry> each : cluster.data.entrySet()) {
             if (!each.getKey().startsWith(prefix)
                     || each.getKey().compareTo(start) < 0
@@ -154,7 +157,7 @@ final class FakeKeys {
             }
             if (keys.size() == limit) {
                 String last = new String(lastKey(keys), StandardCharsets.UTF_8);
-                return new KeysResponse(keys, keys.size(), true, last);
+                return new KeysResponse(keys, keys.size(), true, last, percentEncoded);
             }
             byte[] key = each.getKey().unsafeArray();
             StoredEntry entry = each.getValue();
@@ -162,12 +165,16 @@ final class FakeKeys {
             if (item.has("ttl_ms")) {
                 item.set("expires_in_ms", item.remove("ttl_ms"));
             }
-            keys.add(
-                    "true".equals(parameters.get("values"))
-                            ? item
-                            : TextNode.valueOf(new String(key, StandardCharsets.UTF_8)));
+            if ("true".equals(parameters.get("values"))) {
+                keys.add(item);
+            } else if (item.has("key_encoding")) {
+                percentEncoded.add(keys.size());
+                keys.add(TextNode.valueOf(HexFormat.of().withPrefix("%").formatHex(key)));
+            } else {
+                keys.add(item.get("key"));
+            }
         }
-        return new KeysResponse(keys, keys.size(), false, null);
+        return new KeysResponse(keys, keys.size(), false, null, percentEncoded);
     }
 
     private static byte[] lastKey(List<JsonNode> keys) {
