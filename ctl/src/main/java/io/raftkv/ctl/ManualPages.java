@@ -46,6 +46,7 @@ final class ManualPages {
         variables.put("RAFTKVCTL_SSH", "The ssh program that reaches the nodes' machines.");
         variables.put("RAFTKVCTL_SSH_CONFIG", "The configuration file for that ssh program.");
         variables.put("RAFTKVCTL_REVISION", "Set by kv watch for its command: a revision that its reads include.");
+        variables.put("RAFTKVCTL_JAVA_OPTS", "JVM options. Unlike JAVA_OPTS, they also apply to lock and kv watch.");
         variables.put("RAFTKVCTL_DEBUG", "If set, unexpected failures are printed with their stack trace.");
         variables.put("RAFTKV_AGENT", "The raftkv-agent program on this machine, where it is not on the PATH.");
         variables.put("RAFTKV_LOCK_KEY", "Set by lock for its command: the key of the lock.");

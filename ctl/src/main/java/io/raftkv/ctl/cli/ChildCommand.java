@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,10 +18,6 @@ import picocli.CommandLine.Model.CommandSpec;
 /** A program of the user's with its arguments, given after {@code --}. It gets the caller's environment, and the same cluster. */
 public final class ChildCommand {
     private static final String DELIMITER = "--";
-    /** The launcher overwrites these for Java. */
-    private static final List<String> LOCALE = List.of("LC_ALL", "LANGUAGE");
-    /** With a name of {@link #LOCALE}, a property from the launcher: "=" and the caller's value, or empty if there was none. */
-    private static final String CALLERS = "raftkvctl.caller.";
     /** As {@code execvp}(3) has it. */
     private static final String DEFAULT_PATH = "/bin:/usr/bin";
     /** The system's words, as Java 17 and later versions wrap them. */
@@ -33,6 +30,8 @@ public final class ChildCommand {
 
     private final List<String> words;
     private final Map<String, String> variables;
+    private final CallerState caller = CallerState.ofThisProcess();
+    private final Optional<EnvProgram> env = EnvProgram.find();
 
     public ChildCommand(List<String> words, Invocation invocation) {
         this.words = List.copyOf(words);
@@ -64,22 +63,35 @@ public final class ChildCommand {
         return words.get(0);
     }
 
-    public List<String> arguments() {
-        return words.subList(1, words.size());
-    }
-
-    /** With the three streams of this process. */
-    public ProcessBuilder builder() {
-        ProcessBuilder builder = new ProcessBuilder(words).inheritIO();
+    /**
+     * Starts the command with the caller's environment, signal state and standard streams.
+     *
+     * @param wrapper a command line that executes its further arguments; may be empty
+     * @param added variables to set in addition to the caller's
+     * @throws CtlException if the command cannot be started
+     */
+    public Process start(List<String> wrapper, Map<String, String> added) {
+        Path program = program();
+        ProcessBuilder builder = new ProcessBuilder().inheritIO();
         Map<String, String> environment = builder.environment();
-        environment.putAll(variables);
-        for (String name : LOCALE) {
-            String callers = System.getProperty(CALLERS + name);
-            if (callers != null) {
-                environment.compute(name, (same, ours) -> callers.isEmpty() ? null : callers.substring(1));
+        environment.keySet().removeIf(name -> !caller.environment().containsKey(name));
+        caller.environment().forEach((name, value) -> {
+            if (!value.equals(environment.get(name))) { // an inherited value keeps bytes that are not UTF-8
+                environment.put(name, value);
             }
+        });
+        environment.putAll(variables);
+        environment.putAll(added);
+
+        List<String> line = new ArrayList<>(wrapper);
+        env.ifPresent(found -> line.addAll(found.wrap(program, caller, environment)));
+        line.add(program.toString());
+        line.addAll(words.subList(1, words.size()));
+        try {
+            return builder.command(line).start();
+        } catch (IOException e) {
+            throw refusal(e);
         }
-        return builder;
     }
 
     /**
@@ -142,14 +154,13 @@ public final class ChildCommand {
     }
 
     /** Why it did not start, in one line. */
-    public String cannotStart(IOException problem) {
+    private String cannotStart(IOException problem) {
         Throwable cause = problem.getCause() == null ? problem : problem.getCause();
         return "cannot run " + name() + ": "
                 + SYSTEM_ERROR.matcher(String.valueOf(cause.getMessage())).replaceFirst("$1");
     }
 
-    /** The same, as the end of raftkvctl. */
-    public CtlException refusal(IOException problem) {
+    private CtlException refusal(IOException problem) {
         return refusal(problem, "no shell is involved; for one, use: -- sh -c 'COMMAND'");
     }
 

@@ -3,15 +3,14 @@ package io.raftkv.ctl.kv;
 import io.raftkv.check.Daemon;
 import io.raftkv.ctl.cli.ChildCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.QuitSignal;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.ctl.output.StopRequest.Interruption;
-import java.io.File;
-import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -22,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 final class Reaction implements AutoCloseable {
     static final String REVISION = "RAFTKVCTL_REVISION";
 
+    private static final int SIGQUIT_STATUS = 131;
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
     private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
 
@@ -31,6 +31,7 @@ final class Reaction implements AutoCloseable {
     private final BlockingQueue<Long> due = new LinkedBlockingQueue<>(1);
 
     private final Interruption interruption;
+    private final QuitSignal quit = new QuitSignal(() -> System.exit(SIGQUIT_STATUS));
     private Thread thread;
     private Process running;
     private boolean stopped;
@@ -43,11 +44,7 @@ final class Reaction implements AutoCloseable {
 
     /** @throws CtlException if there is no such program */
     void begin(long revision) {
-        try {
-            start(revision);
-        } catch (IOException e) {
-            throw command.refusal(e);
-        }
+        start(revision);
         thread = Daemon.start("reaction", () -> follow(revision));
     }
 
@@ -84,16 +81,14 @@ final class Reaction implements AutoCloseable {
         try {
             start(revision);
             return awaitEnd();
-        } catch (IOException e) { // the program may be in the middle of an update
-            return Optional.of(command.cannotStart(e));
+        } catch (CtlException e) { // the program may be in the middle of an update
+            return Optional.of(e.getMessage());
         }
     }
 
-    private synchronized void start(long revision) throws IOException {
+    private synchronized void start(long revision) {
         if (!stopped) {
-            ProcessBuilder builder = command.builder().redirectInput(Redirect.from(new File("/dev/null")));
-            builder.environment().put(REVISION, Long.toString(revision));
-            running = builder.start();
+            running = command.start(List.of(), Map.of(REVISION, Long.toString(revision)));
         }
     }
 
@@ -120,6 +115,7 @@ final class Reaction implements AutoCloseable {
 
     @Override
     public void close() {
+        quit.close();
         interruption.close();
         stop();
         if (thread != null) {

@@ -5,9 +5,7 @@ import io.raftkv.ctl.hosts.ProcessIdentity.State;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -66,11 +64,9 @@ final class Guard {
         return shell.builder(SCRIPT, "lock-guard", mark).start();
     }
 
-    /** The words that run a program, not before the first call of {@link #allow}. */
-    List<String> gated(Path program, List<String> arguments) {
-        List<String> words = new ArrayList<>(List.of(Long.toString(process.pid()), program.toString()));
-        words.addAll(arguments);
-        return shell.words(GATE, "lock", words);
+    /** Returns a command line that executes its further arguments after the first call of {@link #allow}. */
+    List<String> gate() {
+        return shell.words(GATE, "lock", List.of(Long.toString(process.pid())));
     }
 
     /**

@@ -96,7 +96,7 @@ public final class LockCommand extends LeafCommand {
                 if (interrupted.isPresent()) {
                     return interrupted.get();
                 }
-                signals.keepSuspension();
+                signals.handleTerminalSignals();
                 return new Supervision(command, shell, lock, signals, output).await();
             } catch (ConflictException conflict) {
                 return giveUp(conflict, output);

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.lock;
 
+import io.raftkv.ctl.cli.CallerState;
+import io.raftkv.ctl.cli.QuitSignal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +15,8 @@ import sun.misc.SignalHandler;
 final class Signals implements AutoCloseable {
     /** Ctrl-Z. */
     static final String SUSPEND = "TSTP";
+    /** The terminal's size has changed. */
+    static final String RESIZE = "WINCH";
     /** With the number of a signal, the exit status of a process that it has ended. */
     static final int STATUS_BASE = 128;
 
@@ -20,17 +24,25 @@ final class Signals implements AutoCloseable {
 
     private final Map<Signal, SignalHandler> before = new LinkedHashMap<>();
     private final BlockingQueue<Signal> received = new LinkedBlockingQueue<>(KEPT_MAX);
+    private final List<Integer> ignored = CallerState.ofThisProcess().ignoredSignals();
+    private final QuitSignal quit;
     private Thread waiting = Thread.currentThread();
 
     Signals() {
-        List.of("INT", "TERM", "HUP").forEach(this::handle);
+        List.of("INT", "TERM", "HUP", "USR1", "ALRM").forEach(this::handle);
+        if (System.getenv("_JAVA_SR_SIGNUM") != null) { // otherwise the JVM needs SIGUSR2 itself
+            handle("USR2");
+        }
+        quit = new QuitSignal(() -> receive(new Signal("QUIT")));
     }
 
     /** One that the caller ignores, as {@code nohup} does, stays ignored. */
     private void handle(String name) {
         try {
             Signal signal = new Signal(name);
-            before.put(signal, Signal.handle(signal, this::receive));
+            if (!ignored.contains(signal.getNumber())) {
+                before.put(signal, Signal.handle(signal, this::receive));
+            }
         } catch (IllegalArgumentException e) {
             // kept by the virtual machine, which was told so with -Xrs
         }
@@ -49,9 +61,10 @@ final class Signals implements AutoCloseable {
         return Optional.ofNullable(received.peek()).map(signal -> STATUS_BASE + signal.getNumber());
     }
 
-    /** Ctrl-Z would stop the renewals and not the command, which the terminal does not know. */
-    void keepSuspension() {
+    /** The terminal does not know the command: Ctrl-Z would stop only the renewals, and a resize would go unnoticed. */
+    void handleTerminalSignals() {
         handle(SUSPEND);
+        handle(RESIZE);
     }
 
     /** The name of the next one that has come. */
@@ -61,6 +74,7 @@ final class Signals implements AutoCloseable {
 
     @Override
     public void close() {
+        quit.close();
         before.forEach(Signal::handle);
     }
 }

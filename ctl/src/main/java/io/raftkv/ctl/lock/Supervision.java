@@ -6,7 +6,6 @@ import io.raftkv.ctl.client.Deadline;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Output;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -47,15 +46,10 @@ final class Supervision {
         this.signals = signals;
         this.output = output;
         String mark = UUID.randomUUID().toString();
-        ProcessBuilder builder = command.builder();
-        Map<String, String> environment = builder.environment();
-        environment.put(KEY, lock.key());
-        environment.put(FENCE, Long.toString(lock.fence()));
-        environment.merge(Family.MARKS, mark, (outer, own) -> outer + " " + own);
-        Path program = command.program();
+        String marks = (System.getenv().getOrDefault(Family.MARKS, "") + " " + mark).strip();
         this.guard = new Guard(shell, mark);
-        this.process =
-                builder.command(guard.gated(program, command.arguments())).start();
+        this.process = command.start(
+                guard.gate(), Map.of(KEY, lock.key(), FENCE, Long.toString(lock.fence()), Family.MARKS, marks));
         this.family = new Family(shell, process.pid(), mark);
     }
 
@@ -113,7 +107,7 @@ final class Supervision {
             if (signal.get().equals(Signals.SUSPEND)) {
                 output.warn("a command that holds a lock cannot be suspended; Ctrl-C ends it");
             } else {
-                signalled = true;
+                signalled |= !signal.get().equals(Signals.RESIZE);
                 family.pass(signal.get());
             }
         }

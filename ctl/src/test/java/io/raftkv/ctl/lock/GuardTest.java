@@ -27,7 +27,9 @@ final class GuardTest {
         Shell shell = Shell.find();
         brood = new Brood(home);
         guard = new Guard(shell, mark);
-        ProcessBuilder builder = new ProcessBuilder(guard.gated(shell.sh(), brood.arguments("trap '' TERM")));
+        ProcessBuilder builder = new ProcessBuilder(guard.gate());
+        builder.command().add(shell.sh().toString());
+        builder.command().addAll(brood.arguments("trap '' TERM"));
         builder.environment().put(Family.MARKS, mark);
         command = builder.redirectError(Redirect.DISCARD).start();
         family = new Family(shell, command.pid(), mark);
