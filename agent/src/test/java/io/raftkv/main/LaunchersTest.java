@@ -82,6 +82,18 @@ final class LaunchersTest {
         assertThat(stat.strip().split(" ")[40]).isEqualTo(policy);
     }
 
+    @Test
+    void shouldNotAddASecondGarbageCollectorToOfflineCommands() throws Exception {
+        String commandLine = start(
+                Path.of("src/main/dist/bin/raftkv-agent"),
+                Map.of("JAVA_OPTS", "-XX:+UseG1GC"),
+                "#!/bin/sh\necho \"$@\"\n",
+                List.of("sh", "-c", "\"$@\" offline hash", "sh"),
+                0);
+
+        assertThat(commandLine).contains("UseG1GC").doesNotContain("UseSerialGC");
+    }
+
     /** Java 25.0.3 would take the cache, and run the classes of the program that was there before. */
     @Test
     void shouldUseACacheOnlyForTheProgramThatItWasMadeOf() throws Exception {

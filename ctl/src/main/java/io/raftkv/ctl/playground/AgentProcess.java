@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The operating system's process of one node: started, signalled, and known again by a later {@code raftkvctl}. */
 final class AgentProcess {
@@ -18,7 +20,9 @@ final class AgentProcess {
      * Several agents share one machine for some minutes: code that is compiled at once and not twice, no collector
      * threads. This halves the cost of a start. The user's JAVA_OPTS come later on the command line, and win.
      */
-    private static final String SHORT_LIVED = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
+    private static final String SHORT_LIVED = "-XX:TieredStopAtLevel=1";
+
+    private static final Pattern COLLECTOR = Pattern.compile("-XX:\\+Use\\w+GC\\b");
 
     private final NodeDirectory directory;
 
@@ -66,7 +70,11 @@ final class AgentProcess {
                 .redirectErrorStream(true);
         builder.environment().keySet().removeIf(name -> name.startsWith("RAFTKV_"));
         builder.environment().putAll(EnvironmentFile.beside(Optional.of(directory.config()), Map.of()));
-        builder.environment().merge("JAVA_OPTS", SHORT_LIVED, (users, ours) -> ours + " " + users);
+        // The JVM refuses to start with two garbage collectors.
+        boolean collectorChosen = Stream.of("JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
+                .anyMatch(name -> COLLECTOR.matcher(builder.environment().getOrDefault(name, "")).find());
+        String options = collectorChosen ? SHORT_LIVED : SHORT_LIVED + " -XX:+UseSerialGC";
+        builder.environment().merge("JAVA_OPTS", options, (users, ours) -> ours + " " + users);
         Process process = builder.start();
         Optional<ProcessIdentity> identity = ProcessIdentity.of(process.pid());
         if (identity.isPresent()) {
