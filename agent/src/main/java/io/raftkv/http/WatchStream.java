@@ -5,6 +5,7 @@ import io.raftkv.metrics.WatchMetrics;
 import io.raftkv.metrics.WatchMetrics.End;
 import io.raftkv.node.watch.Receiver;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.eclipse.jetty.http.HttpField;
@@ -26,8 +27,16 @@ final class WatchStream implements Receiver {
     private static final HttpField NOT_BUFFERED = new PreEncodedHttpField("X-Accel-Buffering", "no");
     /** When a stream ends, its client is to go elsewhere, and must not keep this node from stopping. */
     private static final HttpField LAST_ANSWER = new PreEncodedHttpField(HttpHeader.CONNECTION, "close");
-    /** Jetty would leave the chunks out of a last answer, and one that is cut would look whole. */
-    private static final HttpField CHUNKED = new PreEncodedHttpField(HttpHeader.TRANSFER_ENCODING, "chunked");
+    /**
+     * This class frames the chunks itself. Jetty sends the CRLF that ends a chunk only with the next chunk, and clients such as
+     * Python's urllib3 wait for it. Jetty does not interpret a field that has no {@link HttpHeader}.
+     */
+    private static final HttpField CHUNKED = new HttpField(null, "Transfer-Encoding", "chunked");
+
+    private static final byte[] CHUNK_END = "\r\n".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] STREAM_END = "\r\n0\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
+    /** Watchers share the bytes of a delivery, so only small ones are copied to save system calls. */
+    private static final int COPIED_BYTES_MAX = 2048;
 
     private final Exchange exchange;
     private final SelectorTurns turns;
@@ -75,7 +84,7 @@ final class WatchStream implements Receiver {
             return false;
         }
         begun.getHeaders().put(LAST_ANSWER);
-        if (exchange.request().getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_1_1) {
+        if (isChunked()) {
             begun.getHeaders().put(CHUNKED);
         }
         metrics.streamBegan();
@@ -116,6 +125,26 @@ final class WatchStream implements Receiver {
 
     private void write(boolean last, byte[] bytes, Subscription subscription, Runnable then) {
         sentBytes.addAndGet(bytes.length);
+        if (!isChunked() || bytes.length == 0) { // an empty chunk would end the stream
+            writeRaw(last, bytes, subscription, then);
+            return;
+        }
+        byte[] head = (Integer.toHexString(bytes.length) + "\r\n").getBytes(StandardCharsets.US_ASCII);
+        byte[] tail = last ? STREAM_END : CHUNK_END;
+        if (bytes.length <= COPIED_BYTES_MAX) {
+            ByteBuffer chunk = ByteBuffer.allocate(head.length + bytes.length + tail.length);
+            writeRaw(last, chunk.put(head).put(bytes).put(tail).array(), subscription, then);
+        } else {
+            Runnable writeTail = () -> writeRaw(last, tail, subscription, then);
+            writeRaw(false, head, subscription, () -> writeRaw(false, bytes, subscription, writeTail));
+        }
+    }
+
+    private boolean isChunked() {
+        return exchange.request().getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_1_1;
+    }
+
+    private void writeRaw(boolean last, byte[] bytes, Subscription subscription, Runnable then) {
         response.write(last, ByteBuffer.wrap(bytes), Callback.from(InvocationType.NON_BLOCKING, then, failure -> {
             subscription.close();
             drop(End.CLIENT);

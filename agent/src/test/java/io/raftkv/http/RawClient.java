@@ -118,7 +118,7 @@ public final class RawClient implements AutoCloseable {
         return new Answer(status, headers, head ? new byte[0] : in.readNBytes(length));
     }
 
-    private String line() throws IOException {
+    String line() throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         while (true) {
             int b = in.read();

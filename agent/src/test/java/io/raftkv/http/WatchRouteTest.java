@@ -92,6 +92,21 @@ final class WatchRouteTest {
     }
 
     @Test
+    void shouldCompleteEachChunkWithoutWaitingForTheNext() throws IOException {
+        start();
+        RawClient watcher = client();
+        watcher.send("GET /watch HTTP/1.1\r\nHost: localhost\r\n\r\n");
+        assertThat(watcher.statusLine()).contains("200");
+
+        for (int valueBytes : new int[] {1, 10_000, 1}) {
+            int size = Integer.parseInt(watcher.line(), 16);
+            assertThat(watcher.line()).hasSize(size - 1).contains(valueBytes == 10_000 ? "changes" : "revision");
+            assertThat(watcher.line()).as("the CRLF that ends the chunk").isEmpty();
+            client.put("/keys/a", "x".repeat(valueBytes));
+        }
+    }
+
+    @Test
     void shouldSendTheContentAndThenALineForEachCommand() throws IOException {
         start();
         client.put("/keys/config/b", "x");
