@@ -8,11 +8,14 @@ import io.raftkv.node.watch.Receiver;
 import io.raftkv.node.write.RequestTrace;
 import io.raftkv.store.KeyRange;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 import org.eclipse.jetty.http.HttpHeader;
 
 /**
@@ -22,10 +25,20 @@ import org.eclipse.jetty.http.HttpHeader;
  * <p>The log knows nothing of these lines: a waiter that died would hold up all others there. So nodes compete with each other.
  */
 final class WaitingPuts {
+    private static final int KEPT_PLACES_MAX = 1024;
+    private static final Comparator<Waiter> ORDER =
+            Comparator.<Waiter>comparingLong(waiter -> waiter.place).thenComparingLong(waiter -> waiter.arrival);
+
     private final KvAccess kv;
     private final SelectorTurns turns;
     /** {@code watch.max_streams} bounds all of them together. */
     private final Map<Bytes, Set<Waiter>> lines = new HashMap<>();
+    /** The places of the latest requests that timed out. Clients repeat short waits, because proxies cut off long ones. */
+    private final Map<Contender, Long> keptPlaces = new LinkedHashMap<>();
+
+    private long arrivals;
+
+    private record Contender(Bytes key, long session) {}
 
     WaitingPuts(KvAccess kv, SelectorTurns turns) {
         this.kv = kv;
@@ -37,7 +50,9 @@ final class WaitingPuts {
         Waiter waiter = new Waiter(exchange, key, patience, write, kv.watchedRevision());
         exchange.waitsAs(waiter);
         synchronized (this) {
-            lines.computeIfAbsent(key, first -> new LinkedHashSet<>()).add(waiter);
+            waiter.arrival = arrivals++;
+            waiter.place = waiter.contender.map(keptPlaces::remove).orElse(waiter.arrival);
+            lines.computeIfAbsent(key, first -> new TreeSet<>(ORDER)).add(waiter);
         }
         exchange.onImpatience(() -> waiter.then(() -> waiter.impatient = true));
         waiter.then(() -> {});
@@ -48,7 +63,17 @@ final class WaitingPuts {
         return line != null && line.iterator().next() == waiter;
     }
 
+    private synchronized void keepPlace(Waiter waiter) {
+        waiter.contender.ifPresent(contender -> keptPlaces.put(contender, waiter.place));
+        if (keptPlaces.size() > KEPT_PLACES_MAX) {
+            keptPlaces.remove(keptPlaces.keySet().iterator().next());
+        }
+    }
+
     private synchronized void remove(Waiter waiter) {
+        if (waiter.granted().isPresent()) {
+            waiter.contender.ifPresent(keptPlaces::remove);
+        }
         boolean wasFirst = isFirst(waiter);
         Set<Waiter> line = lines.get(waiter.key);
         line.remove(waiter);
@@ -65,6 +90,12 @@ final class WaitingPuts {
         private final Bytes key;
         private final long untilNanos;
         private final Runnable write;
+        /** Empty for a request without a session. */
+        private final Optional<Contender> contender;
+
+        // Both are set once, before the waiter enters its line.
+        private long arrival;
+        private long place;
         /** The key was last looked at in a state with this revision, or a later one. */
         private long seen;
 
@@ -81,6 +112,7 @@ final class WaitingPuts {
             this.key = key;
             this.untilNanos = exchange.startNanos() + patience.toNanos();
             this.write = write;
+            this.contender = Lifetimes.session(exchange.parameters()).map(session -> new Contender(key, session));
             this.seen = seen;
         }
 
@@ -136,6 +168,7 @@ final class WaitingPuts {
                 exchange.error(ErrorCode.UNAUTHENTICATED, AuthException.NOT_VALID, null);
             } else if (untilNanos - System.nanoTime() <= 0) {
                 last = true;
+                keepPlace(this);
                 write();
             } else {
                 step.run();

@@ -41,6 +41,20 @@ final class WaitingPutsTest {
     }
 
     @Test
+    void shouldKeepThePlaceOfASessionThatRepeatsItsWait() throws IOException {
+        start();
+        client.post("/sessions", "");
+        assertThat(client.put("/keys/lock?session=1&wait=1ms", "early", ABSENT).status()).isEqualTo(412);
+        waiting("late");
+        RawClient repeated = waitingWith("session=1&wait=10m", "early");
+
+        client.request("DELETE", "/keys/lock", null);
+
+        assertThat(repeated.answer(false).status()).isEqualTo(201);
+        assertThat(holder()).contains("early");
+    }
+
+    @Test
     void shouldServeWaitersInTheirOrderWithOneWriteEach() throws IOException {
         start();
         List<RawClient> line = List.of(waiting("a"), waiting("b"), waiting("c"));
@@ -137,10 +151,14 @@ final class WaitingPutsTest {
 
     /** Returns when it stands in the line. */
     private RawClient waiting(String value, String... headers) throws IOException {
+        return waitingWith("wait=10m", value, headers);
+    }
+
+    private RawClient waitingWith(String query, String value, String... headers) throws IOException {
         AtomicInteger rounds = server.kv.rounds;
         int before = rounds.get();
         RawClient waiter = client(server);
-        waiter.send("PUT /keys/lock?wait=10m HTTP/1.1\r\nHost: localhost\r\n" + ABSENT + "\r\n"
+        waiter.send("PUT /keys/lock?" + query + " HTTP/1.1\r\nHost: localhost\r\n" + ABSENT + "\r\n"
                 + String.join("\r\n", headers) + (headers.length == 0 ? "" : "\r\n")
                 + "Content-Length: " + value.length() + "\r\n\r\n" + value);
         Await.that(() -> rounds.get() > before);

@@ -18,8 +18,8 @@ import java.util.OptionalLong;
 
 /** Sessions and their keys at one agent. Each call is one request, never repeated, and throws as those of {@link AgentClient}. */
 public final class LockCalls {
-    /** The longest that an agent lets a request wait. */
-    public static final Duration WAIT_MAX = Duration.ofMinutes(10);
+    /** The longest wait of one request. Proxies commonly treat 30 or 60 seconds of silence as a failed node. */
+    public static final Duration WAIT_MAX = Duration.ofSeconds(25);
 
     private final Requests requests;
     private final Duration timeout;

@@ -44,6 +44,7 @@ final class Acquisition {
     private final Semaphore served = new Semaphore(0);
     private Session session;
     private boolean restamped;
+    private volatile boolean finished;
     private String announced = "";
 
     /** @param timeout for each step */
@@ -79,6 +80,8 @@ final class Acquisition {
                     "no agent confirmed " + claim.key() + " in time; nothing was run",
                     "raftkvctl status",
                     e);
+        } finally {
+            finished = true;
         }
     }
 
@@ -173,18 +176,28 @@ final class Acquisition {
     private void standInLine(Deadline patience) {
         LockCalls node = nodes.preferred();
         String id = session.id();
-        Duration wait = Collections.min(List.of(LockCalls.WAIT_MAX, patience.left()));
         if (lines.add(node)) {
             Daemon.start("line", () -> {
                 try {
-                    node.create(claim.key(), claim.value(Instant.now()), id, wait)
-                            .ifPresent(revision -> served.release());
+                    waitAt(node, id, patience).ifPresent(revision -> served.release());
                 } catch (CtlException e) {
                     output.detail("waiting in line: " + e.getMessage());
                 } finally {
                     lines.remove(node);
                 }
             });
+        }
+    }
+
+    /** Repeats a request that has timed out without a pause, so that the session keeps its place in the node's queue. */
+    private OptionalLong waitAt(LockCalls node, String id, Deadline patience) {
+        while (true) {
+            Duration wait = Collections.min(List.of(LockCalls.WAIT_MAX, patience.left()));
+            Deadline earliestRepeat = Deadline.in(LockCalls.WAIT_MAX.dividedBy(2));
+            OptionalLong fence = node.create(claim.key(), claim.value(Instant.now()), id, wait);
+            if (fence.isPresent() || finished || patience.isOver() || !earliestRepeat.isOver()) {
+                return fence;
+            }
         }
     }
 

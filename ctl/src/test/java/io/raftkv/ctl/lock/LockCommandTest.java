@@ -98,7 +98,7 @@ final class LockCommandTest {
         agents.holdByAnother("somebody");
         Future<CtlRun> run = inBackground(List.of("job", "--ttl", "3s", "--", "true"));
 
-        Await.until(() -> agents.count("wait=600000ms") > 1 && agents.count(RENEW) > 0);
+        Await.until(() -> agents.count("wait=25000ms") > 1 && agents.count(RENEW) > 0);
         agents.endSessions();
         agents.deleteKey();
 
