@@ -317,7 +317,7 @@ final class BackupCreateCommand extends CtlCommand {
                 .map(each -> new StreamOrigin.Source(
                         each.node().id(),
                         each.why(),
-                        invocation.client().at(each.node().http()).withTimeout(patience)))
+                        invocation.agentOf(each.node()).withTimeout(patience)))
                 .toList();
         return new StreamOrigin(agents, terms, chosen -> use(invocation, chosen));
     }

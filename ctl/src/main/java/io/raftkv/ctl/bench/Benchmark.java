@@ -66,7 +66,7 @@ final class Benchmark {
                 .filter(NodeStatus::isUp)
                 .orElseThrow(() -> new CtlException(
                         ExitCode.NO_LEADER, "no node leads, so there is nothing to measure", "raftkvctl doctor"));
-        AgentClient client = invocation.client().at(leader.http());
+        AgentClient client = invocation.agentOf(leader);
         try (HeldLease lease = HeldLease.take(invocation.client(), "bench");
                 StopRequest stop = new StopRequest(output)) {
             deleteKeys(client);
@@ -168,7 +168,7 @@ final class Benchmark {
         for (NodeStatus node : status.nodes()) {
             String text = "";
             try {
-                text = node.isUp() ? invocation.client().at(node.http()).metrics() : "";
+                text = node.isUp() ? invocation.agentOf(node).metrics() : "";
             } catch (CtlException notForUs) {
                 output.detail(node.id() + " does not show its metrics: " + notForUs.getMessage());
             }
@@ -197,7 +197,7 @@ final class Benchmark {
         }
         Latencies latencies = new Latencies();
         try {
-            AgentClient client = invocation.client().at(node.http());
+            AgentClient client = invocation.agentOf(node);
             for (int i = 0; i < ROUND_TRIPS; i++) {
                 long sent = System.nanoTime();
                 client.version();

@@ -4,6 +4,8 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.TokenSecret;
 import io.raftkv.config.Values;
 import io.raftkv.ctl.output.CtlException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -11,7 +13,23 @@ import java.util.regex.Pattern;
 public final class BearerToken {
     private static final Pattern SCHEME = Pattern.compile("(?i)^(authorization\\s*:\\s*)?bearer\\s+");
 
+    /** A line of an environment file. Trailing equals signs alone are Base64 padding. */
+    private static final Pattern ASSIGNMENT = Pattern.compile("(?m)^\\s*(export\\s+)?[A-Za-z_]\\w*\\s*=\\s*[^=\\s]");
+    /** A stored token's secret, a JWT, or a random secret in hexadecimal or Base64. */
+    private static final Pattern SECRET = Pattern.compile(
+            "raftkv_[A-Za-z0-9]{20}|eyJ[\\w-]{8,}\\.[\\w-]+\\.|^[A-Za-z0-9]{32,}$|^[\\w+/-]{32,}=+$");
+
     private BearerToken() {}
+
+    /** @throws CtlException if the path of a token file is really a secret; the message does not repeat it */
+    static void rejectAsPath(Path file) {
+        if (SECRET.matcher(file.toString()).find() && !Files.exists(file)) {
+            throw new CtlException(
+                    ExitCode.ACCESS_DENIED,
+                    "the token file does not exist, and its name looks like a token",
+                    "give a path in --token-file, RAFTKVCTL_TOKEN_FILE or token_file, or the token itself in RAFTKVCTL_TOKEN");
+        }
+    }
 
     /** @return empty if the text does not hold one token */
     static Optional<String> in(String text) {
@@ -26,6 +44,12 @@ public final class BearerToken {
      * @throws CtlException if it is no token, or one that has lost or gained something
      */
     public static String in(String text, String place) {
+        if (ASSIGNMENT.matcher(bare(text)).find()) {
+            throw new CtlException(
+                    ExitCode.ACCESS_DENIED,
+                    place + " holds a variable assignment (NAME=VALUE) instead of a token",
+                    "keep only the part after the equals sign");
+        }
         String token = in(text).orElseThrow(() -> new CtlException(
                 ExitCode.ACCESS_DENIED, place + " does not hold a token: it must be one line of visible characters"));
         if (TokenSecret.looksLikeOne(token) && !TokenSecret.isWhole(token)) {

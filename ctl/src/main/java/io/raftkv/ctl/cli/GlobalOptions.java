@@ -1,6 +1,7 @@
 package io.raftkv.ctl.cli;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.client.TokenSource;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.context.Context.TlsFiles;
 import io.raftkv.ctl.context.ContextStore;
@@ -11,6 +12,7 @@ import io.raftkv.ctl.output.Output.OutputFormat;
 import io.raftkv.disk.TextFile;
 import io.raftkv.disk.TextFile.EncodingException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -190,7 +192,9 @@ public final class GlobalOptions {
     }
 
     public Optional<Path> givenTokenFile() {
-        return Optional.ofNullable(tokenFile);
+        Optional<Path> file = Optional.ofNullable(tokenFile);
+        file.ifPresent(BearerToken::rejectAsPath);
+        return file;
     }
 
     public TlsFiles givenTls() {
@@ -296,6 +300,14 @@ public final class GlobalOptions {
         return context.tokenFile().map(GlobalOptions::readToken);
     }
 
+    /** Returns the same token, with a way to read its file again. A pipe is read only once. */
+    TokenSource tokenSource(Context context, Map<String, String> environment) {
+        Optional<Path> file = tokenFile(environment).or(context::tokenFile);
+        return new TokenSource(
+                token(context, environment),
+                () -> file.filter(Files::isRegularFile).flatMap(regular -> token(context, environment)));
+    }
+
     /** The file named by flag or environment, which wins over that of the context. */
     public Optional<Path> tokenFile(Map<String, String> environment) {
         String file = environment.getOrDefault("RAFTKVCTL_TOKEN_FILE", "");
@@ -308,6 +320,7 @@ public final class GlobalOptions {
         } catch (EncodingException e) {
             throw new CtlException(ExitCode.ACCESS_DENIED, e.getMessage(), null, e);
         } catch (IOException e) {
+            BearerToken.rejectAsPath(file);
             throw new CtlException(
                     ExitCode.ACCESS_DENIED, "cannot read the token file " + file, "check the path and its mode", e);
         }

@@ -10,6 +10,7 @@ import io.raftkv.ctl.cluster.Cluster;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.ClusterSurvey;
 import io.raftkv.ctl.cluster.HeldLease;
+import io.raftkv.ctl.cluster.NodeAddresses;
 import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.context.ContextStore;
@@ -35,6 +36,7 @@ public final class Invocation implements Closeable {
     private final GlobalOptions options;
     private final Map<String, String> environment;
     private final Output output;
+    private final NodeAddresses addresses = new NodeAddresses();
     private Context context;
     private AgentClient client;
     private AgentClient leased;
@@ -204,7 +206,7 @@ public final class Invocation implements Closeable {
         if (client == null) {
             Operator self = Operator.of(environment);
             Context spokenTo = anyCluster ? context().ofAnyCluster() : context();
-            client = AgentClient.of(spokenTo, options.token(context(), environment), timeout())
+            client = AgentClient.of(spokenTo, options.tokenSource(context(), environment), timeout())
                     .marked(AgentClient.OPERATOR, self.user() + "@" + self.host());
             if (operation != null) {
                 client = client.marked(AgentClient.OPERATION, operation);
@@ -213,13 +215,15 @@ public final class Invocation implements Closeable {
         return leased == null ? client : leased;
     }
 
-    /**
-     * For one node whose address is known. The context's address comes first: the one that a node advertises may not be
-     * reachable from here.
-     */
+    /** Returns a client for one node, or the cluster's client if that node is the only one. */
     public AgentClient agentOf(ClusterStatus status, NodeStatus node) {
-        String url = context().node(node.id()).map(NodeEntry::http).orElse(node.http());
-        return status.nodes().size() == 1 ? client() : client().at(url);
+        return status.nodes().size() == 1 ? client() : agentOf(node);
+    }
+
+    /** Returns a client for one node, at an address that is reachable from this machine. */
+    public AgentClient agentOf(NodeStatus node) {
+        String configured = context().node(node.id()).map(NodeEntry::http).orElse(node.http());
+        return client().at(addresses.choose(client(), node, configured));
     }
 
     /** From here on every call of {@link #client} names this lease. */
@@ -258,7 +262,7 @@ public final class Invocation implements Closeable {
     }
 
     public ClusterSurvey survey() {
-        return new ClusterSurvey(client(), context(), timeout());
+        return new ClusterSurvey(client(), context(), timeout(), addresses);
     }
 
     /** The way to the machines and services of the nodes. */

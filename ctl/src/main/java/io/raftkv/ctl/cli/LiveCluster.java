@@ -91,7 +91,7 @@ final class LiveCluster implements Cluster {
     private boolean says(NodeStatus asked, String id, Optional<String> suffrage) {
         try {
             NodesResponse told =
-                    invocation.client().at(asked.http()).withTimeout(ANSWER_MAX).nodes();
+                    invocation.agentOf(asked).withTimeout(ANSWER_MAX).nodes();
             return told.nodes().stream()
                     .filter(node -> node.id().equals(id))
                     .map(NodesResponse.NodeView::suffrage)

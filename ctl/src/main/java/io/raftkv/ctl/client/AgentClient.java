@@ -28,6 +28,8 @@ import io.raftkv.api.NodeApi.StatsResponse;
 import io.raftkv.api.NodeApi.VersionResponse;
 import io.raftkv.api.NodeApi.WalResponse;
 import io.raftkv.api.SessionApi;
+import io.raftkv.api.SessionApi.SessionResponse;
+import io.raftkv.api.SessionApi.SessionsResponse;
 import io.raftkv.api.TokenApi.CreateRequest;
 import io.raftkv.api.TokenApi.RotateRequest;
 import io.raftkv.api.TokenApi.TokenChange;
@@ -42,6 +44,7 @@ import io.raftkv.ctl.client.Requests.ClusterGuard;
 import io.raftkv.ctl.client.Requests.ClusterTag;
 import io.raftkv.ctl.client.SocketTransport.HttpCall;
 import io.raftkv.ctl.client.SocketTransport.HttpReply;
+import io.raftkv.ctl.client.SocketTransport.StreamedReply;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.output.CtlException;
 import java.io.Closeable;
@@ -77,7 +80,7 @@ public final class AgentClient implements Closeable {
 
     private final List<Endpoint> endpoints;
     private final SocketTransport transport;
-    private final Optional<String> token;
+    private final TokenSource token;
     private final Optional<String> expectedClusterId;
     private final Duration timeout;
     private final Map<String, String> marks;
@@ -88,7 +91,7 @@ public final class AgentClient implements Closeable {
     private AgentClient(
             List<Endpoint> endpoints,
             SocketTransport transport,
-            Optional<String> token,
+            TokenSource token,
             Optional<String> expectedClusterId,
             Duration timeout,
             Map<String, String> marks) {
@@ -105,6 +108,10 @@ public final class AgentClient implements Closeable {
 
     /** @param timeout for each call, repeats included */
     public static AgentClient of(Context context, Optional<String> token, Duration timeout) {
+        return of(context, TokenSource.fixed(token), timeout);
+    }
+
+    public static AgentClient of(Context context, TokenSource token, Duration timeout) {
         List<Endpoint> endpoints =
                 context.endpoints().stream().map(Endpoint::parse).toList();
         SocketTransport transport = new SocketTransport(new TlsSockets(context.tls()));
@@ -286,6 +293,15 @@ public final class AgentClient implements Closeable {
         return post("/admin/undrain", NOTHING, DrainResponse.class);
     }
 
+    /** Returns the oldest sessions, without their keys. */
+    public SessionsResponse sessions(int limit) {
+        return get("/sessions?limit=" + limit, SessionsResponse.class);
+    }
+
+    public SessionResponse session(String id) {
+        return get("/sessions?session=" + id, SessionResponse.class);
+    }
+
     public WhoAmI whoAmI() {
         return get("/whoami", WhoAmI.class);
     }
@@ -375,7 +391,9 @@ public final class AgentClient implements Closeable {
 
     /** Of the first agent; this client's timeout is for the time until it begins. */
     public WatchStream watch(WatchStream.Query query) {
-        return new WatchStream(requests.stream(HttpCall.get(query.target()), timeout, WatchStream.SILENCE_MAX));
+        StreamedReply reply = requests.stream(HttpCall.get(query.target()), timeout, WatchStream.SILENCE_MAX);
+        Optional<String> accepted = token.current();
+        return new WatchStream(reply, () -> token.refresh(accepted));
     }
 
     /** @param json a {@link BatchRequest}, already encoded: who bounds batches by their size has it anyway */

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Brings a request to whichever endpoint can answer it. Repeats it, elsewhere or later, only when it certainly had no
@@ -52,10 +53,14 @@ public final class Requests {
     private final List<Endpoint> endpoints;
     private final SocketTransport transport;
     private final ClusterGuard guard;
-    private final Optional<String> token;
+    private final TokenSource token;
     private volatile int preferred;
 
     Requests(List<Endpoint> endpoints, SocketTransport transport, ClusterGuard guard, Optional<String> token) {
+        this(endpoints, transport, guard, TokenSource.fixed(token));
+    }
+
+    Requests(List<Endpoint> endpoints, SocketTransport transport, ClusterGuard guard, TokenSource token) {
         this.endpoints = List.copyOf(endpoints);
         this.transport = transport;
         this.guard = guard;
@@ -64,7 +69,10 @@ public final class Requests {
 
     /** @return a 2xx answer */
     HttpReply send(HttpCall call, Duration timeout) {
-        HttpCall authorized = authorize(call);
+        return withToken(call, authorized -> sendToAny(authorized, timeout));
+    }
+
+    private HttpReply sendToAny(HttpCall authorized, Duration timeout) {
         Deadline deadline = Deadline.in(timeout);
         Deadline election = Deadline.in(LONGEST_ELECTION);
         Duration pause = FIRST_PAUSE;
@@ -126,14 +134,18 @@ public final class Requests {
 
     /** Asks the first endpoint, once. @return a 2xx answer */
     HttpReply once(HttpCall call, Duration timeout) {
-        return ask(endpoints.get(0), authorize(call), Deadline.in(timeout));
+        return withToken(call, authorized -> ask(endpoints.get(0), authorized, Deadline.in(timeout)));
     }
 
     /** Asks the first endpoint, once. @return a 2xx answer with its body to come */
     StreamedReply stream(HttpCall call, Duration timeout, Duration stall) {
+        return withToken(call, authorized -> openStream(authorized, timeout, stall));
+    }
+
+    private StreamedReply openStream(HttpCall call, Duration timeout, Duration stall) {
         Endpoint endpoint = endpoints.get(0);
         try {
-            StreamedReply reply = transport.stream(endpoint, authorize(call), timeout, stall);
+            StreamedReply reply = transport.stream(endpoint, call, timeout, stall);
             guard.check(endpoint, reply.head());
             if (reply.head().isSuccess()) {
                 return reply;
@@ -156,7 +168,20 @@ public final class Requests {
         return problem.getCause() instanceof UntrustedException;
     }
 
-    private HttpCall authorize(HttpCall call) {
+    /** A request with a rejected token had no effect, so it is repeated once if the token has been replaced. */
+    private <T> T withToken(HttpCall call, Function<HttpCall, T> request) {
+        Optional<String> sent = token.current();
+        try {
+            return request.apply(authorize(call, sent));
+        } catch (AgentException e) {
+            if (e.errorCode() != ErrorCode.UNAUTHENTICATED || !token.refresh(sent)) {
+                throw e;
+            }
+            return request.apply(authorize(call, token.current()));
+        }
+    }
+
+    private static HttpCall authorize(HttpCall call, Optional<String> token) {
         if (token.isEmpty()) {
             return call;
         }

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 
 /** {@code GET /watch} on one agent, from bookmark to bookmark. */
 public final class WatchStream implements Closeable {
@@ -24,8 +25,11 @@ public final class WatchStream implements Closeable {
 
     private final StreamedReply reply;
     private final BufferedReader lines;
+    private final BooleanSupplier refreshToken;
 
-    WatchStream(StreamedReply reply) {
+    /** @param refreshToken returns whether a new token is available for the next stream */
+    WatchStream(StreamedReply reply, BooleanSupplier refreshToken) {
+        this.refreshToken = refreshToken;
         this.reply = reply;
         this.lines = new BufferedReader(new InputStreamReader(reply.body(), StandardCharsets.UTF_8));
     }
@@ -71,6 +75,9 @@ public final class WatchStream implements Closeable {
         boolean reset = false;
         for (String text = lines.readLine(); text != null; text = lines.readLine()) {
             WatchLine line = Json.mapper().readValue(text, WatchLine.class);
+            if (ErrorCode.UNAUTHENTICATED.name().equals(line.end()) && refreshToken.getAsBoolean()) {
+                throw new EOFException("the token was rotated");
+            }
             if (line.end() != null) {
                 throw new AgentException(Requests.codeOf(line.end(), ErrorCode.NOT_READY), line.error());
             }

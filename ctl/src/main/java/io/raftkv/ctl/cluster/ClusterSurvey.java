@@ -40,13 +40,20 @@ public final class ClusterSurvey {
     private final Context context;
     private final Duration perNode;
     private final Duration atMost;
+    private final NodeAddresses addresses;
 
     /** @param timeout of the command */
     public ClusterSurvey(AgentClient client, Context context, Duration timeout) {
-        this(client, context, atMost(timeout, PER_NODE_TIMEOUT), atMost(timeout, SILENCE_MIN));
+        this(client, context, timeout, new NodeAddresses());
     }
 
-    private ClusterSurvey(AgentClient client, Context context, Duration perNode, Duration atMost) {
+    /** @param addresses records where each node responded */
+    public ClusterSurvey(AgentClient client, Context context, Duration timeout, NodeAddresses addresses) {
+        this(client, context, atMost(timeout, PER_NODE_TIMEOUT), atMost(timeout, SILENCE_MIN), addresses);
+    }
+
+    private ClusterSurvey(AgentClient client, Context context, Duration perNode, Duration atMost, NodeAddresses addresses) {
+        this.addresses = addresses;
         this.client = client;
         this.context = context;
         this.perNode = perNode;
@@ -59,7 +66,7 @@ public final class ClusterSurvey {
 
     /** The same, for nodes that may be busy: only who does not answer for that long counts as down. */
     public ClusterSurvey withPatience(Duration perNodeTimeout) {
-        return new ClusterSurvey(client, context, perNodeTimeout, perNodeTimeout);
+        return new ClusterSurvey(client, context, perNodeTimeout, perNodeTimeout, addresses);
     }
 
     /** Whoever takes the question and says nothing is asked again: a busy machine answers late, and that is no fault. */
@@ -77,6 +84,7 @@ public final class ClusterSurvey {
             Map<String, NodeProbe> probes = new LinkedHashMap<>();
             ask(threads, knownEndpoints(), probes);
             ask(threads, endpointsOfOtherMembers(probes), probes);
+            probes.forEach((endpoint, probe) -> probe.nodeId().ifPresent(id -> addresses.responded(id, endpoint)));
             return new StatusCollector(context, List.copyOf(probes.values())).collect();
         } finally {
             threads.shutdownNow();

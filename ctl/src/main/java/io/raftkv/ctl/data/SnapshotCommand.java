@@ -97,8 +97,7 @@ public final class SnapshotCommand extends GroupCommand {
             SnapshotResponse created;
             try (Progress ignored = invocation.output().waiting("snapshot on " + id)) {
                 created = invocation
-                        .client()
-                        .at(source.node().http())
+                        .agentOf(source.node())
                         .withTimeout(invocation.givenTimeout().orElse(SourceNode.SNAPSHOT_WITHIN))
                         .snapshot();
             }

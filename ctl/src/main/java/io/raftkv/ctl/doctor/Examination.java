@@ -123,7 +123,7 @@ record Examination(ClusterStatus status, List<NodeFacts> nodes, Optional<LeaseRe
         Optional<MetricsSample> second = Optional.empty();
         Optional<ConfigResponse> config = Optional.empty();
         if (node.isUp() && node.http() != null) {
-            AgentClient agent = invocation.client().at(node.http()).withTimeout(ANSWER_MAX);
+            AgentClient agent = invocation.agentOf(node).withTimeout(ANSWER_MAX);
             first = told(() -> MetricsSample.parse(agent.metrics()));
             config = told(agent::config);
         }
@@ -147,7 +147,7 @@ record Examination(ClusterStatus status, List<NodeFacts> nodes, Optional<LeaseRe
         }
         if (first.isPresent()) {
             pause(interval);
-            AgentClient agent = invocation.client().at(node.http()).withTimeout(ANSWER_MAX);
+            AgentClient agent = invocation.agentOf(node).withTimeout(ANSWER_MAX);
             second = told(() -> MetricsSample.parse(agent.metrics()));
         }
         MetricsSample earlier = first.orElse(null);

@@ -196,7 +196,7 @@ public final class TopCommand extends CtlCommand {
         }
         try {
             MetricsSample figures =
-                    MetricsSample.parse(invocation.client().at(node.http()).metrics());
+                    MetricsSample.parse(invocation.agentOf(node).metrics());
             return Optional.of(new Sample(figures, System.nanoTime()));
         } catch (CtlException noAnswer) {
             return Optional.empty();

@@ -1,9 +1,14 @@
 package io.raftkv.ctl.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkv.api.TokenSecret;
+import io.raftkv.ctl.testing.CtlRun;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -27,6 +32,27 @@ final class BearerTokenTest {
     @ValueSource(strings = {"", "''", "\"x.y.z", "x y", "x\ny", "größe"})
     void shouldRefuseWhatIsNotOneToken(String text) {
         assertThat(BearerToken.in(text)).isEmpty();
+    }
+
+    @Test
+    void shouldNotPrintASecretThatIsGivenAsAPath(@TempDir Path home) {
+        for (String secret : List.of(TokenSecret.random(), "eyJhbGciOiJIUzI1NiJ9.e30.c2lnbmF0dXJl")) {
+            CtlRun run = CtlRun.with(home)
+                    .endpoints("127.0.0.1:1")
+                    .environment("RAFTKVCTL_TOKEN_FILE", secret)
+                    .run("kv", "get", "k");
+
+            assertThat(run.err()).contains("looks like a token").doesNotContain(secret);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TOKEN=x.y.z", "# billing\nexport RAFTKVCTL_TOKEN=\"x.y.z\"\n"})
+    void shouldNameAnAssignmentWithoutPrintingIt(String text) {
+        assertThatThrownBy(() -> BearerToken.in(text, "the file"))
+                .hasMessageContaining("NAME=VALUE")
+                .hasMessageNotContaining("x.y.z");
+        assertThat(BearerToken.in("cGFkZA==\n", "the file")).isEqualTo("cGFkZA==");
     }
 
     @Test

@@ -50,6 +50,7 @@ public final class FakeAgent {
     private final Queue<String> requests = new ConcurrentLinkedQueue<>();
     private final Map<String, ConfigResponse.Setting> settings = new ConcurrentSkipListMap<>();
     private volatile String configFile;
+    private volatile String advertised;
     private volatile List<String> reasons = List.of();
     private volatile List<AuditEntry> audit = List.of();
     private volatile long applied = 1000;
@@ -80,6 +81,10 @@ public final class FakeAgent {
 
     public String url() {
         return "http://127.0.0.1:" + server.getAddress().getPort();
+    }
+
+    public void advertise(String url) {
+        advertised = url;
     }
 
     public void stop() {
@@ -322,7 +327,7 @@ public final class FakeAgent {
                         member.id,
                         member.id + ":7000",
                         member.suffrage,
-                        member.url(),
+                        member.advertised == null ? member.url() : member.advertised,
                         member.id.equals(cluster.leader) ? "leader" : "follower",
                         member.vote.heard ? "up" : "down",
                         null,
