@@ -101,7 +101,7 @@ public class RaftKv {
         private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
         final String key;
-        long fence;
+        volatile long fence;
         private final List<String> nodes;
         private final String token;
         private final Duration ttl;
@@ -161,9 +161,10 @@ public class RaftKv {
 
         private long take(String value) throws InterruptedException {
             String path = "/keys/" + encode(key);
-            String waiting = path + "?session=" + session + "&wait=" + ttl.toMillis() + "ms";
+            long waitMillis = Math.min(ttl.toMillis(), 25_000); // proxies cut off longer requests
+            String waiting = path + "?session=" + session + "&wait=" + waitMillis + "ms";
             while (true) {
-                Answer answer = call(ttl.toMillis(), "PUT", waiting, value, "If-None-Match", "*");
+                Answer answer = call(waitMillis, "PUT", waiting, value, "If-None-Match", "*");
                 // An attempt whose answer was lost may have got it.
                 if (answer.status() != 201) answer = insist("GET", path);
                 if (answer.status() == 201 || answer.headers().allValues("X-Raftkv-Session").contains(session)) {
@@ -177,11 +178,21 @@ public class RaftKv {
                 while (!over) {
                     TimeUnit.NANOSECONDS.sleep(renewedNanos + ttl.toNanos() / 3 - System.nanoTime());
                     Answer answer = call(0, "PUT", "/sessions?session=" + session, "");
-                    if (answer.status() == 200) renewedNanos = answer.sentNanos();
+                    if (answer.status() == 200 && (fence == 0 || stillHeld())) renewedNanos = answer.sentNanos();
                 }
             } catch (Refused | InterruptedException e) { // SESSION_LOST, or released
                 over = true;
             }
+        }
+
+        /** A session can outlive its lock: after a restore, or when the key is deleted or overwritten. */
+        private boolean stillHeld() throws InterruptedException {
+            Answer answer = call(0, "GET", "/keys/" + encode(key), "");
+            boolean found = answer.status() == 200;
+            if (answer.status() == 404 || found && !answer.headers().allValues("ETag").contains("\"" + fence + "\"")) {
+                throw new Refused("the lock was lost");
+            }
+            return found;
         }
 
         private Answer insist(String method, String path) throws InterruptedException {

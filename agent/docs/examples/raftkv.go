@@ -119,6 +119,7 @@ type Lock struct {
 	session string
 	renewed atomic.Pointer[time.Time]
 	turn    atomic.Int64
+	taken   atomic.Bool
 	over    atomic.Bool
 }
 
@@ -146,6 +147,7 @@ func (l *Lock) Hold(ctx context.Context, value string, work func(*Lock) error) e
 	if l.Fence, err = l.take(ctx, value); err != nil {
 		return err
 	}
+	l.taken.Store(true)
 	return work(l)
 }
 
@@ -177,9 +179,13 @@ func (l *Lock) Put(key, value string) error {
 
 func (l *Lock) take(ctx context.Context, value string) (int64, error) {
 	path := "/keys/" + url.PathEscape(l.Key)
-	waiting := fmt.Sprintf("%s?session=%s&wait=%dms", path, l.session, l.TTL.Milliseconds())
+	wait := l.TTL
+	if wait > 25*time.Second { // proxies cut off longer requests
+		wait = 25 * time.Second
+	}
+	waiting := fmt.Sprintf("%s?session=%s&wait=%dms", path, l.session, wait.Milliseconds())
 	for {
-		got, err := l.call(ctx, l.TTL, "PUT", waiting, value, "If-None-Match", "*")
+		got, err := l.call(ctx, wait, "PUT", waiting, value, "If-None-Match", "*")
 		if err == nil && got.status != 201 { // an attempt whose answer was lost may have got it
 			got, err = l.insist(ctx, "GET", path)
 		}
@@ -197,11 +203,20 @@ func (l *Lock) renew() {
 		got, err := l.call(context.Background(), 0, "PUT", "/sessions?session="+l.session, "")
 		if err != nil { // SESSION_LOST
 			l.over.Store(true)
-		} else if got.status == 200 {
+		} else if got.status == 200 && (!l.taken.Load() || l.stillHeld()) {
 			l.renewed.Store(&got.sent)
 			time.Sleep(l.TTL/3 - time.Since(got.sent))
 		}
 	}
+}
+
+// A session can outlive its lock: after a restore, or when the key is deleted or overwritten.
+func (l *Lock) stillHeld() bool {
+	got, err := l.call(context.Background(), 0, "GET", "/keys/"+url.PathEscape(l.Key), "")
+	if err != nil || got.status == 404 || got.status == 200 && got.header.Get("ETag") != fmt.Sprintf(`"%d"`, l.Fence) {
+		l.over.Store(true)
+	}
+	return got.status == 200 && !l.over.Load()
 }
 
 func (l *Lock) release() {

@@ -106,9 +106,10 @@ export class Lock {
 
   async #take(value) {
     const path = `/keys/${encodeURIComponent(this.key)}`;
+    const waitMillis = Math.min(this.#ttlMillis, 25000); // proxies cut off longer requests
     for (;;) {
-      let answer = await this.#call('PUT', `${path}?session=${this.#session}&wait=${this.#ttlMillis}ms`, value,
-        { 'If-None-Match': '*' }, this.#ttlMillis);
+      let answer = await this.#call('PUT', `${path}?session=${this.#session}&wait=${waitMillis}ms`, value,
+        { 'If-None-Match': '*' }, waitMillis);
       // An attempt whose answer was lost may have got it.
       if (answer.status !== 201) answer = await this.#insist('GET', path, 200, 404);
       if (answer.status === 201 || answer.headers.get('X-Raftkv-Session') === this.#session) {
@@ -122,8 +123,15 @@ export class Lock {
       const due = this.#renewed + this.#ttlMillis / 3 - performance.now();
       await new Promise(resume => (this.#timer = setTimeout(resume, Math.max(due, 0))));
       const answer = await this.#call('PUT', `/sessions?session=${this.#session}`);
-      if (answer.status === 200) this.#renewed = answer.sent;
+      if (answer.status === 200 && (!this.fence || (await this.#stillHeld()))) this.#renewed = answer.sent;
     }
+  }
+
+  /** A session can outlive its lock: after a restore, or when the key is deleted or overwritten. */
+  async #stillHeld() {
+    const { status, headers } = await this.#call('GET', `/keys/${encodeURIComponent(this.key)}`);
+    if (status === 404 || (status === 200 && headers.get('ETag') !== `"${this.fence}"`)) throw new Refused('the lock was lost');
+    return status === 200;
   }
 
   async #insist(method, path, ...wanted) {

@@ -104,9 +104,10 @@ class Lock:
 
     def _take(self, value):
         path = "/keys/" + quote(self.key, safe="")
+        wait = min(self.ttl, 25)  # proxies cut off longer requests
         while True:
-            answer = self._call("PUT", f"{path}?session={self.session}&wait={self.ttl}s", value.encode(),
-                                {"If-None-Match": "*"}, wait=self.ttl)
+            answer = self._call("PUT", f"{path}?session={self.session}&wait={wait}s", value.encode(),
+                                {"If-None-Match": "*"}, wait=wait)
             if answer.status != 201:  # an attempt whose answer was lost may have got it
                 answer = self._insist("GET", path, 200, 404)
             if answer.status == 201 or answer.headers["X-Raftkv-Session"] == self.session:
@@ -116,9 +117,16 @@ class Lock:
         with suppress(Refused):  # SESSION_LOST
             while not self.over.wait(self.renewed + self.ttl / 3 - time.monotonic()):
                 answer = self._call("PUT", f"/sessions?session={self.session}")
-                if answer.status == 200:
+                if answer.status == 200 and (self.fence is None or self._still_held()):
                     self.renewed = answer.sent
         self.over.set()
+
+    def _still_held(self):
+        """A session can outlive its lock: after a restore, or when the key is deleted or overwritten."""
+        answer = self._call("GET", "/keys/" + quote(self.key, safe=""))
+        if answer.status == 404 or answer.status == 200 and answer.headers["ETag"] != f'"{self.fence}"':
+            raise Refused("the lock was lost")
+        return answer.status == 200
 
     def _insist(self, method, path, *wanted):
         while (answer := self._call(method, path)).status not in wanted:

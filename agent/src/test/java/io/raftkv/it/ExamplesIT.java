@@ -98,8 +98,10 @@ final class ExamplesIT {
         Map<Run, FailingNode> cutOff = lockThroughFailingNodes();
         shouldMissNoChange(followers);
         shouldNotWriteWithAnOldNumber();
+        List<Run> withoutKeys = holdLocksThatVanish();
         // This takes a ttl, which the contenders survive only by renewing elsewhere.
         shouldFindALockWhoseAnswerWasLostAndStopInTimeWhenCutOff(cutOff);
+        withoutKeys.forEach(holder -> assertThat(holder.line(1)).as("%s", holder).startsWith("lost "));
         shouldTakeTurns(first, contenders);
         shouldEndOnARefusal(followers);
     }
@@ -241,11 +243,29 @@ final class ExamplesIT {
             Run holder = held.getValue();
             long fence = holder.fence();
             assertThat(send("PUT /keys/" + held.getKey(), "another").status()).isEqualTo(201);
-            holder.pressEnter();
+            try {
+                holder.pressEnter();
+            } catch (IOException exited) {
+                // A renewal has already detected the loss.
+            }
             assertThat(holder.line(1)).as("%s", holder).startsWith("lost ");
             assertThat(send("GET /keys/" + held.getKey() + "/state", null).text())
                     .isEqualTo("begun by " + fence);
         }
+    }
+
+    /** As after a restore, the sessions can still be renewed but the keys are gone. */
+    private List<Run> holdLocksThatVanish() throws IOException {
+        Map<String, Run> holders = new HashMap<>();
+        for (Language language : languages) {
+            String key = "app/vanished/" + language.name();
+            holders.put(key, lock(language, leader.url(""), key));
+        }
+        holders.forEach((key, holder) -> {
+            assertThat(holder.fence()).isPositive();
+            send("DELETE /keys/" + key, null);
+        });
+        return List.copyOf(holders.values());
     }
 
     private void shouldEndOnARefusal(List<Run> followers) {

@@ -27,7 +27,7 @@ public final class RecoverKind implements OperationKind {
     }
 
     private record Recovered(
-            String clusterId, String from, long index, List<String> voters, List<String> lost, List<String> setAside) {}
+            String clusterId, String from, long index, List<String> voters, List<String> lost, List<String> setAside, List<RestoredLocks.Lock> locks) {}
 
     @Override
     public String name() {
@@ -126,6 +126,7 @@ public final class RecoverKind implements OperationKind {
         List<String> aside = parameters.joiners().stream()
                 .map(place -> place.node() + ":" + place.aside())
                 .toList();
+        RestoredLocks locks = RestoredLocks.find(invocation::client);
         Report report = Report.of(
                         "Recovered",
                         new Recovered(
@@ -134,7 +135,8 @@ public final class RecoverKind implements OperationKind {
                                 parameters.point().index(),
                                 parameters.nodes(),
                                 parameters.lost(),
-                                aside))
+                                aside,
+                                locks.locks()))
                 .line(
                         "recovered ",
                         parameters.cluster(),
@@ -143,6 +145,7 @@ public final class RecoverKind implements OperationKind {
                         "  voters " + String.join(", ", parameters.nodes()))
                 .names(parameters.nodes());
         aside.forEach(path -> report.line("  set aside  ", path));
+        locks.addTo(report);
         if (parameters.lost().isEmpty()) {
             return report.line("  next: raftkvctl backup create");
         }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,6 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The real program holds locks of real agents, and it or they are killed and stopped. */
 @ExtendWith(SilentPlaygroundAgents.class)
@@ -85,6 +88,68 @@ final class LockCommandIT {
         assertThat(statusOf(process)).isEqualTo(200);
         assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                 .isEqualTo("input\nPOSIX unset 0\ntrouble\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lock state", "kv watch state"})
+    void shouldPassOnTheCallersEnvironmentLimitsAndSignalState(String command) throws Exception {
+        assertThat(stateOfJob(command)).isEqualTo(stateOfJob("")).contains("my.setting=1", "version=v42", "input");
+    }
+
+    /** Returns what a job inherits under a command of raftkvctl, or directly if the command is empty. */
+    private List<String> stateOfJob(String command) throws Exception {
+        String script = """
+                ulimit -Sn 500
+                exec env -i --default-signal --ignore-signal=PIPE --block-signal=ALRM PATH="$PATH" HOME="$1" \
+                    JAVA_HOME="$2" RAFTKVCTL_ENDPOINTS="$3" version=v42 target=prod my.setting=1 IFS=x \
+                    latin="$(printf '\\351')" large="$(printf %0100000d 1)" JAVA_OPTS=-javaagent:missing.jar \
+                    JAVA_TOOL_OPTIONS=-Xmx1k ${4:+target/dist/bin/raftkvctl -q $4 --} \
+                    cat /proc/self/environ /proc/self/limits /proc/self/status -
+                """;
+        Path output = Files.createTempFile(home, "state", "");
+        String endpoints = String.join(",", program.agents().values());
+        Process process = new ProcessBuilder(
+                        "sh", "-c", script, "sh", home.toString(), System.getProperty("java.home"), endpoints, command)
+                .redirectInput(Files.writeString(home.resolve("stdin"), "input\n").toFile())
+                .redirectOutput(output.toFile())
+                .redirectErrorStream(true)
+                .start();
+        holders.add(process);
+        Await.that("the job has run", SOON,
+                () -> !process.isAlive() || Files.readString(output, StandardCharsets.ISO_8859_1).endsWith("input\n"));
+        return Stream.of(Files.readString(output, StandardCharsets.ISO_8859_1).split("[\0\n]", -1))
+                .filter(line -> !line.matches("RAFTKV_LOCK_.*|RAFTKVCTL_REVISION=.*|(?!SigBlk|SigIgn)\\w+:\t.*"))
+                .map(line -> line.replace("0".repeat(99_999), "0"))
+                .sorted()
+                .toList();
+    }
+
+    @Test
+    void shouldForwardSignalsWithoutAThreadDump() throws Exception {
+        Process holder = hold("signals", "1m", "trap 'touch QUIT' QUIT; trap 'touch USR1' USR1; trap 'touch USR2' USR2");
+
+        for (String signal : List.of("QUIT", "USR1", "USR2")) {
+            MortalProgram.signal(signal, holder);
+            Await.that("the job gets " + signal, SOON, () -> Files.exists(brood.file(signal)));
+        }
+
+        assertThat(program.said() + Files.readString(home.resolve("out"))).doesNotContain("thread dump");
+    }
+
+    @Test
+    void shouldListALockThatARestoreBringsBack() throws Exception {
+        String backup = home.resolve("locked.tar.gz").toString();
+        Process holder = hold("returns", "10m", "");
+        program.succeed("backup", "create", backup);
+        holder.destroy();
+        statusOf(holder);
+
+        String report = program.succeed("restore", "run", backup, "--yes").out();
+
+        assertThat(report).contains("restored lock  locks/returns", "kv delete KEY --if-revision");
+        String revision = report.replaceFirst("(?s).*locks/returns  revision (\\d+).*", "$1");
+        program.succeed("kv", "delete", "locks/returns", "--if-revision", revision);
+        program.succeed("lock", "returns", "--no-wait", "--", "true");
     }
 
     @Test
