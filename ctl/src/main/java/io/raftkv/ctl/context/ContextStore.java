@@ -55,7 +55,7 @@ public final class ContextStore {
         Path configHome = value(environment, "XDG_CONFIG_HOME")
                 .map(Path::of)
                 .orElseGet(
-                        () -> Path.of(value(environment, "HOME").orElse(System.getProperty("user.home")), ".config"));
+                        () -> HomeDirectory.of(environment).resolve(".config"));
         return configHome.resolve("raftkvctl").resolve("config.yaml");
     }
 
@@ -162,7 +162,7 @@ public final class ContextStore {
         public static Path of(Map<String, String> environment) {
             String stateHome = environment.getOrDefault("XDG_STATE_HOME", "");
             Path base = stateHome.isBlank()
-                    ? Path.of(environment.getOrDefault("HOME", System.getProperty("user.home")), ".local", "state")
+                    ? HomeDirectory.of(environment).resolve(".local/state")
                     : Path.of(stateHome);
             return base.resolve("raftkvctl");
         }

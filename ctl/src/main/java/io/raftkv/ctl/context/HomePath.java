@@ -48,7 +48,6 @@ public final class HomePath {
     }
 
     private static String home() {
-        String variable = System.getenv("HOME");
-        return variable == null || variable.isBlank() ? System.getProperty("user.home") : variable;
+        return HomeDirectory.of(System.getenv()).toString();
     }
 }
