@@ -168,6 +168,9 @@ record Route(
             Route get = methods.get("GET");
             if (get != null) {
                 methods.putIfAbsent("HEAD", get);
+                if (get.work() == Work.PROBE) {
+                    methods.putIfAbsent("OPTIONS", get); // the default method of HAProxy's health checks
+                }
             }
         }
     }
