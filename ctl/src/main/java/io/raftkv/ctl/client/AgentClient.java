@@ -114,7 +114,7 @@ public final class AgentClient implements Closeable {
     public static AgentClient of(Context context, TokenSource token, Duration timeout) {
         List<Endpoint> endpoints =
                 context.endpoints().stream().map(Endpoint::parse).toList();
-        SocketTransport transport = new SocketTransport(new TlsSockets(context.tls()));
+        SocketTransport transport = new SocketTransport(new ReloadingTls(context.tls()));
         return new AgentClient(endpoints, transport, token, context.clusterId(), timeout, Map.of());
     }
 

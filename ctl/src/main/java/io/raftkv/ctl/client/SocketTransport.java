@@ -35,7 +35,7 @@ import javax.net.ssl.SSLHandshakeException;
 final class SocketTransport implements Closeable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
-    private final TlsSockets tls;
+    private final TlsConnector tls;
     /** By URL: to hash a record, Java first has to put code together, which takes longer than a request. */
     private final Map<String, Deque<HttpConnection>> idle = new HashMap<>();
 
@@ -43,6 +43,10 @@ final class SocketTransport implements Closeable {
 
     /** @param tls made on first use of an {@code https} endpoint */
     SocketTransport(TlsSockets tls) {
+        this(tls::over);
+    }
+
+    SocketTransport(TlsConnector tls) {
         this.tls = tls;
     }
 
