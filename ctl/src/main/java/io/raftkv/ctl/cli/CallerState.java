@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  * them. Without the launcher, this is the JVM's environment, with no signal blocked or ignored.
  */
 public record CallerState(Map<String, String> environment, List<Integer> blockedSignals, List<Integer> ignoredSignals) {
-    private static final String SAVED = "RAFTKVCTL_CALLER_";
+    private static final String SAVED = "_RAFTKVCTL_CALLER_";
     /** The C library reserves these signals for its threads. */
     private static final List<Integer> RESERVED_SIGNALS = List.of(32, 33);
 

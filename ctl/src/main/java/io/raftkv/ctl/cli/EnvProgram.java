@@ -14,7 +14,7 @@ import java.util.Optional;
  * variables that a shell in between would change or drop.
  */
 record EnvProgram(Path path) {
-    private static final String CARRIER = "RAFTKVCTL_V";
+    private static final String CARRIER = "_RAFTKVCTL_V";
     private static final char UNDECODABLE = '\uFFFD';
 
     /** Returns empty if {@code env} lacks the necessary options, as in BusyBox and in coreutils before 8.31. */
