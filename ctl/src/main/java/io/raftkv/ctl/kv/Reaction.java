@@ -16,12 +16,12 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import sun.misc.Signal;
 
 /** The command of {@code kv watch}: one run at a time, on a thread of its own, so that a slow one does not hold up the watch. */
 final class Reaction implements AutoCloseable {
     static final String REVISION = "RAFTKVCTL_REVISION";
 
-    private static final int SIGQUIT_STATUS = 131;
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
     private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
 
@@ -31,7 +31,7 @@ final class Reaction implements AutoCloseable {
     private final BlockingQueue<Long> due = new LinkedBlockingQueue<>(1);
 
     private final Interruption interruption;
-    private final QuitSignal quit = new QuitSignal(() -> System.exit(SIGQUIT_STATUS));
+    private final QuitSignal quit = new QuitSignal(() -> Signal.raise(new Signal("TERM")));
     private Thread thread;
     private Process running;
     private boolean stopped;
