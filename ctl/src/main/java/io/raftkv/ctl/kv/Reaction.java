@@ -3,7 +3,6 @@ package io.raftkv.ctl.kv;
 import io.raftkv.check.Daemon;
 import io.raftkv.ctl.cli.ChildCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.QuitSignal;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.ctl.output.StopRequest.Interruption;
@@ -16,7 +15,6 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import sun.misc.Signal;
 
 /** The command of {@code kv watch}: one run at a time, on a thread of its own, so that a slow one does not hold up the watch. */
 final class Reaction implements AutoCloseable {
@@ -31,7 +29,6 @@ final class Reaction implements AutoCloseable {
     private final BlockingQueue<Long> due = new LinkedBlockingQueue<>(1);
 
     private final Interruption interruption;
-    private final QuitSignal quit = new QuitSignal(() -> Signal.raise(new Signal("TERM")));
     private Thread thread;
     private Process running;
     private boolean stopped;
@@ -115,7 +112,6 @@ final class Reaction implements AutoCloseable {
 
     @Override
     public void close() {
-        quit.close();
         interruption.close();
         stop();
         if (thread != null) {

@@ -1,7 +1,6 @@
 package io.raftkv.ctl.lock;
 
 import io.raftkv.ctl.cli.CallerState;
-import io.raftkv.ctl.cli.QuitSignal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +24,6 @@ final class Signals implements AutoCloseable {
     private final Map<Signal, SignalHandler> before = new LinkedHashMap<>();
     private final BlockingQueue<Signal> received = new LinkedBlockingQueue<>(KEPT_MAX);
     private final List<Integer> ignored = CallerState.ofThisProcess().ignoredSignals();
-    private final QuitSignal quit;
     private Thread waiting = Thread.currentThread();
 
     Signals() {
@@ -33,7 +31,6 @@ final class Signals implements AutoCloseable {
         if (System.getenv("_JAVA_SR_SIGNUM") != null) { // otherwise the JVM needs SIGUSR2 itself
             handle("USR2");
         }
-        quit = new QuitSignal(() -> receive(new Signal("QUIT")));
     }
 
     /** One that the caller ignores, as {@code nohup} does, stays ignored. */
@@ -74,7 +71,6 @@ final class Signals implements AutoCloseable {
 
     @Override
     public void close() {
-        quit.close();
         before.forEach(Signal::handle);
     }
 }

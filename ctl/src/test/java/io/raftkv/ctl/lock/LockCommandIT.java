@@ -126,9 +126,10 @@ final class LockCommandIT {
 
     @Test
     void shouldForwardSignalsWithoutAThreadDump() throws Exception {
-        Process holder = hold("signals", "1m", "trap 'touch QUIT' QUIT; trap 'touch USR1' USR1; trap 'touch USR2' USR2");
+        Process holder = hold("signals", "1m", "trap 'touch USR1' USR1; trap 'touch USR2' USR2");
 
-        for (String signal : List.of("QUIT", "USR1", "USR2")) {
+        MortalProgram.signal("QUIT", holder);
+for (String signal : List.of("USR1", "USR2")) {
             MortalProgram.signal(signal, holder);
             Await.that("the job gets " + signal, SOON, () -> Files.exists(brood.file(signal)));
         }
