@@ -206,14 +206,11 @@
             </goals>
             <configuration>
               <target>
-                <!-- Outside a git checkout, or without git, the revision is unknown. Through env, a missing git logs no error. -->
-                <exec executable="env" dir="${basedir}" outputproperty="git.revision" errorproperty="git.error"
-                      resultproperty="git.result" failonerror="false" failifexecutionfails="false">
-                  <arg line="git --git-dir=../.git rev-parse --short=12 HEAD"/>
+                <!-- Outside a git checkout, or without git, the revision is unknown. -->
+                <exec executable="sh" dir="${basedir}" outputproperty="build.revision">
+                  <arg value="-c"/>
+                  <arg value="git --git-dir=../.git rev-parse --short=12 HEAD 2>/dev/null || echo unknown"/>
                 </exec>
-                <condition property="build.revision" value="${git.revision}" else="unknown">
-                  <equals arg1="${git.result}" arg2="0"/>
-                </condition>
                 <mkdir dir="${project.build.outputDirectory}/io/raftkv/main"/>
                 <echo file="${project.build.outputDirectory}/io/raftkv/main/build.properties"
                       message="version=${project.version}${line.separator}revision=${build.revision}${line.separator}"/>

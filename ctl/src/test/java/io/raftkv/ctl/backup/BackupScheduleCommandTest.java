@@ -207,11 +207,7 @@ final class BackupScheduleCommandTest {
 
     @Test
     void shouldRefuseATimeThatNeverComes() {
-        List<String> timers = new ArrayList<>(List.of("70 99 a b c", "30 2 * * *"));
-        if (Files.exists(Path.of("/usr/bin/systemd-analyze"))) {
-            timers.addAll(List.of("2020-01-01", "soon"));
-        }
-        for (String never : timers) {
+        for (String never : List.of("70 99 a b c", "30 2 * * *", "2020-01-01", "soon")) {
             assertThat(schedule("install", "--at", never).code()).as(never).isEqualTo(ExitCode.USAGE);
         }
         for (String never : List.of("60 2 * * *", "0 24 * * *", "0 0 0 * *", "0 0 * 13 *", "0 0 * * 8", "a b c d e")) {
