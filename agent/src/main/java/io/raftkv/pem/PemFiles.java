@@ -39,7 +39,7 @@ public final class PemFiles {
 
     /** Returns a file's certificates in the file's order. {@link CertificateChain} sorts them. */
     public static List<X509Certificate> certificates(Path file) throws IOException {
-        return certificates(file, bytes(file));
+        return certificates(file, TextFile.bytes(file));
     }
 
     /** @param saved what the file holds, which may be on another machine */
@@ -74,7 +74,7 @@ public final class PemFiles {
 
     /** The first private key of a file: PKCS #8, or the older forms of RSA (PKCS #1) and EC (SEC 1). */
     public static PrivateKey privateKey(Path file) throws IOException {
-        for (Block block : blocks(file, bytes(file))) {
+        for (Block block : blocks(file, TextFile.bytes(file))) {
             if (!block.label().endsWith("PRIVATE KEY")) {
                 continue;
             }
@@ -99,7 +99,7 @@ public final class PemFiles {
 
     /** Returns a message if a block has no END line. The methods above skip such a block. */
     static Optional<String> truncation(Path file) throws IOException {
-        String text = new String(bytes(file), StandardCharsets.ISO_8859_1);
+        String text = new String(TextFile.bytes(file), StandardCharsets.ISO_8859_1);
         return BLOCK.matcher(text).replaceAll("").contains("-----BEGIN")
                 ? Optional.of(file + " is not complete: a block in it has no END line")
                 : Optional.empty();
@@ -109,10 +109,6 @@ public final class PemFiles {
     public static String keyMismatch(Path certificate, Path key) {
         return key + " does not belong to the certificate in " + certificate
                 + ": use the key with which that certificate was requested";
-    }
-
-    private static byte[] bytes(Path file) throws IOException {
-        return Files.readAllBytes(file);
     }
 
     public static String text(X509Certificate certificate) {

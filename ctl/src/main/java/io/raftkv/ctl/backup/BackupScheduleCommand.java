@@ -1,5 +1,7 @@
 package io.raftkv.ctl.backup;
 
+import java.nio.charset.StandardCharsets;
+import io.raftkv.disk.TextFile;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.backup.BackupSchedule.ScheduleFiles;
 import io.raftkv.ctl.backup.BackupScheduleCommand.BackupScheduleRemoveCommand;
@@ -56,7 +58,7 @@ final class BackupScheduleCommand extends GroupCommand {
             for (String each : names) {
                 Path file = schedule.directory().resolve(each);
                 if (Files.exists(file)) {
-                    files.put(file.toString(), Files.readString(file));
+                    files.put(file.toString(), new String(TextFile.bytes(file), StandardCharsets.UTF_8));
                 }
             }
             if (files.isEmpty()) {

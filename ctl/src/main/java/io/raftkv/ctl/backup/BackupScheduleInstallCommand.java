@@ -1,5 +1,7 @@
 package io.raftkv.ctl.backup;
 
+import java.nio.charset.StandardCharsets;
+import io.raftkv.disk.TextFile;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.backup.BackupCreateCommand.IncrementalOptions;
 import io.raftkv.ctl.backup.BackupCreateCommand.RateOption;
@@ -266,7 +268,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
     private static void requireOwn(Path file, String planned) throws IOException {
         String own = BackupSchedule.clusterIn(planned).orElseThrow();
         Optional<String> other = Files.exists(file)
-                ? BackupSchedule.clusterIn(Files.readString(file)).filter(name -> !name.equals(own))
+                ? BackupSchedule.clusterIn(new String(TextFile.bytes(file), StandardCharsets.UTF_8)).filter(name -> !name.equals(own))
                 : Optional.empty();
         if (other.isPresent()) {
             throw new CtlException(

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.backup;
 
+import java.nio.charset.StandardCharsets;
+import io.raftkv.disk.TextFile;
 import io.raftkv.ctl.backup.BackupSchedule.Purpose;
 import io.raftkv.ctl.repository.FileOwner;
 import java.io.IOException;
@@ -47,7 +49,7 @@ record InstalledSchedules(Path directory, boolean cron) {
         for (BackupSchedule schedule : of(repository)) {
             Path file = directory.resolve(cron ? schedule.crontab() : schedule.service());
             if (schedule.purpose() == Purpose.BACKUP && Files.isReadable(file)) {
-                BackupSchedule.copiedToIn(Files.readString(file)).ifPresent(copies::add);
+                BackupSchedule.copiedToIn(new String(TextFile.bytes(file), StandardCharsets.UTF_8)).ifPresent(copies::add);
             }
         }
         return copies;
@@ -59,7 +61,7 @@ record InstalledSchedules(Path directory, boolean cron) {
         for (BackupSchedule schedule : of(repository)) {
             Path file = directory.resolve(cron ? schedule.crontab() : schedule.service());
             if (Files.isReadable(file)) {
-                BackupSchedule.metricsIn(Files.readString(file)).ifPresent(directories::add);
+                BackupSchedule.metricsIn(new String(TextFile.bytes(file), StandardCharsets.UTF_8)).ifPresent(directories::add);
             }
         }
         return directories;
@@ -90,7 +92,7 @@ record InstalledSchedules(Path directory, boolean cron) {
         for (BackupSchedule schedule : of(repository)) {
             Path file = directory.resolve(cron ? schedule.crontab() : schedule.service());
             if (schedule.purpose() != Purpose.COPY && Files.isReadable(file)) {
-                texts.add(Files.readString(file));
+                texts.add(new String(TextFile.bytes(file), StandardCharsets.UTF_8));
             }
         }
         return texts;
@@ -135,7 +137,7 @@ record InstalledSchedules(Path directory, boolean cron) {
         for (BackupSchedule schedule : named(repository, repository.name())) {
             Path file = directory.resolve(cron ? schedule.crontab() : schedule.service());
             Optional<FileOwner> owner = Files.exists(file)
-                    ? BackupSchedule.ownerIn(Files.readString(file), repository.name())
+                    ? BackupSchedule.ownerIn(new String(TextFile.bytes(file), StandardCharsets.UTF_8), repository.name())
                     : Optional.empty();
             if (owner.isPresent() && !owner.get().isSameAs(repository)) {
                 return owner;
@@ -180,7 +182,7 @@ record InstalledSchedules(Path directory, boolean cron) {
                 if (!Files.exists(file)) {
                     continue;
                 }
-                Optional<FileOwner> owner = BackupSchedule.ownerIn(Files.readString(file), name);
+                Optional<FileOwner> owner = BackupSchedule.ownerIn(new String(TextFile.bytes(file), StandardCharsets.UTF_8), name);
                 boolean runsIt = cron || each.equals(schedule.service());
                 // "x-failed.service" is the report of a failure of "x", or the backup into "x-failed".
                 if (owner.isEmpty() ? runsIt : !owner.get().isSameAs(repository)) {

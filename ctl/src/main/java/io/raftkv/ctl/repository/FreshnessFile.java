@@ -1,5 +1,6 @@
 package io.raftkv.ctl.repository;
 
+import io.raftkv.disk.TextFile;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.Disk.DiskFile;
 import java.io.IOException;
@@ -102,7 +103,7 @@ public final class FreshnessFile {
         for (String suffix : List.of("", DRILLS)) {
             Path plain = file(directory, cluster, owner.name(), suffix);
             Optional<FileOwner> other =
-                    disk.exists(plain) ? FileOwner.in(Files.readString(plain), owner.name()) : Optional.empty();
+                    disk.exists(plain) ? FileOwner.in(new String(TextFile.bytes(plain), StandardCharsets.UTF_8), owner.name()) : Optional.empty();
             if (other.isPresent() && !other.get().isSameAs(owner)) {
                 return owner.longerName();
             }
@@ -120,7 +121,7 @@ public final class FreshnessFile {
         for (Path file : disk.isDirectory(directory) ? disk.list(directory) : List.<Path>of()) {
             String name = file.getFileName().toString();
             Optional<FileOwner> other = name.startsWith(PREFIX) && name.endsWith(".prom")
-                    ? FileOwner.in(Files.readString(file), owner.name())
+                    ? FileOwner.in(new String(TextFile.bytes(file), StandardCharsets.UTF_8), owner.name())
                     : Optional.empty();
             if (other.isPresent() && other.get().isSameAs(owner)) {
                 disk.delete(file);
