@@ -8,6 +8,7 @@
  *   DISK_PROBE_MARK   what a mark begins with; it goes on over letters, digits and '-'
  *   DISK_PROBE_FAULT  file that, while it exists, orders a fault in one line: CALL MODE PATTERN
  *                       CALL     force   fails with EIO, what it covered is not forced
+ *                                stall   fsync and fdatasync wait until the fault is removed
  *                                short   pwrite writes half of what it was given and says so
  *                                tear    the first pwrite writes half, each later one fails with ENOSPC
  *                       MODE     once    the file is removed by the call that fails
@@ -98,6 +99,9 @@ static int force(int fd, const char *function) {
     char path[PATH_MAX];
     path_of(fd, path, sizeof path);
     long long start = now();
+    while (is_ordered("stall", path)) {
+        usleep(20000);
+    }
     int failed = is_ordered("force", path);
     int result = failed ? -1 : real(fd);
     int error = failed ? EIO : errno;

@@ -15,7 +15,8 @@ public final class KeysApi {
      * @param nextCursor pass it as {@code cursor} for the next page; absent on the last
      * @param percentEncoded the indexes of the percent-encoded keys; absent if there are none
      */
-    public record KeysResponse(List<JsonNode> keys, int count, boolean hasMore, String nextCursor, List<Integer> percentEncoded) {}
+    public record KeysResponse(
+            List<JsonNode> keys, int count, boolean hasMore, String nextCursor, List<Integer> percentEncoded) {}
 
     /**
      * {@code POST /batch}: all operations in order, atomically, if every condition holds.

@@ -54,8 +54,13 @@ public record PeerHello(
      */
     public record Recorded(String instanceId, Long bootId, boolean removed, Reached reached) {}
 
-    /** @param filesDeleted whether the sender's files are gone, and its process alone still has them */
-    public record Storage(long freeBytes, long reserveBytes, boolean filesDeleted) {
+    /**
+     * @param stalled whether a write to the sender's disk does not return
+     * @param compacting whether the sender is compacting its data, and so needs new log entries for its snapshots
+     * @param filesDeleted whether the sender's files are gone, and its process alone still has them
+     */
+    public record Storage(
+            long freeBytes, long reserveBytes, boolean filesDeleted, boolean stalled, boolean compacting) {
         /** Whether it can keep what clients write. */
         public boolean hasRoom() {
             return !filesDeleted && freeBytes >= reserveBytes;

@@ -46,6 +46,15 @@ public record Problem(
     public static final String AWAITING_VOTE = "AWAITING_VOTE";
 
     public static final String NO_SPACE = "NO_SPACE";
+
+    /** A write to the node's data directory does not return. */
+    public static final String DISK_STALLED = "DISK_STALLED";
+
+    /** The node leads, but commits nothing although writes are waiting. */
+    public static final String NO_PROGRESS = "NO_PROGRESS";
+
+    /** All recent writes that clients sent to this node have failed. */
+    public static final String WRITES_FAILING = "WRITES_FAILING";
     /** The audit trail cannot be written. */
     public static final String AUDIT = "AUDIT";
     /** A certificate, key or CA file has changed and cannot be used; the old ones are. */

@@ -57,8 +57,11 @@ final class ConfigKeys {
             "/var/lib/raftkv",
             Values::path,
             "directory for all data; only one agent can use it at a time");
-    static final ConfigKey<Long> SNAPSHOT_EVERY =
-            key("storage.snapshot_every", "10000", count(1, Long.MAX_VALUE), "operations between automatic snapshots");
+    static final ConfigKey<Long> SNAPSHOT_EVERY = key(
+            "storage.snapshot_every",
+            "10000",
+            count(1, Long.MAX_VALUE),
+            "operations between automatic snapshots; 256MiB of new WAL also trigger one");
     static final ConfigKey<Duration> SNAPSHOT_MIN_INTERVAL = key(
             "storage.snapshot_min_interval",
             "30s",
@@ -143,8 +146,11 @@ final class ConfigKeys {
 
     static final ConfigKey<Boolean> RAFT_TLS_ENABLED =
             key("raft.tls.enabled", "false", Values::bool, "mutual TLS between members");
-    static final ConfigKey<Path> RAFT_TLS_CERTIFICATE =
-            derived("raft.tls.certificate", "none", Values::path, "PEM file: certificate of this node and its chain");
+    static final ConfigKey<Path> RAFT_TLS_CERTIFICATE = derived(
+            "raft.tls.certificate",
+            "none",
+            Values::path,
+            "PEM file: this node's certificate and its intermediates, in any order");
     static final ConfigKey<Path> RAFT_TLS_KEY =
             derived("raft.tls.key", "none", Values::path, "PEM file: private key, not encrypted");
     static final ConfigKey<Path> RAFT_TLS_CA = derived(
@@ -206,8 +212,11 @@ final class ConfigKeys {
 
     static final ConfigKey<Boolean> TLS_ENABLED =
             key("tls.enabled", "false", Values::bool, "HTTPS instead of HTTP, TLS 1.2 or later");
-    static final ConfigKey<Path> TLS_CERTIFICATE =
-            derived("tls.certificate", "none", Values::path, "PEM file: certificate of this node and its chain");
+    static final ConfigKey<Path> TLS_CERTIFICATE = derived(
+            "tls.certificate",
+            "none",
+            Values::path,
+            "PEM file: this node's certificate and its intermediates, in any order");
     static final ConfigKey<Path> TLS_KEY =
             derived("tls.key", "none", Values::path, "PEM file: private key, not encrypted");
     static final ConfigKey<Path> TLS_CA = derived(
@@ -227,8 +236,11 @@ final class ConfigKeys {
             "maximum size of a request body; larger ones get 413");
     static final ConfigKey<Long> MAX_KEY_SIZE =
             key("limits.max_key_size", "4KiB", size(1, 64 * KIB), "maximum size of a key; larger ones get 413");
-    static final ConfigKey<Integer> MAX_CONNECTIONS =
-            key("limits.max_connections", "1024", number(1, 1_000_000), "maximum number of open HTTP connections");
+    static final ConfigKey<Integer> MAX_CONNECTIONS = key(
+            "limits.max_connections",
+            "1024",
+            number(1, 1_000_000),
+            "with more HTTP connections, idle ones are closed; with more requests in progress, clients get 503");
     static final ConfigKey<Duration> REQUEST_TIMEOUT = key(
             "limits.request_timeout",
             "10s",

@@ -34,7 +34,9 @@ public final class EnvironmentFile {
         List<String> lines;
         try {
             // Decoded leniently, because systemd accepts comments in any encoding.
-            lines = new String(TextFile.bytes(file), StandardCharsets.UTF_8).lines().toList();
+            lines = new String(TextFile.bytes(file), StandardCharsets.UTF_8)
+                    .lines()
+                    .toList();
         } catch (IOException unreadable) {
             return; // systemd would start the service without it, too
         }

@@ -16,7 +16,10 @@ public final class TlsPorts {
     /** Returns the HTTP port's files, or nothing if the port does not use TLS. */
     public static Optional<PortFiles> http(AgentConfig config) {
         String host = config.server().advertiseHttp().replaceAll("^\\w+://|:\\d+$", "");
-        return files(config.tls(), CertificateUsage.http(host, config.raft().enabled(), config.tls().clientAuth()));
+        return files(
+                config.tls(),
+                CertificateUsage.http(
+                        host, config.raft().enabled(), config.tls().clientAuth()));
     }
 
     /** Returns the Raft port's files, or nothing if there is no such port or it does not use TLS. */
@@ -33,7 +36,8 @@ public final class TlsPorts {
      */
     public static List<String> validate(AgentConfig config) throws IOException {
         List<String> warnings = new ArrayList<>();
-        for (PortFiles port : Stream.concat(http(config).stream(), raft(config).stream()).toList()) {
+        for (PortFiles port :
+                Stream.concat(http(config).stream(), raft(config).stream()).toList()) {
             warnings.addAll(port.read().warnings());
         }
         return warnings.stream().distinct().toList();
@@ -41,7 +45,8 @@ public final class TlsPorts {
 
     private static Optional<PortFiles> files(Tls tls, CertificateUsage usage) {
         return tls.enabled()
-                ? Optional.of(new PortFiles(tls.certificate().orElseThrow(), tls.key().orElseThrow(), tls.ca(), usage))
+                ? Optional.of(
+                        new PortFiles(tls.certificate().orElseThrow(), tls.key().orElseThrow(), tls.ca(), usage))
                 : Optional.empty();
     }
 }

@@ -18,7 +18,8 @@ public final class UnresolvedAddress {
     }
 
     static Optional<String> explain(AgentConfig config, Throwable failure, Host host) {
-        if (Stream.iterate(failure, Objects::nonNull, Throwable::getCause).noneMatch(UnresolvedAddress::isSocketError)) {
+        if (Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .noneMatch(UnresolvedAddress::isSocketError)) {
             return Optional.empty();
         }
         return check(ConfigKeys.HTTP_ADDR.name(), config.server().httpAddr(), host)

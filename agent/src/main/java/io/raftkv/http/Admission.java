@@ -4,6 +4,8 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Role;
+import io.raftkv.auth.Caller;
 import io.raftkv.http.LeaderClient.ForwardingMark;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -13,18 +15,25 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
-import org.eclipse.jetty.io.Connection;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.server.Request;
 
 /** Rejects requests early, before any work was done for them. */
 final class Admission {
+    /** Enough for four followers that each forward on all their connections. */
+    static final int RESERVED_FOR_MEMBERS = 1024;
+
+    static final int RESERVED_FOR_OPERATIONS = 256;
+
     private final InFlight inFlight;
-    private final ConnectionCount connections;
+    private final ConnectionLimit connections;
     private final RateLimiter rateLimiter;
     private final ForwardingMark mark;
 
     /** @param mark by which a request is recognized that another member has already admitted */
-    Admission(InFlight inFlight, ConnectionCount connections, RateLimiter rateLimiter, ForwardingMark mark) {
+    Admission(InFlight inFlight, ConnectionLimit connections, RateLimiter rateLimiter, ForwardingMark mark) {
         this.inFlight = inFlight;
         this.connections = connections;
         this.rateLimiter = rateLimiter;
@@ -36,12 +45,7 @@ final class Admission {
         Request request = exchange.request();
         if (exchange.route().waits(exchange.target().query())) {
             inFlight.park(exchange);
-            connections.setAside(exchange.connection());
-        } else if (inFlight.isOverloaded()) {
-            throw new ApiException(ErrorCode.OVERLOADED, "too many requests at once");
-        } else if (!connections.admit(exchange.connection())) {
-            throw new ApiException(
-                    ErrorCode.OVERLOADED, "more than limits.max_connections = " + connections.max() + " connections");
+            exchange.connection().rememberNoHeaders();
         }
         // The node that the client called has already counted this request. Here, all clients of that node would count
         // as one.
@@ -56,92 +60,31 @@ final class Admission {
     }
 
     /**
-     * Counts connections and marks those above the limit. They are accepted, so that a client hears why it is refused
-     * and an operator's health check gets through; a hard limit somewhat above ends accepting altogether.
+     * Limits the requests in progress; idle connections never cause a refusal. Call it after authentication, because members
+     * and administrators may exceed the limit, and routes for operating the cluster may exceed it further.
      *
-     * <p>A connection does not count while its last request is one that waits, so neither between two long polls.
+     * @throws ApiException OVERLOADED
      */
-    static final class ConnectionCount implements Connection.Listener {
-        /** Above {@code limits.max_connections}: for refusals and probes. */
-        static final int RESERVE = 64;
-
-        private final int max;
-        private final Set<RawTargetConnection> open = ConcurrentHashMap.newKeySet();
-        private final AtomicInteger count = new AtomicInteger();
-        private final Set<Connection> excess = ConcurrentHashMap.newKeySet();
-        private final Set<Connection> aside = ConcurrentHashMap.newKeySet();
-
-        ConnectionCount(int max) {
-            this.max = max;
+    void checkCapacity(Exchange exchange) {
+        HttpFields headers = exchange.request().getHeaders();
+        Caller caller = exchange.caller();
+        boolean member = mark.canProve() ? mark.isProvenIn(headers) : ForwardingMark.isIn(headers);
+        boolean authenticated = caller.kind() == Caller.Kind.TOKEN || caller.kind() == Caller.Kind.JWT;
+        if (member || exchange.isFromMember()) {
+            exchange.connection().socket().markAsMember();
+        } else if (connections.isNearlyExhausted()) {
+            exchange.responseHeader(HttpFields.CONNECTION_CLOSE);
         }
-
-        int max() {
-            return max;
+        int limit = Math.min(connections.max(), InFlight.EXCHANGES_MAX);
+        if (!exchange.route().isData()) {
+            limit += RESERVED_FOR_MEMBERS + RESERVED_FOR_OPERATIONS;
+        } else if (member || (authenticated && caller.has(Role.ADMIN))) {
+            limit += RESERVED_FOR_MEMBERS;
         }
-
-        /** Whether an ordinary request on this connection is served. */
-        boolean admit(RawTargetConnection connection) {
-            if (!aside.isEmpty() && aside.contains(connection)) {
-                countAgain(connection);
-            }
-            if (excess.isEmpty() || !excess.contains(connection)) {
-                return true;
-            }
-            // It may have come amid a crowd of watchers, which counted until they said what they want.
-            return count.get() <= max && excess.remove(connection);
-        }
-
-        synchronized void setAside(RawTargetConnection connection) {
-            if (open.contains(connection) && aside.add(connection)) {
-                uncount(connection);
-                connection.rememberNoHeaders();
-            }
-        }
-
-        private synchronized void countAgain(RawTargetConnection connection) {
-            if (aside.remove(connection)) {
-                count(connection);
-            }
-        }
-
-        private void count(RawTargetConnection connection) {
-            if (count.incrementAndGet() > max) {
-                excess.add(connection);
-                connection.rememberNoHeaders();
-            }
-        }
-
-        private void uncount(Connection connection) {
-            count.decrementAndGet();
-            excess.remove(connection);
-        }
-
-        /**
-         * Ends connections that have been sending the headers of one request for too long. The idle timeout does not
-         * see them: somebody who sends a byte now and then is never idle, and holds a connection for ever.
-         */
-        void closeStuck(Duration limit) {
-            long now = System.nanoTime();
-            for (RawTargetConnection connection : open) {
-                if (connection.isInHeadersLongerThan(limit, now)) {
-                    connection.getEndPoint().close();
-                }
-            }
-        }
-
-        @Override
-        public void onOpened(Connection connection) {
-            if (connection instanceof RawTargetConnection counted) {
-                open.add(counted);
-                count(counted);
-            }
-        }
-
-        @Override
-        public synchronized void onClosed(Connection connection) {
-            if (connection instanceof RawTargetConnection counted && open.remove(counted) && !aside.remove(counted)) {
-                uncount(connection);
-            }
+        if (!exchange.isParked() && inFlight.count() > limit) {
+            throw new ApiException(
+                    ErrorCode.OVERLOADED,
+                    "more than " + limit + " requests at once (limits.max_connections = " + connections.max() + ")");
         }
     }
 
@@ -172,8 +115,8 @@ final class Admission {
                         ErrorCode.OVERLOADED,
                         "more than watch.max_streams = " + parkedMax + " watches and waiting requests");
             }
-            remove(exchange);
             parked.add(exchange);
+            remove(exchange);
             exchange.park();
         }
 
@@ -210,8 +153,10 @@ final class Admission {
             return data;
         }
 
-        boolean isOverloaded() {
-            return count.get() > EXCHANGES_MAX;
+        Set<ClientSocket> busySockets() {
+            return Stream.concat(exchanges.stream(), parked.stream())
+                    .map(exchange -> exchange.connection().socket())
+                    .collect(Collectors.toSet());
         }
 
         void sweep() {

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -47,6 +48,7 @@ final class AuditTrail {
     private static final int BUDGETS_MAX = 1000;
 
     private final AuditFiles files;
+    private final AuditThread thread;
     private final String nodeId;
     private final ForwardingMark mark;
     private final LongSupplier nanoTime;
@@ -67,28 +69,26 @@ final class AuditTrail {
         this.nanoTime = nanoTime;
         this.written = metrics.counter(MetricsCatalogue.AUDIT_ENTRIES);
         this.lost = metrics.counter(MetricsCatalogue.AUDIT_ERRORS);
+        this.thread = new AuditThread(this::force);
     }
 
     AuditFiles files() {
         return files;
     }
 
-    /** An answer is about to be sent. @param content its body */
-    void answered(Exchange exchange, int status, byte[] content) {
+    /** Queues the line for a response that is about to be sent. Returns empty if the request needs none. */
+    Optional<CompletableFuture<Void>> answered(Exchange exchange, int status, byte[] content) {
         if (!AuditedRoutes.include(exchange.route(), status)
                 && !exchange.trace().hasRaisedFormats()) {
-            return;
+            return Optional.empty();
         }
         if (status < 400) {
-            write(entry(exchange, status, null, 0));
-            return;
+            return Optional.of(write(entry(exchange, status, null, 0)));
         }
         String code = code(content);
         int suppressed =
                 budget(String.valueOf(code), AccessLog.remote(exchange)).take();
-        if (suppressed >= 0) {
-            write(entry(exchange, status, code, suppressed));
-        }
+        return suppressed < 0 ? Optional.empty() : Optional.of(write(entry(exchange, status, code, suppressed)));
     }
 
     /** With too many addresses at a time, the further ones share one budget for each code. */
@@ -140,13 +140,20 @@ final class AuditTrail {
         }
     }
 
-    private void write(AuditEntry entry) {
+    private CompletableFuture<Void> write(AuditEntry entry) {
         String line;
         try {
             line = Json.mapper().writeValueAsString(entry);
         } catch (IOException e) {
             throw new IllegalStateException("an audit entry is not JSON", e);
         }
+        return thread.submit(() -> append(line), () -> {
+            lost.increment();
+            LOG.warn("audit line={}", line);
+        });
+    }
+
+    private void append(String line) {
         try {
             files.append(line);
             unforced = true;
@@ -159,7 +166,7 @@ final class AuditTrail {
     }
 
     /** Called every second, so a power cut loses at most the lines of one second. */
-    void force() {
+    private void force() {
         budgets.values().removeIf(RefusalBudget::isAsNew);
         if (!unforced) {
             return;
@@ -170,6 +177,10 @@ final class AuditTrail {
         } catch (IOException | RuntimeException e) {
             failed("cannot force the audit trail to disk", e);
         }
+    }
+
+    void close() {
+        thread.close();
     }
 
     private void failed(String what, Exception e) {
@@ -183,6 +194,11 @@ final class AuditTrail {
 
     /** The problem that health reports, if there is one. */
     Optional<Problem> problem() {
+        if (thread.isStalled()) {
+            return Optional.of(new Problem(
+                    Problem.AUDIT,
+                    "the disk of the audit trail in " + files.directory() + " is stalled; lines are queued in memory"));
+        }
         return Optional.ofNullable(failure).map(words -> new Problem(Problem.AUDIT, words, remedy));
     }
 

@@ -16,6 +16,9 @@ import org.eclipse.jetty.util.thread.Invocable;
  * and takes it from the {@code BodyBudget}. A body that ends early fails.
  */
 final class BodyReader implements Runnable, Invocable {
+    /** This much of each body is outside the budget, so that large uploads cannot block members and administrators. */
+    private static final int UNCOUNTED_BYTES = 1024;
+
     private static final byte[] EMPTY = new byte[0];
     private static final int FIRST_BYTES_MAX = 64 * 1024;
 
@@ -110,7 +113,7 @@ final class BodyReader implements Runnable, Invocable {
             wanted = Math.min(wanted, announced);
         }
         int capacity = (int) Math.max(needed, Math.min(wanted, limit.bytes()));
-        int more = capacity - buffer.length;
+        int more = Math.max(capacity, UNCOUNTED_BYTES) - Math.max(buffer.length, UNCOUNTED_BYTES);
         if (!budget.take(more)) {
             throw new ApiException(ErrorCode.OVERLOADED, "too many request bodies are being received at once");
         }

@@ -41,6 +41,7 @@ final class ClientSocket extends SocketChannelEndPoint {
     private final ManagedSelector selector;
     private volatile SelectionKey key;
     private volatile boolean drained;
+    private volatile boolean member;
 
     // All three under the lock of this object.
     private boolean watched;
@@ -86,6 +87,15 @@ final class ClientSocket extends SocketChannelEndPoint {
         } else {
             execute(task);
         }
+    }
+
+    void markAsMember() {
+        member = true;
+    }
+
+    /** Returns whether another member of the cluster has sent a request on this socket. */
+    boolean isMember() {
+        return member;
     }
 
     ManagedSelector selector() {

@@ -82,6 +82,7 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
         access.check(exchange, route);
         unprotected.admitted(exchange);
         if (route.work() != Route.Work.PROBE) {
+            admission.checkCapacity(exchange);
             exchange.parameters(new QueryParameters(exchange.target().query(), route.parameters()));
         }
         if (route.body()) {

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
@@ -360,7 +361,9 @@ final class Exchange implements Callback {
         if (refuseIfRevoked() || !handover.claimAnswer()) {
             return null;
         }
-        head(200, contentType, EMPTY, null);
+        // Among the streams only backups are audited, and they run on their own threads.
+        context.observer().audit(this, 200, EMPTY).ifPresent(CompletableFuture::join);
+        head(contentType, null);
         return answer.stream();
     }
 
@@ -400,21 +403,24 @@ final class Exchange implements Callback {
      */
     private void send(int status, HttpField contentType, byte[] content, HttpField more, int counted) {
         Runnable sending = () -> {
-            head(status, contentType, content, more);
+            head(contentType, more);
             if (Answer.weight(content) > 0) {
                 // Clients may rest between requests for longer than they may leave an answer in our memory.
                 limitIdlenessToTheEnd(Answer.TAKING_TIME.toMillis());
             }
             answer.send(status, content, counted, this);
         };
-        if (Thread.currentThread() == dispatching) {
+        Optional<CompletableFuture<Void>> audited = context.observer().audit(this, status, content);
+        if (audited.isPresent()) {
+            audited.get().thenRun(() -> connection().execute(sending));
+        } else if (Thread.currentThread() == dispatching) {
             sending.run();
         } else {
             connection().execute(sending);
         }
     }
 
-    private void head(int status, HttpField contentType, byte[] content, HttpField more) {
+    private void head(HttpField contentType, HttpField more) {
         answer.header(new HttpField(REQUEST_ID, requestId));
         answer.header(NOT_CACHED);
         answer.header(NOT_SNIFFED);
@@ -428,7 +434,7 @@ final class Exchange implements Callback {
         if (more != null) {
             answer.header(more);
         }
-        String timing = context.observer().answering(this, status, content);
+        String timing = context.observer().serverTiming(this);
         if (timing != null) {
             answer.header(new HttpField("Server-Timing", timing));
         }

@@ -66,11 +66,21 @@ final class JettySetup {
      * open files to the others: a node that cannot open a file of its data has to stop.
      */
     static int streamsMax(AgentConfig.Watch watch, long heapBytes) {
-        long files = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+        return watch.maxStreams().orElse((int)
+                Math.min(STREAMS_DEFAULT, Math.min(heapBytes / HEAP_BYTES_PER_STREAM, openFilesMax() / 2)));
+    }
+
+    /** Returns the hard limit on HTTP sockets. It leaves a quarter of the file descriptors for storage and Raft. */
+    static int socketsMax(int connectionsMax, int streamsMax) {
+        long wanted =
+                (long) connectionsMax + streamsMax + Admission.RESERVED_FOR_MEMBERS + Admission.RESERVED_FOR_OPERATIONS;
+        return (int) Math.min(Math.min(wanted, Integer.MAX_VALUE), openFilesMax() / 4 * 3);
+    }
+
+    private static long openFilesMax() {
+        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                 ? unix.getMaxFileDescriptorCount()
                 : Long.MAX_VALUE;
-        return watch.maxStreams()
-                .orElse((int) Math.min(STREAMS_DEFAULT, Math.min(heapBytes / HEAP_BYTES_PER_STREAM, files / 2)));
     }
 
     /** @param acceptors threads that wait for connections; with none, those that read take them too */

@@ -97,9 +97,7 @@ final class LeaderClient implements AutoCloseable {
         connector.setSelectors(1);
         connector.setSslContextFactory(tls == null ? new UnconfiguredTls() : tls);
         HttpClientTransport transport = new HttpClientTransportOverHTTP(connector);
-        // The thread that reads an answer passes it on; else Jetty would wake another one each time. All that it can
-        // wait for
-        // is the unforced line of an audited request.
+        // The thread that reads an answer passes it on; else Jetty would wake another one each time.
         transport.setInvocationType(InvocationType.NON_BLOCKING);
         HttpClient client = new HttpClient(transport);
         client.setExecutor(executor);

@@ -72,6 +72,10 @@ final class NodeEndpoints {
         exchange.answerJson(200, node.wal());
     }
 
+    void compact(Exchange exchange) {
+        exchange.answerWhen(node.compact(), result -> exchange.answerJson(200, result));
+    }
+
     void snapshot(Exchange exchange) {
         exchange.answerWhen(
                 node.snapshot().whenComplete((made, failure) -> {

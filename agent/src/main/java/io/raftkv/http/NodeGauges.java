@@ -37,6 +37,7 @@ final class NodeGauges {
         gauges.storage(cacheExpires);
         gauges.log();
         gauges.raft();
+        metrics.gauge(MetricsCatalogue.DISK_STALL, () -> node.diskStall().toSeconds());
         VersionResponse version = node.version();
         metrics.gauge(
                 MetricsCatalogue.BUILD_INFO,

@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +36,7 @@ final class RequestRecorder {
     private final HttpMetrics metrics;
     private final Tally tally;
     private final AuditTrail audit;
+    private final FailingWrites failingWrites;
     private final RejectedCredentials rejections = new RejectedCredentials(System::nanoTime);
 
     // Filled before the server starts and only read afterwards.
@@ -48,6 +50,7 @@ final class RequestRecorder {
             HttpMetrics metrics,
             Tally tally,
             AuditTrail audit,
+            FailingWrites failingWrites,
             List<Route> routes) {
         this.inFlight = inFlight;
         this.slow = slow;
@@ -55,6 +58,7 @@ final class RequestRecorder {
         this.metrics = metrics;
         this.tally = tally;
         this.audit = audit;
+        this.failingWrites = failingWrites;
         if (accessLog) {
             AccessLog.enable();
         }
@@ -70,6 +74,10 @@ final class RequestRecorder {
     /** The answer has been sent, or the connection was lost before. */
     void finished(Exchange exchange) {
         inFlight.remove(exchange);
+        Route route = exchange.route();
+        if (route != null && route.isData() && route.effect() == Route.Effect.WRITES) {
+            failingWrites.record(exchange.status());
+        }
         long nanos = System.nanoTime() - exchange.startNanos();
         RouteMeter meter = exchange.route() == null ? metrics.unmatched() : meters.get(exchange.route());
         if (exchange.isParked()) {
@@ -107,17 +115,13 @@ final class RequestRecorder {
         rejections.log(failure, AccessLog.remote(exchange));
     }
 
-    /**
-     * An answer is about to be sent.
-     *
-     * @param status of it
-     * @param content its body
-     * @return the value of {@code Server-Timing}, {@code null} for none
-     */
-    String answering(Exchange exchange, int status, byte[] content) {
-        if (audit != null) {
-            audit.answered(exchange, status, content);
-        }
+    /** Starts to write the audit line, if the request needs one. The response waits for the result. */
+    Optional<CompletableFuture<Void>> audit(Exchange exchange, int status, byte[] content) {
+        return audit == null ? Optional.empty() : audit.answered(exchange, status, content);
+    }
+
+    /** Returns the value of {@code Server-Timing}, or {@code null} for none. */
+    String serverTiming(Exchange exchange) {
         long nanos = System.nanoTime() - exchange.startNanos();
         return isSlow(exchange, nanos) ? slow.timing(exchange.trace(), nanos) : null;
     }

@@ -31,6 +31,9 @@ final class Routes {
     /** A snapshot of a large state, forced to disk. */
     private static final Duration SNAPSHOT = Duration.ofMinutes(10);
 
+    /** A compaction may rewrite all data. */
+    private static final Duration COMPACTION = Duration.ofHours(6);
+
     private Routes() {}
 
     static List<Route> data(KeyEndpoints keys, ListEndpoint list, BatchEndpoint batch, WatchEndpoint watch) {
@@ -200,6 +203,9 @@ final class Routes {
                         .readingBody()
                         .run(IN_POOL)
                         .atLeast(SNAPSHOT),
+                Route.of("POST", "/admin/compact", Role.ADMIN, node::compact)
+                        .readingBody()
+                        .atLeast(COMPACTION),
                 Route.of("GET", "/admin/hash", Role.BACKUP, node::hash).run(IN_POOL),
                 Route.of("GET", "/admin/wal", Role.BACKUP, node::wal).run(IN_POOL),
                 Route.of("GET", "/admin/config", Role.ADMIN, config::get),

@@ -9,7 +9,6 @@ import io.raftkv.auth.Authenticator;
 import io.raftkv.check.Daemon;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ConfigLoader.LoadedConfig;
-import io.raftkv.http.Admission.ConnectionCount;
 import io.raftkv.http.Admission.InFlight;
 import io.raftkv.http.Admission.RateLimiter;
 import io.raftkv.http.ClusterEndpoints.LeaseEndpoints;
@@ -55,7 +54,6 @@ final class ServerAssembly {
     private static final long SWEEP_MILLIS = 100;
     private static final long STUCK_LOOK_MILLIS = 500;
     private static final long LEADER_WATCH_MILLIS = 1000;
-    private static final long AUDIT_FORCE_MILLIS = 1000;
 
     private final AgentConfig config;
     private final ConfigEndpoint configuration;
@@ -77,6 +75,7 @@ final class ServerAssembly {
     private final SlowOperations slow;
     private final ForwardingMark mark;
     private final AuditTrail audit;
+    private final FailingWrites failingWrites;
     private final UnprotectedRequests unprotected;
 
     ServerAssembly(LoadedConfig loaded, HttpServer.Services services, PortCertificates certificates, Metrics metrics) {
@@ -96,6 +95,7 @@ final class ServerAssembly {
         this.metrics = metrics;
         this.inFlight = new InFlight(config.limits().requestTimeout(), streamsMax);
         this.drain = new DrainEndpoints(node, cluster, inFlight, timer);
+        this.failingWrites = new FailingWrites(() -> node.ready().status().equals("ready"));
         this.slow = new SlowOperations(config.log().slowThreshold());
         this.mark = ForwardingMark.of(config.auth().clusterTokens());
         this.unprotected = new UnprotectedRequests(config, System::nanoTime);
@@ -140,12 +140,14 @@ final class ServerAssembly {
                 forwarder);
 
         ServerConnector connector = JettySetup.connector(server, config, certificates.http(), 1);
-        ConnectionCount connections = new ConnectionCount(limits.maxConnections());
+        int socketsMax = JettySetup.socketsMax(limits.maxConnections(), watches.isPresent() ? streamsMax : 0);
+        ConnectionLimit connections =
+                new ConnectionLimit(limits.maxConnections(), socketsMax, inFlight, connector.getConnectedEndPoints());
+        connections.register(metrics);
         connector.addBean(connections);
         connector.addBean(unprotected);
         server.addConnector(connector);
-        int acceptedMax = limits.maxConnections() + ConnectionCount.RESERVE + (watches.isPresent() ? streamsMax : 0);
-        server.addBean(new NetworkConnectionLimit(acceptedMax, connector));
+        server.addBean(new NetworkConnectionLimit(socketsMax, connector));
         Admission admission = new Admission(
                 inFlight, connections, new RateLimiter(limits.rateLimitPerSecond(), System::nanoTime), mark);
         AccessControl access = new AccessControl(
@@ -227,6 +229,7 @@ final class ServerAssembly {
         if (audit != null) {
             audit.problem().ifPresent(problems::add);
         }
+        failingWrites.problem().ifPresent(problems::add);
         problems.addAll(certificates.problems());
         if (problems.size() == own.problems().size()) {
             return own;
@@ -243,6 +246,7 @@ final class ServerAssembly {
                 new HttpMetrics(metrics, inFlight::count, AuthFailure.labels()),
                 metrics.tally(),
                 audit,
+                failingWrites,
                 table.routes());
     }
 
@@ -258,17 +262,16 @@ final class ServerAssembly {
         return new ScheduledThreadPoolExecutor(1, threads, new ThreadPoolExecutor.DiscardPolicy());
     }
 
-    private void startTimer(ConnectionCount connections) {
+    private void startTimer(ConnectionLimit connections) {
         every(SWEEP_MILLIS, inFlight::sweep);
         every(STUCK_LOOK_MILLIS, () -> connections.closeStuck(config.limits().requestTimeout()));
-        if (audit != null) {
-            every(AUDIT_FORCE_MILLIS, audit::force);
-        }
+        every(STUCK_LOOK_MILLIS, connections::closeIdle);
+        every(FailingWrites.INTERVAL.toMillis(), failingWrites::check);
         every(LEADER_WATCH_MILLIS, new LeaderWatch(cluster, metrics.raft())::look);
         parts.add(() -> {
             timer.shutdownNow();
             if (audit != null) {
-                audit.force();
+                audit.close();
             }
         });
     }

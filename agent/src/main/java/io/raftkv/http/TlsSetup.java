@@ -35,7 +35,8 @@ public final class TlsSetup {
         if (config.tls().clientAuth() && config.tls().ca().isEmpty()) {
             throw new IOException("tls.client_auth needs tls.ca, the CA that signs client certificates");
         }
-        return Optional.of(new TlsSetup(new WatchedFiles(files.get()), config.tls().clientAuth()));
+        return Optional.of(
+                new TlsSetup(new WatchedFiles(files.get()), config.tls().clientAuth()));
     }
 
     WatchedFiles files() {

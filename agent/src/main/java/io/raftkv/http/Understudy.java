@@ -10,7 +10,6 @@ import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandResult;
 import io.raftkv.command.CommandResult.MutationResult;
 import io.raftkv.config.AgentConfig;
-import io.raftkv.http.Admission.ConnectionCount;
 import io.raftkv.http.Admission.InFlight;
 import io.raftkv.http.Admission.RateLimiter;
 import io.raftkv.http.BodyReader.BodyBudget;
@@ -95,11 +94,13 @@ public final class Understudy {
         ServerConnector connector = JettySetup.connector(server, config, Optional.empty(), 0);
         connector.setHost(LoopbackClient.ADDRESS);
         connector.setPort(0);
-        ConnectionCount connections = new ConnectionCount(CONNECTIONS_AT_ONCE_MAX);
+        InFlight inFlight = new InFlight(config.limits().requestTimeout(), 0);
+        ConnectionLimit connections = new ConnectionLimit(
+                CONNECTIONS_AT_ONCE_MAX, CONNECTIONS_AT_ONCE_MAX, inFlight, connector.getConnectedEndPoints());
         connector.addBean(connections);
         server.addConnector(connector);
         server.addBean(new NetworkConnectionLimit(CONNECTIONS_AT_ONCE_MAX, connector));
-        server.setHandler(dispatcher(config, pool, connections));
+        server.setHandler(dispatcher(config, pool, inFlight, connections));
         server.setStopTimeout(0);
         try {
             server.start();
@@ -128,7 +129,8 @@ public final class Understudy {
     }
 
     /** Its routes take no parameters and its keys never refuse, so nothing needs sessions, watches or a leader. */
-    private static Dispatcher dispatcher(AgentConfig config, Executor pool, ConnectionCount connections) {
+    private static Dispatcher dispatcher(
+            AgentConfig config, Executor pool, InFlight inFlight, ConnectionLimit connections) {
         Metrics metrics = Metrics.withoutJvm();
         SlowOperations neverSlow = new SlowOperations(Duration.ZERO);
         KvService kv = new MeasuredKv(
@@ -143,10 +145,16 @@ public final class Understudy {
                         .readingBody()
                         .writing()
                         .perKey()));
-        InFlight inFlight = new InFlight(config.limits().requestTimeout(), 0);
         HttpMetrics requests = new HttpMetrics(metrics, inFlight::count, AuthFailure.labels());
-        RequestRecorder recorder =
-                new RequestRecorder(inFlight, neverSlow, false, requests, metrics.tally(), null, table.routes());
+        RequestRecorder recorder = new RequestRecorder(
+                inFlight,
+                neverSlow,
+                false,
+                requests,
+                metrics.tally(),
+                null,
+                new FailingWrites(() -> false),
+                table.routes());
         BodyBudget budget = new BodyBudget((long) CONNECTIONS_AT_ONCE_MAX * BODY_BYTES_MAX);
         RateLimiter unlimited = new RateLimiter(0, System::nanoTime);
         return new Dispatcher(

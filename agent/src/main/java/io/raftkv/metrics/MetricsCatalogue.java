@@ -26,6 +26,13 @@ public enum MetricsCatalogue {
             "method",
             "route"),
     HTTP_IN_FLIGHT("kvstore_http_requests_in_flight", GAUGE, "Requests in progress."),
+    HTTP_CONNECTIONS("kvstore_http_connections", GAUGE, "Open connections, without watches and waiting requests."),
+    HTTP_CONNECTIONS_MAX("kvstore_http_connections_max", GAUGE, "The setting limits.max_connections."),
+    HTTP_TOP_CLIENT(
+            "kvstore_http_top_client_connections",
+            GAUGE,
+            "Connections of the address with the most; present for five minutes after the limit was exceeded.",
+            "address"),
     HTTP_REQUEST_SIZE("kvstore_http_request_size_bytes", HISTOGRAM, "Sizes of request bodies.", "method"),
     HTTP_RESPONSE_SIZE("kvstore_http_response_size_bytes", HISTOGRAM, "Sizes of response bodies.", "method"),
     HTTP_REJECTED(
@@ -153,6 +160,7 @@ public enum MetricsCatalogue {
 
     DISK_FREE("raftkv_data_dir_free_bytes", GAUGE, "Free bytes on the file system of the data directory."),
     DISK_SIZE("raftkv_data_dir_size_bytes", GAUGE, "Size of the file system of the data directory."),
+    DISK_STALL("raftkv_disk_stall_seconds", GAUGE, "Age of a stalled write to the data directory; 0 if there is none."),
     DISK_FAILURE(
             "raftkv_disk_failure_timestamp_seconds",
             GAUGE,

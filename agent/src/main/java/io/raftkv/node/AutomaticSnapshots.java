@@ -13,6 +13,7 @@ import io.raftkv.store.StateHeader;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,11 +24,15 @@ import org.slf4j.LoggerFactory;
 final class AutomaticSnapshots {
     private static final Logger log = LoggerFactory.getLogger(AutomaticSnapshots.class);
 
+    /** This much new WAL triggers a snapshot, however few operations it holds. */
+    static final long WAL_BYTES_MAX = 256L << 20;
+
     private final RaftEngine engine;
     private final ReplicatedState state;
     private final SnapshotPolicy policy;
     private final DiskReserve reserve;
     private final LongSupplier deletableLogBytes;
+    private final LongUnaryOperator logBytesAfter;
     private final NodeListener listener;
     private volatile boolean running;
     private volatile long lastEndNanos = System.nanoTime();
@@ -40,12 +45,14 @@ final class AutomaticSnapshots {
             SnapshotPolicy policy,
             DiskReserve reserve,
             LongSupplier deletableLogBytes,
+            LongUnaryOperator logBytesAfter,
             NodeListener listener) {
         this.engine = engine;
         this.state = state;
         this.policy = policy;
         this.reserve = reserve;
         this.deletableLogBytes = deletableLogBytes;
+        this.logBytesAfter = logBytesAfter;
         this.listener = listener;
     }
 
@@ -80,7 +87,11 @@ final class AutomaticSnapshots {
             // Clients can write again after it. Until then, there may never be enough operations.
             return policy.afterAnyOperation().due(operations, sinceLast, lastDuration);
         }
-        return policy.due(operations, sinceLast, lastDuration) && !isSending();
+        long snapshotIndex =
+                state.newestSnapshot().map(newest -> newest.manifest().index()).orElse(0L);
+        boolean logIsLarge = logBytesAfter.applyAsLong(snapshotIndex) >= WAL_BYTES_MAX;
+        return (logIsLarge ? policy.afterAnyOperation() : policy).due(operations, sinceLast, lastDuration)
+                && !isSending();
     }
 
     /**

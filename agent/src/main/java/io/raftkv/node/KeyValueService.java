@@ -47,11 +47,14 @@ final class KeyValueService implements KvService {
     private final Supplier<Optional<ApiException>> shortage;
     private final Leadership leadership;
     private final Executor readers;
+    private final Executor scanners;
+    private final Duration requestTimeout;
     private final ReadBarrier barrier;
 
     /**
      * @param shortage the error for what needs space while there is none
      * @param readers bounded: rejects when its queue is full
+     * @param scanners a separate pool for lists, so that a get never waits behind them
      */
     public KeyValueService(
             RaftEngine engine,
@@ -62,6 +65,7 @@ final class KeyValueService implements KvService {
             Supplier<Optional<ApiException>> shortage,
             Leadership leadership,
             Executor readers,
+            Executor scanners,
             Duration requestTimeout) {
         this.writer = writer;
         this.keySpace = keySpace;
@@ -70,6 +74,8 @@ final class KeyValueService implements KvService {
         this.shortage = shortage;
         this.leadership = leadership;
         this.readers = readers;
+        this.scanners = scanners;
+        this.requestTimeout = requestTimeout;
         this.barrier = new ReadBarrier(engine, requestTimeout);
     }
 
@@ -85,8 +91,7 @@ final class KeyValueService implements KvService {
                 trace.markCacheHit();
                 return CompletableFuture.completedFuture(Optional.of(cached));
             }
-            return CompletableFuture.supplyAsync(
-                    () -> Optional.ofNullable(cache.get(key, wanted -> keySpace.get(Space.DATA, wanted))), readers);
+            return read(() -> Optional.ofNullable(cache.get(key, wanted -> keySpace.get(Space.DATA, wanted))), readers);
         });
     }
 
@@ -106,8 +111,20 @@ final class KeyValueService implements KvService {
         if (refusal.isPresent()) {
             return CompletableFuture.failedFuture(refusal.get());
         }
-        return recentEnough(consistency, new RequestTrace())
-                .thenCompose(ignored -> CompletableFuture.supplyAsync(() -> page(query), readers));
+        return recentEnough(consistency, new RequestTrace()).thenCompose(ignored -> read(() -> page(query), scanners));
+    }
+
+    /** Skips a read that has been queued for longer than its client waits. */
+    private <T> CompletableFuture<T> read(Supplier<T> read, Executor pool) {
+        long queuedNanos = System.nanoTime();
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    if (System.nanoTime() - queuedNanos > requestTimeout.toNanos()) {
+                        throw new ApiException(ErrorCode.TIMEOUT, "the read waited too long behind other reads");
+                    }
+                    return read.get();
+                },
+                pool);
     }
 
     private Page page(ListQuery query) {

@@ -1,5 +1,6 @@
 package io.raftkv.node;
 
+import io.raftkv.api.CompactResponse;
 import io.raftkv.api.NodeApi.HashResponse;
 import io.raftkv.api.NodeApi.HealthResponse;
 import io.raftkv.api.NodeApi.SnapshotResponse;
@@ -10,6 +11,7 @@ import io.raftkv.node.KvService.Consistency;
 import io.raftkv.node.OutgoingBackups.BackupEnd;
 import io.raftkv.node.OutgoingBackups.OutgoingBackup;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -23,6 +25,12 @@ public interface NodeService {
     HealthResponse ready();
 
     StatsResponse stats();
+
+    /** Returns how long the data disk has been stalled, or zero. */
+    Duration diskStall();
+
+    /** Frees the disk space of deleted values, and deletes older snapshots and WAL segments. */
+    CompletableFuture<CompactResponse> compact();
 
     VersionResponse version();
 

@@ -1,6 +1,7 @@
 package io.raftkv.node;
 
 import io.raftkv.api.ApiException;
+import io.raftkv.api.CompactResponse;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.NodeApi.HashResponse;
 import io.raftkv.api.NodeApi.HealthResponse;
@@ -16,11 +17,13 @@ import io.raftkv.node.member.ClusterView;
 import io.raftkv.node.member.NodeIdentity;
 import io.raftkv.node.member.ServingGate;
 import io.raftkv.node.member.StateHashHistory;
+import io.raftkv.raft.DiskStall;
 import io.raftkv.raft.RaftEngine;
 import io.raftkv.raft.RaftEngine.EngineRole;
 import io.raftkv.raft.RaftEngine.EngineStatus;
 import io.raftkv.store.StateHeader;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +47,7 @@ final class NodeStatus implements NodeService {
     private final RequestedSnapshots snapshots;
     private final OutgoingBackups backups;
     private final Draining draining;
+    private final SpaceReclaimer reclaimer;
     private final Supplier<VersionResponse> version;
 
     NodeStatus(
@@ -58,6 +62,7 @@ final class NodeStatus implements NodeService {
             RequestedSnapshots snapshots,
             OutgoingBackups backups,
             Draining draining,
+            SpaceReclaimer reclaimer,
             Supplier<VersionResponse> version) {
         this.self = self;
         this.engine = engine;
@@ -70,6 +75,7 @@ final class NodeStatus implements NodeService {
         this.snapshots = snapshots;
         this.backups = backups;
         this.draining = draining;
+        this.reclaimer = reclaimer;
         this.version = version;
     }
 
@@ -83,7 +89,8 @@ final class NodeStatus implements NodeService {
         hashes.alarm().ifPresent(problems::add);
         problems.addAll(storageProblems.get());
         // A fenced node's engine may still be on its way to its end.
-        boolean votes = status.role().votes() && !gate.isFenced();
+        boolean votes =
+                status.role().votes() && !gate.isFenced() && engine.diskStall().isEmpty();
         return HealthResponse.of(problems.isEmpty() ? "healthy" : "degraded", self.nodeId(), problems, votes);
     }
 
@@ -93,6 +100,9 @@ final class NodeStatus implements NodeService {
         EngineStatus status = engine.status();
         if (status.leader().isEmpty()) {
             problems.add(new Problem(Problem.NO_LEADER, "no leader"));
+        }
+        if (status.role() != EngineRole.LEADER && engine.diskStall().isPresent()) {
+            problems.add(new Problem(Problem.DISK_STALLED, "the data disk is stalled"));
         }
         long behind = status.commitIndex() - status.appliedIndex();
         if (behind > LAG_ENTRIES_MAX) {
@@ -179,5 +189,17 @@ final class NodeStatus implements NodeService {
     @Override
     public String clusterTag() {
         return self.clusterTag();
+    }
+
+    @Override
+    public Duration diskStall() {
+        return engine.diskStall().map(DiskStall::age).orElse(Duration.ZERO);
+    }
+
+    @Override
+    public CompletableFuture<CompactResponse> compact() {
+        return gate.faultRefusal()
+                .<CompletableFuture<CompactResponse>>map(CompletableFuture::failedFuture)
+                .orElseGet(reclaimer::compact);
     }
 }

@@ -23,6 +23,7 @@ import io.raftkv.node.member.AskedAgents;
 import io.raftkv.node.member.CarriedTokens;
 import io.raftkv.node.member.ClusterService;
 import io.raftkv.node.member.ClusterView;
+import io.raftkv.node.member.CompactionEntries;
 import io.raftkv.node.member.ConfigurationChanges;
 import io.raftkv.node.member.EpochOpening;
 import io.raftkv.node.member.Fence;
@@ -71,6 +72,7 @@ import io.raftkv.raft.ReplicatedState;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -112,6 +114,7 @@ public final class RunningNode implements AutoCloseable {
     private final Optional<Watches> watches;
     private final NodeEvents events;
     private final ReaderPool readers = new ReaderPool();
+    private final ReaderPool scanners = new ReaderPool();
     private final Fence fence;
     private final RaftEngine engine;
     private final Proposer proposer;
@@ -120,6 +123,8 @@ public final class RunningNode implements AutoCloseable {
     private final Draining draining;
     private final OperationLeases leases;
     private final AutomaticSnapshots snapshots;
+    private final SpaceReclaimer reclaimer;
+    private final StallMonitor stalls;
     private final PeerExchange exchange;
     private final Upkeep upkeep;
     private final KeyValueService keyValues;
@@ -255,6 +260,9 @@ public final class RunningNode implements AutoCloseable {
         duties.regularly(intents::carryOn);
         voterStorage = new VoterStorage(self, this::storage, engine, view, transfer, System::nanoTime);
         duties.regularly(voterStorage::look);
+        reclaimer = new SpaceReclaimer(parts, engine, reserve, gate, fatal);
+        duties.regularly(new CompactionEntries(reclaimer::isCompacting, view, changes));
+        stalls = new StallMonitor(config.storage().dataDir(), engine, proposer::hasEntriesInFlight, view::isStalled);
         draining = new Draining(self, gate, transfer, duties);
         leases = new OperationLeases(leaseRecord, changes, duties, gate, System::nanoTime, System::currentTimeMillis);
         duties.regularly(leases::look);
@@ -289,6 +297,7 @@ public final class RunningNode implements AutoCloseable {
                 options.snapshots(self.nodeId()),
                 reserve,
                 parts.wal().wal()::deletableBytes,
+                parts.wal().wal()::bytesAfter,
                 listener);
         SnapshotScrub scrub =
                 new SnapshotScrub(parts.disk(), parts.snapshots(), state::newestSnapshot, listener, System::nanoTime);
@@ -307,7 +316,7 @@ public final class RunningNode implements AutoCloseable {
                 fatal);
 
         keyValues = new KeyValueService(
-                engine, writer, parts.state(), cache, gate, this::shortage, leadership, readers, timeout);
+                engine, writer, parts.state(), cache, gate, this::shortage, leadership, readers, scanners, timeout);
         watched.started(engine, leadership, keyValues, timeout);
         TimedFormats formats = new TimedFormats(deadlines::isInUse, directory, changes, leases, duties, gate);
         PacedRounds rounds = new PacedRounds(new ReadBarrier(engine, timeout)::pass, PacedRounds.APART_NANOS);
@@ -346,6 +355,7 @@ public final class RunningNode implements AutoCloseable {
                 new RequestedSnapshots(engine, timeout, () -> logNeeded(view)),
                 new OutgoingBackups(parts, engine, state::header, state::newestSnapshot, gate, leadership, reserve),
                 draining,
+                reclaimer,
                 () -> version.writing(laterFormats()));
 
         events.onLeadership(gained -> {
@@ -359,8 +369,10 @@ public final class RunningNode implements AutoCloseable {
         duties.start();
         exchange.start();
         upkeep.start();
+        stalls.start(fatal);
         if (!parts.throwaway()) {
             expiry.start();
+            reclaimer.start();
         }
     }
 
@@ -449,11 +461,14 @@ public final class RunningNode implements AutoCloseable {
         watches.ifPresent(Watches::close);
         expiry.close();
         upkeep.close();
+        stalls.close();
+        reclaimer.close();
         exchange.close();
         duties.close();
         proposer.close();
         engine.close();
         readers.close();
+        scanners.close();
         parts.state().close();
     }
 
@@ -482,7 +497,12 @@ public final class RunningNode implements AutoCloseable {
     }
 
     private PeerHello.Storage storage() {
-        return new PeerHello.Storage(reserve.freeBytes(), reserve.reserveBytes(), deletedFiles.areProven());
+        return new PeerHello.Storage(
+                reserve.freeBytes(),
+                reserve.reserveBytes(),
+                deletedFiles.areProven(),
+                engine.diskStall().isPresent(),
+                reclaimer.isCompacting());
     }
 
     /** The error for a request that needs space, while there is none here or in the cluster. */
@@ -491,11 +511,12 @@ public final class RunningNode implements AutoCloseable {
     }
 
     private List<Problem> storageProblems() {
-        return deletedFiles
+        List<Problem> problems = new ArrayList<>(stalls.problems());
+        deletedFiles
                 .problem()
                 .or(() -> shortage().map(refusal -> new Problem(Problem.NO_SPACE, refusal.getMessage())))
-                .stream()
-                .toList();
+                .ifPresent(problems::add);
+        return problems;
     }
 
     /** The log before a snapshot stays for members that need it, as long as there is plenty of room. */

@@ -143,6 +143,7 @@ public final class Proposer implements AutoCloseable {
         Waiting waiting = new Waiting(command, CommandCodec.sizeBytes(command), clockNanos.getAsLong(), future, timing);
         lock.lock();
         try {
+            dropExpired();
             if (closed) {
                 future.completeExceptionally(new ProposalRejectedException(Reason.STOPPED, "the node is stopping"));
             } else if (queue.size() >= queueCapacity) {
@@ -161,6 +162,23 @@ public final class Proposer implements AutoCloseable {
         }
         submitted.run();
         return future;
+    }
+
+    /** While nothing is committed, the values of requests that have timed out would otherwise fill the heap. */
+    private void dropExpired() {
+        while (!queue.isEmpty() && queue.peek().future().isDone()) {
+            queuedBytes -= queue.poll().bytes();
+        }
+    }
+
+    /** Returns whether a proposed entry is still waiting for its result. */
+    public boolean hasEntriesInFlight() {
+        lock.lock();
+        try {
+            return inFlight > 0;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Commands that wait to be proposed. */

@@ -95,6 +95,17 @@ public interface RaftEngine extends AutoCloseable {
      */
     default void shortenLog() {}
 
+    /** Like {@link #shortenLog}, but ignores {@code wal.compaction_margin} and returns when the segments are deleted. */
+    default void purgeLog() {}
+
+    /** Returns a write to the WAL, the vote file or the database that has stalled. Never waits. */
+    default Optional<DiskStall> diskStall() {
+        return Optional.empty();
+    }
+
+    /** Gives up leadership without any disk write, and asks the most up-to-date voter to start an election. */
+    default void stepDown() {}
+
     /** Stops the threads of the group and closes the log. Does not transfer leadership. */
     @Override
     void close();

@@ -16,8 +16,10 @@ import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.TablePropertiesCollectorFactory;
 
 /** An open RocksDB with the native objects that must live as long as it does. */
 final class Database implements AutoCloseable {
@@ -28,6 +30,12 @@ final class Database implements AutoCloseable {
     private static final int DEFAULT_SHARDS = -1;
     /** This share of the cache is for indexes and filters first: each read needs them, and data would push them out. */
     private static final double INDEXES_AND_FILTERS_SHARE = 0.5;
+
+    /** A compaction needs free space for its output, so it should fit into the default {@code storage.reserve}. */
+    private static final long COMPACTION_BYTES_MAX = 256L << 20;
+
+    /** A table is compacted if half of this many consecutive entries are tombstones, which slow down every scan. */
+    private static final int TOMBSTONE_WINDOW = 8192;
 
     static {
         RocksDB.loadLibrary();
@@ -97,11 +105,22 @@ final class Database implements AutoCloseable {
                 .setPinL0FilterAndIndexBlocksInCache(true);
         long memtableBytes =
                 Math.max(SMALLEST_MEMTABLE_BYTES, Math.min(LARGEST_MEMTABLE_BYTES, options.memtableBytes() / 2));
-        return new ColumnFamilyOptions()
+        return compactingOnDeletion()
+                .setMaxCompactionBytes(COMPACTION_BYTES_MAX)
                 .setTableFormatConfig(table)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setWriteBufferSize(memtableBytes)
                 .setLevelCompactionDynamicLevelBytes(true);
+    }
+
+    /** The Java binding offers this column family option only on the combined options. */
+    private static ColumnFamilyOptions compactingOnDeletion() {
+        try (Options combined = new Options();
+                var collector = TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
+                        TOMBSTONE_WINDOW, TOMBSTONE_WINDOW / 2, 0)) {
+            combined.setTablePropertiesCollectorFactory(List.of(collector));
+            return new ColumnFamilyOptions(combined);
+        }
     }
 
     private static DBOptions databaseOptions(RocksOptions options) {

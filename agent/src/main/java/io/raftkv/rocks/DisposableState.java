@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
+import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +30,9 @@ public final class DisposableState implements StoredKeySpace {
 
     /** For the manifest of RocksDB and for ours, and for the log, which grows meanwhile. */
     private static final long FLUSH_MARGIN_BYTES = 2 << 20;
+
+    /** A scan skips this many in a few milliseconds. */
+    private static final long UNFLUSHED_TOMBSTONES_MAX = 10_000;
 
     private final Disk disk;
     private final Path directory;
@@ -144,6 +148,72 @@ public final class DisposableState implements StoredKeySpace {
         if (!closed) {
             closed = true;
             current.release();
+        }
+    }
+
+    /** Returns the size of the table files, which includes deleted values until they are compacted. */
+    public long tableBytes() throws IOException {
+        return maintain(keySpace -> keySpace.compaction().tableBytes());
+    }
+
+    /** Turns RocksDB's background compaction on or off. */
+    public void setAutomaticCompaction(boolean enabled) throws IOException {
+        maintain(keySpace -> {
+            keySpace.compaction().setAutomatic(enabled);
+            return null;
+        });
+    }
+
+    /** Flushes the memtable if it has many tombstones, so that RocksDB can compact them away. */
+    public void flushTombstones() throws IOException {
+        maintain(keySpace -> {
+            if (keySpace.compaction().unflushedTombstones() >= UNFLUSHED_TOMBSTONES_MAX) {
+                flush(keySpace);
+            }
+            return null;
+        });
+    }
+
+    /**
+     * Removes deleted and overwritten values from the tables. Snapshots keep the old tables on disk, so this uses space
+     * at first, and stops when a quarter of the free space is left.
+     *
+     * @return false if it stopped early; a later call continues from there
+     */
+    public boolean compact() throws IOException {
+        return maintain(keySpace -> {
+            flush(keySpace);
+            long free = disk.usableBytes(directory);
+            TableCompaction tables = keySpace.compaction();
+            return tables.compact(tables.tableBytes() < free / 2, () -> closed || !hasFree(free / 4));
+        });
+    }
+
+    private void flush(RocksKeySpace keySpace) throws IOException, RocksDBException {
+        requireRoom(keySpace.unflushedBytes());
+        keySpace.compaction().flush();
+    }
+
+    private boolean hasFree(long bytes) {
+        try {
+            return disk.usableBytes(directory) >= bytes;
+        } catch (IOException unknown) {
+            return false;
+        }
+    }
+
+    private interface Maintenance<T> {
+        T run(RocksKeySpace keySpace) throws IOException, RocksDBException;
+    }
+
+    private <T> T maintain(Maintenance<T> maintenance) throws IOException {
+        Generation generation = retained();
+        try {
+            return maintenance.run(generation.keySpace());
+        } catch (RocksDBException e) {
+            throw new IOException("RocksDB failed in " + directory + ": " + e.getMessage(), e);
+        } finally {
+            generation.release();
         }
     }
 

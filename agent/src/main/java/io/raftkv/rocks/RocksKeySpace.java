@@ -27,11 +27,13 @@ public final class RocksKeySpace implements KeySpace {
 
     private final Database database;
     private final Reads reads;
+    private final TableCompaction compaction;
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
     private volatile StateHeader header;
 
     private RocksKeySpace(Database database) {
         this.database = database;
+        this.compaction = new TableCompaction(database);
         this.reads = new Reads(database, null, () -> {});
         this.header = reads.header();
     }
@@ -123,6 +125,10 @@ public final class RocksKeySpace implements KeySpace {
 
     View view(Runnable afterClose) {
         return new Reads(database, database.rocks().getSnapshot(), afterClose);
+    }
+
+    TableCompaction compaction() {
+        return compaction;
     }
 
     /** Size of the recent writes that are only in memory: a checkpoint first writes them to files. */

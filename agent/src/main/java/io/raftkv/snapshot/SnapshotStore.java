@@ -272,6 +272,15 @@ public final class SnapshotStore {
         return deleted;
     }
 
+    /** Deletes the snapshots older than {@code kept}, except those that are held. */
+    public synchronized void pruneBefore(PublishedSnapshot kept) throws IOException {
+        int position = usable().map(PublishedSnapshot::directory).toList().indexOf(kept.directory());
+        if (position < 0) {
+            throw new SnapshotInvalidException(kept.directory(), "it is no longer usable");
+        }
+        prune(position + 1);
+    }
+
     private Stream<PublishedSnapshot> usable() throws IOException {
         return found().stream().flatMap(found -> found.snapshot().stream());
     }

@@ -48,6 +48,11 @@ public enum SnapshotVerification {
         return manifest;
     }
 
+    /** Checks the size and SHA-256 of one file of a snapshot. */
+    public static void verifyFile(Disk disk, Path snapshot, FileEntry entry) throws IOException {
+        verify(disk, snapshot, entry, true, AT_ONCE);
+    }
+
     /** The same as a question. */
     public boolean isPassedBy(Disk disk, Path snapshot) throws IOException {
         try {

@@ -129,6 +129,21 @@ public final class Wal implements Closeable {
         }
     }
 
+    /**
+     * Makes the next append start a new segment, so that the current one can be deleted after a snapshot.
+     *
+     * @return the last index of the current segment
+     */
+    public long endSegment() {
+        changing.lock();
+        try {
+            rollBeforeAppend |= index.lastIndex() >= index.active().firstIndex();
+            return index.lastIndex();
+        } finally {
+            changing.unlock();
+        }
+    }
+
     private boolean isFullFor(int bytes) {
         Segment active = index.active();
         boolean holdsEntries = active.lastIndex() >= active.firstIndex();
@@ -394,6 +409,11 @@ public final class Wal implements Closeable {
                 .limit(infos.size() - 1L)
                 .mapToLong(SegmentInfo::sizeBytes)
                 .sum();
+    }
+
+    /** Returns the size of the finished segments that have entries after {@code entryIndex}. */
+    public long bytesAfter(long entryIndex) {
+        return index.bytesBetween(entryIndex + 1, Long.MAX_VALUE);
     }
 
     private void requireOpen() throws WalClosedException {

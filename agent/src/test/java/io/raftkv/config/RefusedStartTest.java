@@ -93,11 +93,17 @@ class RefusedStartTest {
         assertThat(TlsPorts.validate(load().config())).isEmpty();
 
         flags.put("tls.client_auth", "true");
-        assertThat(TlsPorts.validate(load().config())).singleElement().asString().contains("usage clientAuth");
+        assertThat(TlsPorts.validate(load().config()))
+                .singleElement()
+                .asString()
+                .contains("usage clientAuth");
 
         flags.putAll(Map.of("tls.client_auth", "false", "raft.tls.ca", ca));
         tls("raft.tls", "server.pem", "node.key");
-        assertThat(TlsPorts.validate(load().config())).singleElement().asString().contains("usage clientAuth");
+        assertThat(TlsPorts.validate(load().config()))
+                .singleElement()
+                .asString()
+                .contains("usage clientAuth");
     }
 
     @Test

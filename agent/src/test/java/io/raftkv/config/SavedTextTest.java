@@ -103,7 +103,8 @@ class SavedTextTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"log:\n  level:_info", "log:_\n  level: info", "log:\n__level: info", "log:\n  level: info_"})
+    @ValueSource(
+            strings = {"log:\n  level:_info", "log:_\n  level: info", "log:\n__level: info", "log:\n  level: info_"})
     void shouldNameANoBreakSpace(String text) throws Exception {
         Path file = Files.writeString(directory.resolve("config.yaml"), text.replace('_', '\u00A0'));
 
@@ -121,7 +122,8 @@ class SavedTextTest {
     void shouldReadAnEnvironmentFileWithALatin1Comment() throws Exception {
         Files.writeString(directory.resolve("raftkv.env"), "# geprüft\nA=1\n", StandardCharsets.ISO_8859_1);
 
-        assertThat(EnvironmentFile.beside(Optional.of(directory.resolve("config.yaml")), Map.of())).containsEntry("A", "1");
+        assertThat(EnvironmentFile.beside(Optional.of(directory.resolve("config.yaml")), Map.of()))
+                .containsEntry("A", "1");
     }
 
     private static LoadedConfig load(Map<String, String> environment, Path... file) throws InvalidConfigException {

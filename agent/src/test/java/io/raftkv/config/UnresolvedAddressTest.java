@@ -13,8 +13,10 @@ final class UnresolvedAddressTest {
     @Test
     void shouldBlameTheHostNameOnlyIfItCausedTheFailure() throws Exception {
         TestHost host = new TestHost();
-        Map<String, String> settings = Map.of("raft.enabled", "true", "raft.bootstrap", "true", "raft.raft_addr", "kv-0:7000");
-        AgentConfig config = ConfigLoader.load(new ConfigSources(settings, Map.of(), Optional.empty()), host).config();
+        Map<String, String> settings =
+                Map.of("raft.enabled", "true", "raft.bootstrap", "true", "raft.raft_addr", "kv-0:7000");
+        AgentConfig config = ConfigLoader.load(new ConfigSources(settings, Map.of(), Optional.empty()), host)
+                .config();
         IOException failure = new IOException(new UnknownHostException());
         assertThat(UnresolvedAddress.explain(config, failure, host)).isEmpty();
 
@@ -22,6 +24,7 @@ final class UnresolvedAddressTest {
 
         assertThat(UnresolvedAddress.explain(config, failure, host).orElseThrow())
                 .startsWith("raft.raft_addr: this node's own host name kv-0 does not resolve");
-        assertThat(UnresolvedAddress.explain(config, new IOException("disk full"), host)).isEmpty();
+        assertThat(UnresolvedAddress.explain(config, new IOException("disk full"), host))
+                .isEmpty();
     }
 }

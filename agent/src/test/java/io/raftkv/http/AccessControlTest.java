@@ -38,6 +38,7 @@ final class AccessControlTest {
             Map.entry("POST /cluster/promote", Role.ADMIN),
             Map.entry("POST /cluster/transfer", Role.ADMIN),
             Map.entry("POST /admin/snapshot", Role.ADMIN),
+            Map.entry("POST /admin/compact", Role.ADMIN),
             Map.entry("GET /admin/hash", Role.BACKUP),
             Map.entry("GET /admin/wal", Role.BACKUP),
             Map.entry("GET /admin/audit", Role.ADMIN),

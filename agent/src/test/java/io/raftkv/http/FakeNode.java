@@ -1,5 +1,6 @@
 package io.raftkv.http;
 
+import io.raftkv.api.CompactResponse;
 import io.raftkv.api.NodeApi.HashResponse;
 import io.raftkv.api.NodeApi.HealthResponse;
 import io.raftkv.api.NodeApi.SnapshotResponse;
@@ -11,6 +12,7 @@ import io.raftkv.node.NodeService;
 import io.raftkv.node.OutgoingBackups.BackupEnd;
 import io.raftkv.node.OutgoingBackups.OutgoingBackup;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -105,5 +107,15 @@ final class FakeNode implements NodeService {
     @Override
     public void undrain() {
         drained = false;
+    }
+
+    @Override
+    public Duration diskStall() {
+        return Duration.ZERO;
+    }
+
+    @Override
+    public CompletableFuture<CompactResponse> compact() {
+        return CompletableFuture.completedFuture(new CompactResponse(nodeId(), 1, 2, 3, null));
     }
 }

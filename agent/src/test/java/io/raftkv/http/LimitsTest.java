@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
@@ -99,31 +100,48 @@ final class LimitsTest {
     }
 
     @Test
-    void shouldRefuseConnectionsAboveTheLimitAndStillAnswerProbes() throws IOException {
-        try (TestServer server =
-                new TestServer().limits(1 << 20, 2, Duration.ofSeconds(10), 0).start()) {
-            RawClient first = server.client();
-            RawClient second = server.client();
-            assertThat(first.get("/keys/a").status()).isEqualTo(404);
-            assertThat(second.get("/keys/a").status()).isEqualTo(404);
-            try (RawClient third = server.client()) {
-                RawClient.Answer refused = third.get("/keys/a");
-                assertThat(refused.status()).isEqualTo(503);
+    void shouldCloseIdleConnectionsInsteadOfRefusingNewOnes() throws IOException {
+        try (TestServer server = new TestServer().limits(1 << 20, 1, Duration.ofSeconds(10), 0)) {
+            server.idleTimeout = Duration.ofHours(1);
+            server.start();
+            try (RawClient member = server.client();
+                    RawClient leaked = server.client();
+                    RawClient silent = server.client()) {
+                assertThat(leaked.put("/keys/a", "x").status()).isEqualTo(201);
+                assertThat(member.put("/keys/a", "x", "X-Raftkv-Forwarded: 1").status())
+                        .isEqualTo(201);
+                assertThat(leaked.drainUntilClosed()).isZero();
+                assertThat(silent.drainUntilClosed()).isZero();
+                assertThat(member.get("/metrics").text())
+                        .contains("kvstore_http_top_client_connections{address=\"127.0.0.1\"}");
+            }
+        }
+    }
+
+    @Test
+    void shouldReserveCapacityForMembersAndOperators() throws IOException {
+        try (TestServer server = new TestServer()
+                        .limits(1 << 20, 1, Duration.ofSeconds(60), 0)
+                        .start();
+                RawClient busy = server.client()) {
+            CompletableFuture<Void> release = new CompletableFuture<>();
+            AtomicBoolean started = new AtomicBoolean();
+            server.kv.before = () -> started.getAndSet(true) ? CompletableFuture.completedFuture(null) : release;
+            busy.send("GET /keys/a HTTP/1.1\r\nHost: x\r\n\r\n");
+            Await.that(started::get);
+
+            try (RawClient other = server.client()) {
+                assertThat(other.put("/keys/a", "x", "X-Raftkv-Forwarded: 1").status())
+                        .isEqualTo(201);
+                RawClient.Answer refused = other.get("/keys/a");
                 assertThat(refused.code()).isEqualTo("OVERLOADED");
                 assertThat(refused.header("Retry-After")).isEqualTo("1");
-                assertThat(third.get("/health").status()).isEqualTo(200);
-                assertThat(third.get("/metrics").text())
+                assertThat(other.get("/stats").status()).isEqualTo(200);
+                assertThat(other.get("/admin/config").status()).isEqualTo(200);
+                assertThat(other.get("/metrics").text())
                         .contains("kvstore_http_rejected_total{reason=\"overload\"} 1.0");
+                release.complete(null);
             }
-            first.close();
-            second.close();
-            Await.that(() -> {
-                try (RawClient next = server.client()) {
-                    return next.get("/keys/a").status() == 404;
-                } catch (IOException e) {
-                    return false;
-                }
-            });
         }
     }
 

@@ -42,6 +42,7 @@ final class MetricsRouteTest {
             wanted.put(metric.metric(), metric.kind().name().toLowerCase(java.util.Locale.ROOT));
         }
         wanted.remove(MetricsCatalogue.TLS_NOT_AFTER.metric()); // absent without TLS
+        wanted.remove(MetricsCatalogue.HTTP_TOP_CLIENT.metric()); // absent below the connection limit
         wanted.remove(MetricsCatalogue.TLS_NOT_BEFORE.metric());
         Map<String, String> live = new TreeMap<>(scrape.types);
         live.keySet().removeIf(name -> name.startsWith("jvm_") || name.startsWith("process_"));

@@ -84,19 +84,27 @@ final class TlsTest {
     void shouldServeAnUnsortedChainAndReportItsEarliestExpiry() throws Exception {
         openssl("req -x509 -key ec.key -CA ca.pem -CAkey ca.key -days 1 -subj /CN=issuing -out issuing.pem");
         openssl("x509 -req -in node.csr -CA issuing.pem -CAkey ec.key -days 365 -extfile ext -out leaf.pem");
-        X509Certificate issuing = PemFiles.certificates(directory.resolve("issuing.pem")).get(0);
+        X509Certificate issuing =
+                PemFiles.certificates(directory.resolve("issuing.pem")).get(0);
         Files.writeString(
                 directory.resolve("chain.pem"),
-                Files.readString(directory.resolve("leaf.pem")) + Files.readString(directory.resolve("ca.pem")) + PemFiles.text(issuing));
+                Files.readString(directory.resolve("leaf.pem"))
+                        + Files.readString(directory.resolve("ca.pem"))
+                        + PemFiles.text(issuing));
         try (TestServer server = new TestServer()) {
             server.tls = tls("chain.pem", "node.key", null, false);
             server.start();
             try (RawClient client = client(server, "TLSv1.3", null)) {
-                assertThat(client.get("/metrics").text().lines()
+                assertThat(client.get("/metrics")
+                                .text()
+                                .lines()
                                 .filter(line -> line.startsWith("raftkv_tls_certificate_not_"))
                                 .sorted()
-                                .map(line -> Instant.ofEpochSecond((long) Double.parseDouble(line.replaceFirst(".* ", "")))))
-                        .containsExactly(issuing.getNotAfter().toInstant(), issuing.getNotBefore().toInstant());
+                                .map(line ->
+                                        Instant.ofEpochSecond((long) Double.parseDouble(line.replaceFirst(".* ", "")))))
+                        .containsExactly(
+                                issuing.getNotAfter().toInstant(),
+                                issuing.getNotBefore().toInstant());
             }
         }
     }

@@ -44,7 +44,8 @@ final class WaitingPutsTest {
     void shouldKeepThePlaceOfASessionThatRepeatsItsWait() throws IOException {
         start();
         client.post("/sessions", "");
-        assertThat(client.put("/keys/lock?session=1&wait=1ms", "early", ABSENT).status()).isEqualTo(412);
+        assertThat(client.put("/keys/lock?session=1&wait=1ms", "early", ABSENT).status())
+                .isEqualTo(412);
         waiting("late");
         RawClient repeated = waitingWith("session=1&wait=10m", "early");
 

@@ -328,14 +328,13 @@ final class WatchRouteTest {
             assertThat(refused.status()).isEqualTo(503);
             assertThat(refused.text()).contains("watch.max_streams = 80");
         }
-        assertThat(client().get("/keys/a").text()).contains("limits.max_connections");
         awaitMetric("kvstore_http_requests_in_flight 1.0");
     }
 
     /** There may be ten times as many of these as of ordinary connections. */
     @Test
-    void shouldSpendLittleMemoryOnConnectionsThatPollOrAreRefused() throws IOException {
-        server.limits(1 << 20, 1, LONG, 0);
+    void shouldSpendLittleMemoryOnConnectionsThatPollOrExceedTheLimit() throws IOException {
+        server.limits(1 << 20, 8, LONG, 0);
         server.streamsMax = 400;
         start();
         server.kv.set("a", "1");
@@ -348,7 +347,7 @@ final class WatchRouteTest {
             for (int request = 0; request < 3; request++) {
                 assertThat(another.get(i % 2 == 0 ? "/keys/a?wait=1s" : "/keys/a", "User-Agent: a/1", "Accept: a/b")
                                 .status())
-                        .isEqualTo(i % 2 == 0 ? 200 : 503);
+                        .isEqualTo(200);
             }
         }
 

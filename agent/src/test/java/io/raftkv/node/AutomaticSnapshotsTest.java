@@ -52,6 +52,16 @@ final class AutomaticSnapshotsTest {
         assertThat(logShortened).as("as far as that member allows").isTrue();
     }
 
+    @Test
+    void shouldSnapshotAfterFewButLargeWrites() {
+        operations = 1;
+        deletableLog = AutomaticSnapshots.WAL_BYTES_MAX;
+        assertThat(isSnapshotMade()).isTrue();
+
+        deletableLog--;
+        assertThat(isSnapshotMade()).isFalse();
+    }
+
     /** Nobody can write, so there would never be enough operations. */
     @Test
     void shouldLetTheLogGoThatKeepsClientsFromWriting() {
@@ -103,7 +113,9 @@ final class AutomaticSnapshotsTest {
         ReplicatedState state =
                 answering(ReplicatedState.class, Map.of("header", header, "newestSnapshot", Optional.empty()));
         SnapshotPolicy policy = new SnapshotPolicy(ENOUGH_OPERATIONS, Duration.ZERO, Duration.ZERO);
-        new AutomaticSnapshots(engine, state, policy, reserve, () -> deletableLog, NodeListener.NONE).look();
+        new AutomaticSnapshots(
+                        engine, state, policy, reserve, () -> deletableLog, index -> deletableLog, NodeListener.NONE)
+                .look();
         return made[0];
     }
 

@@ -192,7 +192,7 @@ public final class SteppedNode {
         service =
                 new MembershipService(null, gate, null, null, null, null, null, null, introductions, askingBack, null);
         keyValues = new KeyValueService(
-                engine, writer, keySpace, cache, gate, Optional::empty, leadership, Runnable::run, LONG);
+                engine, writer, keySpace, cache, gate, Optional::empty, leadership, Runnable::run, Runnable::run, LONG);
     }
 
     private boolean atOnce;

@@ -22,6 +22,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
@@ -52,6 +53,18 @@ final class ProposerTest {
         }
 
         assertThat(engine.groupSizes()).containsExactly(1, 1, 1);
+    }
+
+    @Test
+    void shouldNotKeepCommandsWhoseRequestsHaveTimedOut() {
+        proposer = onDemand(10, System::nanoTime);
+        for (int i = 0; i < 5; i++) {
+            proposer.submit(put("expired")).completeExceptionally(new TimeoutException());
+        }
+
+        assertThat(proposer.submit(put("fresh"))).isNotDone();
+
+        assertThat(proposer.queued()).isEqualTo(1);
     }
 
     @Test

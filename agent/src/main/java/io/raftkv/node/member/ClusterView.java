@@ -152,6 +152,21 @@ public final class ClusterView {
                 .isPresent();
     }
 
+    /** Returns whether a member recently reported a stalled disk. It may still respond to heartbeats. */
+    public boolean isStalled(PeerAddress peer) {
+        return heard(peer)
+                .map(PeerHello::storage)
+                .filter(PeerHello.Storage::stalled)
+                .isPresent();
+    }
+
+    /** Returns whether another member recently reported that it is compacting its data. */
+    boolean isAnyPeerCompacting() {
+        return engine.progress().keySet().stream()
+                .flatMap(peer -> heard(peer).map(PeerHello::storage).stream())
+                .anyMatch(PeerHello.Storage::compacting);
+    }
+
     /** For how long a node has run at least. */
     Duration uptime(PeerAddress peer) {
         return peers.uptime(idOf(peer));
@@ -183,7 +198,8 @@ public final class ClusterView {
     List<QuorumGuard.Voter> voters() {
         Map<PeerAddress, PeerProgress> progress = engine.progress();
         return engine.status().membership().voters().stream()
-                .map(peer -> new QuorumGuard.Voter(idOf(peer), alive(peer, progress), lastContact(peer, progress)))
+                .map(peer -> new QuorumGuard.Voter(
+                        idOf(peer), alive(peer, progress) && !isStalled(peer), lastContact(peer, progress)))
                 .toList();
     }
 

@@ -166,7 +166,7 @@ public final class LeadershipTransfer {
     private Optional<PeerAddress> successor(EngineStatus status, Predicate<PeerAddress> fit) {
         Map<PeerAddress, PeerProgress> progress = engine.progress();
         return status.membership().voters().stream()
-                .filter(peer -> isInTouch(progress.get(peer)) && fit.test(peer))
+                .filter(peer -> isInTouch(progress.get(peer)) && !view.isStalled(peer) && fit.test(peer))
                 .max(Comparator.<PeerAddress, Boolean>comparing(peer -> !view.isDrained(peer))
                         .thenComparing(peer -> !view.lacksRoom(peer))
                         .thenComparingLong(peer -> nearness(progress.get(peer), status))

@@ -1,10 +1,12 @@
 package io.raftkv.raft.jraft;
 
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.impl.core.NodeRequestProcessor;
+import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
 import java.util.concurrent.Executor;
 
@@ -18,13 +20,21 @@ import java.util.concurrent.Executor;
  * not needed: the leader itself puts the answers in order, by the number of its own request.
  */
 final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesRequest> {
+    private final DiskOperations diskOperations;
+
     /** @param executor with one thread, because requests must be handled in the order in which they were sent */
-    AppendEntriesProcessor(Executor executor) {
+    AppendEntriesProcessor(Executor executor, DiskOperations diskOperations) {
         super(executor, AppendEntriesResponse.getDefaultInstance());
+        this.diskOperations = diskOperations;
     }
 
     @Override
     protected Message processRequest0(RaftServerService service, AppendEntriesRequest request, RpcRequestClosure done) {
+        if (request.getEntriesCount() > 0 && diskOperations.isStalled()) {
+            // The leader resends entries after each timeout. All those requests would wait for the disk in the heap.
+            return RpcFactoryHelper.responseFactory()
+                    .newResponse(defaultResp(), RaftError.EBUSY, "the disk is stalled");
+        }
         return service.handleAppendEntriesRequest(request, done);
     }
 

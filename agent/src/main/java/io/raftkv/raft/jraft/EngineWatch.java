@@ -15,6 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -26,7 +27,8 @@ import java.util.stream.Collectors;
  *
  * <p>What counts is how often this has looked, not how much time has passed. So a machine that stood still, or has far
  * more to do than it can, does not look like a process that hangs. Nor does a node that has much to apply: its queue may
- * be full for minutes, and whoever adds to it waits with the engine's lock.
+ * be full for minutes, and whoever adds to it waits with the engine's lock. A stalled disk is no hang either,
+ * because a restart cannot cure it.
  */
 final class EngineWatch implements AutoCloseable {
     private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
@@ -36,6 +38,7 @@ final class EngineWatch implements AutoCloseable {
     private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     private final List<Sign> signs;
     private final LongSupplier applied;
+    private final BooleanSupplier diskStalled;
     private final Consumer<Throwable> fatal;
     private final ScheduledExecutorService looking =
             Executors.newSingleThreadScheduledExecutor(Daemon.named("raft-watch"));
@@ -46,9 +49,10 @@ final class EngineWatch implements AutoCloseable {
      * @param applied index of the last entry
      * @param fatal gets an {@link EngineHangsException}
      */
-    EngineWatch(List<Sign> signs, LongSupplier applied, Consumer<Throwable> fatal) {
+    EngineWatch(List<Sign> signs, LongSupplier applied, BooleanSupplier diskStalled, Consumer<Throwable> fatal) {
         this.signs = signs;
         this.applied = applied;
+        this.diskStalled = diskStalled;
         this.fatal = fatal;
     }
 
@@ -67,7 +71,7 @@ final class EngineWatch implements AutoCloseable {
             return;
         }
         long index = applied.getAsLong();
-        boolean idle = index == lastApplied;
+        boolean idle = index == lastApplied && !diskStalled.getAsBoolean();
         lastApplied = index;
         signs.stream()
                 .filter(sign -> sign.isMissing(idle))

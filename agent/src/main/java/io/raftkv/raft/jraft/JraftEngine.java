@@ -1,14 +1,17 @@
 package io.raftkv.raft.jraft;
 
 import com.alipay.sofa.jraft.RaftGroupService;
+import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.core.Replicator;
 import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.rpc.impl.AbstractClientService;
 import com.alipay.sofa.jraft.storage.LogManager;
@@ -17,6 +20,7 @@ import io.raftkv.command.CommandGroup;
 import io.raftkv.disk.AtomicFile;
 import io.raftkv.pem.PlainConnections;
 import io.raftkv.pem.WatchedFiles;
+import io.raftkv.raft.DiskStall;
 import io.raftkv.raft.EngineOptions;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
@@ -83,6 +87,7 @@ public final class JraftEngine implements RaftEngine {
     private final ConfigurationHistory history;
     private final ForceTimes forceTimes = new ForceTimes();
     private final AtomicLong grantedNanos = new AtomicLong(System.nanoTime());
+    private final DiskOperations diskOperations;
     private final JraftTermStorage term;
     private final JraftLogStorage log;
     private final SnapshotSaver saver;
@@ -97,7 +102,7 @@ public final class JraftEngine implements RaftEngine {
             new SharedRounds<>(this::publicationRound, SNAPSHOT_CALLERS_WAITING_MAX);
 
     private RaftGroupService service;
-    private NodeImpl node;
+    private volatile NodeImpl node;
     private DirectProposals proposals;
     private MembershipChanges changes;
     private ReplicationProgress progress;
@@ -113,8 +118,10 @@ public final class JraftEngine implements RaftEngine {
     private JraftEngine(EngineOptions options) {
         this.options = options;
         Consumer<Throwable> fatal = this::fail;
+        diskOperations = new DiskOperations(options.electionTimeout());
         history = new ConfigurationHistory(options.initialMembership());
-        term = new JraftTermStorage(new TermAndVoteFile(options.disk(), options.raftDirectory()), fatal);
+        term = new JraftTermStorage(
+                new TermAndVoteFile(options.disk(), options.raftDirectory()), diskOperations, fatal);
         log = new JraftLogStorage(
                 options.wal(),
                 options.foundingIndex(),
@@ -123,11 +130,20 @@ public final class JraftEngine implements RaftEngine {
                 () -> newestSnapshot().map(SnapshotManifest::index).orElse(0L),
                 history,
                 forceTimes,
+                diskOperations,
                 options.listener()::appended,
+                this::awaitReplicators,
                 fatal);
         saver = new SnapshotSaver(options.disk(), options.state(), threads.snapshots(), fatal);
         stateMachine = new JraftStateMachine(
-                options.state(), history, saver, threads.completions(), forceTimes, options.listener(), fatal);
+                options.state(),
+                history,
+                saver,
+                threads.completions(),
+                forceTimes,
+                diskOperations,
+                options.listener(),
+                fatal);
     }
 
     /**
@@ -159,7 +175,7 @@ public final class JraftEngine implements RaftEngine {
             tls.get().rehearse();
         }
         RpcServer port = options.bind().isPresent()
-                ? RaftPort.open(options.bind().get(), tls, threads, this::lastEntry, grantedNanos)
+                ? RaftPort.open(options.bind().get(), tls, threads, diskOperations, this::lastEntry, grantedNanos)
                 : null;
         String groupId = EngineAssembly.groupId(options);
         PeerId self = Peers.toEngine(options.self());
@@ -185,7 +201,10 @@ public final class JraftEngine implements RaftEngine {
             port.registerConnectionClosedEventListener((address, connection) -> leaderLoss.connectionClosed());
         }
         watch = new EngineWatch(
-                        signsOfLife(), () -> options.state().header().applied().index(), this::fail)
+                        signsOfLife(),
+                        () -> options.state().header().applied().index(),
+                        diskOperations::isStalled,
+                        this::fail)
                 .start();
         LOG.info(
                 "raft engine started group={} self={} term={} snapshot_index={} log_first={} log_last={} members={}",
@@ -251,6 +270,9 @@ public final class JraftEngine implements RaftEngine {
         if (stopping.get()) {
             return rejected(Reason.STOPPED, "the engine is closed");
         }
+        if (!leads() && diskOperations.isStalled()) {
+            return rejected(Reason.OVERLOADED, "this node's disk is stalled: try another node");
+        }
         node.readIndex(NO_CONTEXT, new ReadIndexClosure(NO_ENGINE_TIMEOUT) {
             @Override
             public void run(Status status, long index, byte[] context) {
@@ -284,7 +306,7 @@ public final class JraftEngine implements RaftEngine {
         long commit = Math.max(applied, now.commitIndex());
         return new EngineStatus(
                 role(state, now.configuration()),
-                now.leader(),
+                now.leader().filter(leader -> state != State.STATE_FOLLOWER || !leader.equals(options.self())),
                 term.term(),
                 commit,
                 applied,
@@ -297,8 +319,10 @@ public final class JraftEngine implements RaftEngine {
             Configuration configuration, Optional<PeerAddress> leader, long commitIndex, long lastLogIndex) {}
 
     private Seen look() {
+        // The engine holds its lock while it stores a new term.
+        Duration patience = diskOperations.isStalled() ? Duration.ZERO : STATUS_PATIENCE;
         try {
-            if (lock.tryLock(STATUS_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (lock.tryLock(patience.toMillis(), TimeUnit.MILLISECONDS)) {
                 try {
                     seen = new Seen(
                             node.getCurrentConf(),
@@ -345,7 +369,7 @@ public final class JraftEngine implements RaftEngine {
 
     @Override
     public Map<PeerAddress, PeerProgress> progress() {
-        return progress.read();
+        return leads() ? progress.read() : Map.of();
     }
 
     @Override
@@ -421,6 +445,45 @@ public final class JraftEngine implements RaftEngine {
         if (!stopping.get()) {
             EngineInternals.field(node, "logManager", LogManager.class).clearBufferedLogs();
         }
+    }
+
+    @Override
+    public void purgeLog() {
+        shortenLog();
+        log.deleteBefore(
+                EngineInternals.field(node, "logManager", LogManager.class).getFirstLogIndex());
+    }
+
+    /** A replicator reads the log under its own lock, which {@code getNextIndex} takes and releases. */
+    private void awaitReplicators() {
+        if (node != null) {
+            EngineInternals.field(node, "replicatorGroup", ReplicatorGroup.class)
+                    .listReplicators()
+                    .forEach(Replicator::getNextIndex);
+        }
+    }
+
+    @Override
+    public Optional<DiskStall> diskStall() {
+        return diskOperations.stall();
+    }
+
+    /** The engine refuses a transfer until the leader has applied its first entry, which a stalled one may never do. */
+    @Override
+    public void stepDown() {
+        Status reason = new Status(RaftError.EPERM, "the leader stepped down because its disk is stalled");
+        Lock writeLock = EngineInternals.field(node, "writeLock", Lock.class);
+        inFlight.whileNoneIsOpen(options.electionTimeout(), () -> {
+            writeLock.lock();
+            try {
+                if (leads()) {
+                    EngineInternals.call(node, "stepDown", term.term(), true, reason);
+                }
+                return null;
+            } finally {
+                writeLock.unlock();
+            }
+        });
     }
 
     private Optional<SnapshotManifest> newestSnapshot() {

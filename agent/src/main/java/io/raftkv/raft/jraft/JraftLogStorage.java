@@ -36,12 +36,15 @@ final class JraftLogStorage implements LogStorage {
     private final LongSupplier newestSnapshotIndex;
     private final ConfigurationHistory history;
     private final ForceTimes forceTimes;
+    private final DiskOperations diskOperations;
     private final LongConsumer appended;
+    private final Runnable awaitReaders;
     private final Consumer<Throwable> fatal;
 
     /**
      * @param foundingIndex configurations up to here are read as {@code self} alone
      * @param appended hears the last index after each force
+     * @param awaitReaders returns when the reads that replicators have begun are finished
      */
     JraftLogStorage(
             RecoveredWal recovered,
@@ -51,7 +54,9 @@ final class JraftLogStorage implements LogStorage {
             LongSupplier newestSnapshotIndex,
             ConfigurationHistory history,
             ForceTimes forceTimes,
+            DiskOperations diskOperations,
             LongConsumer appended,
+            Runnable awaitReaders,
             Consumer<Throwable> fatal) {
         this.recovered = recovered;
         this.wal = recovered.wal();
@@ -61,7 +66,9 @@ final class JraftLogStorage implements LogStorage {
         this.newestSnapshotIndex = newestSnapshotIndex;
         this.history = history;
         this.forceTimes = forceTimes;
+        this.diskOperations = diskOperations;
         this.appended = appended;
+        this.awaitReaders = awaitReaders;
         this.fatal = fatal;
     }
 
@@ -123,7 +130,7 @@ final class JraftLogStorage implements LogStorage {
         if (entries.isEmpty()) {
             return 0;
         }
-        try {
+        try (var tracked = diskOperations.begin("a WAL write")) {
             List<WalEntry> records = new ArrayList<>(entries.size());
             for (LogEntry entry : entries) {
                 records.add(LogEntries.toWal(entry));
@@ -144,18 +151,28 @@ final class JraftLogStorage implements LogStorage {
 
     @Override
     public boolean truncatePrefix(long firstIndexKept) {
-        return guarded(() -> {
-            if (firstIndexKept > wal.lastIndex() + 1) {
-                // A snapshot ahead of everything here replaced the state; it was published before this call.
+        if (firstIndexKept > wal.lastIndex() + 1) {
+            // A snapshot ahead of everything here replaced the state; it was published before this call.
+            return guarded(() -> {
                 history.truncatePrefix(firstIndexKept);
                 wal.reset(firstIndexKept);
-                return;
-            }
-            long bound = Math.min(firstIndexKept, newestSnapshotIndex.getAsLong() - compaction.marginEntries() + 1);
-            if (compaction.enabled() && bound > wal.firstIndex()) {
-                wal.truncatePrefix(bound);
-                history.truncatePrefix(wal.firstIndex());
-            }
+            });
+        }
+        return deleteBefore(Math.min(firstIndexKept, newestSnapshotIndex.getAsLong() - compaction.marginEntries() + 1));
+    }
+
+    /**
+     * Deletes the segments before an index that the engine no longer offers to replicators. A replicator may have passed
+     * the engine's range check just before, and the engine treats a missing entry as corruption, so its read finishes first.
+     */
+    boolean deleteBefore(long index) {
+        if (!compaction.enabled() || index <= wal.firstIndex()) {
+            return true;
+        }
+        awaitReaders.run();
+        return guarded(() -> {
+            wal.truncatePrefix(Math.min(index, wal.lastIndex() + 1));
+            history.truncatePrefix(wal.firstIndex());
         });
     }
 
@@ -183,7 +200,7 @@ final class JraftLogStorage implements LogStorage {
     }
 
     private boolean guarded(LogChange change) {
-        try {
+        try (var tracked = diskOperations.begin("a WAL truncation")) {
             change.run();
             return true;
         } catch (Throwable e) {

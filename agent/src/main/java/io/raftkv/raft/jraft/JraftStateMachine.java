@@ -48,6 +48,7 @@ final class JraftStateMachine extends StateMachineAdapter {
     private final SnapshotSaver saver;
     private final Executor completions;
     private final ForceTimes forceTimes;
+    private final DiskOperations diskOperations;
     private final EngineListener listener;
     private final Consumer<Throwable> fatal;
 
@@ -60,6 +61,7 @@ final class JraftStateMachine extends StateMachineAdapter {
             SnapshotSaver saver,
             Executor completions,
             ForceTimes forceTimes,
+            DiskOperations diskOperations,
             EngineListener listener,
             Consumer<Throwable> fatal) {
         this.state = state;
@@ -67,6 +69,7 @@ final class JraftStateMachine extends StateMachineAdapter {
         this.saver = saver;
         this.completions = completions;
         this.forceTimes = forceTimes;
+        this.diskOperations = diskOperations;
         this.listener = listener;
         this.fatal = fatal;
     }
@@ -100,7 +103,10 @@ final class JraftStateMachine extends StateMachineAdapter {
             proposals.add(proposal);
             entries.next();
         }
-        KvStateMachine.AppliedRun applied = state.apply(run);
+        KvStateMachine.AppliedRun applied;
+        try (var tracked = diskOperations.begin("a database write")) {
+            applied = state.apply(run);
+        }
         listener.applied(applied);
         long waiting = proposals.stream()
                 .filter(Objects::nonNull)

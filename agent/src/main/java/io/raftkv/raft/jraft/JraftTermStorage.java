@@ -26,12 +26,14 @@ final class JraftTermStorage implements RaftMetaStorage {
     private static final Logger log = LoggerFactory.getLogger(JraftTermStorage.class);
 
     private final TermAndVoteFile file;
+    private final DiskOperations diskOperations;
     private final Consumer<Throwable> fatal;
 
     private volatile TermAndVote current = TermAndVote.withoutVote(0);
 
-    JraftTermStorage(TermAndVoteFile file, Consumer<Throwable> fatal) {
+    JraftTermStorage(TermAndVoteFile file, DiskOperations diskOperations, Consumer<Throwable> fatal) {
         this.file = file;
+        this.diskOperations = diskOperations;
         this.fatal = fatal;
     }
 
@@ -88,7 +90,7 @@ final class JraftTermStorage implements RaftMetaStorage {
         if (next.equals(current)) {
             return true;
         }
-        try {
+        try (var tracked = diskOperations.begin("a write of the term and vote")) {
             file.write(next);
         } catch (NoSuchFileException deleted) {
             log.warn("term and vote are kept in memory only, their directory is gone term={}", next.term());

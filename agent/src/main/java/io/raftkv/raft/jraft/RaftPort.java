@@ -44,6 +44,7 @@ final class RaftPort {
             BindAddress bind,
             Optional<MemberTls> tls,
             EngineThreads threads,
+            DiskOperations diskOperations,
             Supplier<LogId> lastEntry,
             AtomicLong grantedNanos)
             throws IOException {
@@ -56,7 +57,7 @@ final class RaftPort {
                 BoltServerOption.EXTENDED_NETTY_CHANNEL_HANDLER,
                 MemberTls.inFront(() -> List.of(new FirstByte(tls, strangers, refusals))));
         BoltRpcServer server = new BoltRpcServer(transport);
-        server.registerProcessor(new AppendEntriesProcessor(threads.entries()));
+        server.registerProcessor(new AppendEntriesProcessor(threads.entries(), diskOperations));
         server.registerProcessor(new GetFileRequestProcessor(executor));
         server.registerProcessor(new InstallSnapshotProcessor(threads.installs()));
         // In turn with the entries. A vote that the winner's first entries overtake makes the engine forget its leader.

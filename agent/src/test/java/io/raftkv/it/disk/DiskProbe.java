@@ -53,6 +53,7 @@ public final class DiskProbe {
     /** What fails, see the head of the source. */
     public enum Fault {
         FORCE,
+        STALL,
         SHORT,
         TEAR
     }

@@ -9,7 +9,9 @@ import io.raftkv.it.cluster.TestNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -86,6 +88,43 @@ class FullDiskIT {
 
         Await.that("refusal", SOON, () -> node.put("large", value).status() == 507);
         Await.that("room again", SOON, () -> node.put("large", value).status() == 201);
+    }
+
+    /** The node is a follower of an idle leader, and its snapshot links the tables with the deleted values. */
+    @Test
+    void shouldReclaimTheSpaceOfDeletedKeys() throws IOException {
+        node.set("limits.memory", "256MiB").set("wal.compaction_margin", "0");
+        start("32MiB");
+        TestNode leader = cluster.joining("node2", node).start();
+        cluster.awaitVoters(2);
+        assertThat(node.post("/cluster/transfer", "{}").status()).isEqualTo(200);
+        Random random = new Random(1);
+        byte[] incompressible = new byte[750_000];
+        for (int i = 0; i < 20; i++) {
+            random.nextBytes(incompressible);
+            assertThat(leader.put("large-" + i, Base64.getEncoder().encodeToString(incompressible))
+                            .status())
+                    .isEqualTo(201);
+        }
+        write(5, 100);
+        assertThat(node.post("/admin/snapshot", "").status()).isEqualTo(200);
+        Await.that(
+                "a short WAL",
+                SOON,
+                () -> node.json("/admin/wal").path("size_bytes").asLong() < 3 * MEBIBYTE);
+        disks.of(node).fillLeaving(26 * MEBIBYTE);
+        Await.that("refusal", SOON, () -> leader.put("fits", "1").status() == 507);
+
+        for (int i = 0; i < 20; i += 2) {
+            assertThat(leader.delete("large-" + i).status()).isEqualTo(204);
+        }
+
+        Await.that("free space", SOON, () -> leader.put("fits", "1").status() == 201);
+        node.kill9().start();
+        cluster.awaitReady(node);
+        assertThat(node.getServed("/keys/large-19").text())
+                .isEqualTo(Base64.getEncoder().encodeToString(incompressible));
+        requireEverything();
     }
 
     /** One node's disk fills up while the others have room: that must not be the operator's problem at night. */

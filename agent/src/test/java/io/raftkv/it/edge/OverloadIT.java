@@ -94,10 +94,9 @@ final class OverloadIT {
     }
 
     @Test
-    void shouldRefuseConnectionsAndRatesAboveTheirLimits() throws IOException {
+    void shouldRefuseRatesAboveTheLimit() throws IOException {
         TestNode node = cluster.newNode("node1")
                 .set("raft.enabled", "false")
-                .set("limits.max_connections", "5")
                 .set("limits.rate_limit", "25")
                 .start();
         cluster.awaitReady(node);
@@ -111,7 +110,7 @@ final class OverloadIT {
                 RawClient.Answer answer = clients.get(i % 20).put("/keys/limit/" + i, "x");
                 statuses.put("limit/" + i, answer.status());
                 if (answer.status() != 201) {
-                    assertThat(answer.status() + " " + answer.code()).isIn("503 OVERLOADED", "429 RATE_LIMITED");
+                    assertThat(answer.status() + " " + answer.code()).isEqualTo("429 RATE_LIMITED");
                     assertThat(answer.header("Retry-After")).isEqualTo("1");
                 }
             }
@@ -131,7 +130,7 @@ final class OverloadIT {
                 client.close();
             }
         }
-        assertThat(statuses.values()).contains(201, 503, 429);
+        assertThat(statuses.values()).contains(201, 429);
         statuses.remove("read");
         Await.that(
                 "all are let in again",

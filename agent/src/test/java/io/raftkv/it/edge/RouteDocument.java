@@ -32,7 +32,8 @@ final class RouteDocument {
             throw new UncheckedIOException(e);
         }
         document.methods.values().stream().filter(of -> of.contains("GET")).forEach(of -> of.add("HEAD"));
-        List.of("/health", "/ready", "/metrics").forEach(probe -> document.methods.get(probe).add("OPTIONS"));
+        List.of("/health", "/ready", "/metrics")
+                .forEach(probe -> document.methods.get(probe).add("OPTIONS"));
         return document;
     }
 

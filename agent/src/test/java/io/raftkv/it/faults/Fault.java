@@ -8,6 +8,10 @@ enum Fault {
     TERMINATE_ONE,
     PAUSE_ONE,
     PAUSE_LEADER,
+    /** The leader's fsyncs hang until another node leads. */
+    STALL_LEADER_DISK,
+    /** All fsyncs hang for a while. */
+    STALL_ALL_DISKS,
     /** A majority and the rest do not hear each other. */
     HALVES,
     /**

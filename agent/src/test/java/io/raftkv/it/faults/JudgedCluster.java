@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.it.clients.JudgedClients;
 import io.raftkv.it.cluster.TestCluster;
+import io.raftkv.it.disk.DiskProbe;
 import java.io.IOException;
 
 /** One cluster from its founding through many faults to the judgement on what its clients were told. */
@@ -33,6 +34,7 @@ final class JudgedCluster {
         try (NodeNetwork network = FaultCluster.network(nodes)) {
             String patient = "node" + nodes;
             cluster.equip(node -> {
+                DiskProbe.on(node);
                 node.set("raft.election_timeout", node.id().equals(patient) ? PATIENT : ELECTION_TIMEOUT);
             });
             FaultCluster.start(cluster, network);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 class LinearizabilityIT {
     /** Together with those of {@link LinearizabilityOfFiveIT} every kind once. */
-    static final int FAULTS = Campaign.scaled(9, 16);
+    static final int FAULTS = Campaign.scaled(11, 16);
 
     @RegisterExtension
     final TestCluster cluster = new TestCluster();

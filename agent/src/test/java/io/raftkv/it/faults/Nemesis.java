@@ -1,7 +1,9 @@
 package io.raftkv.it.faults;
 
+import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
+import io.raftkv.it.disk.DiskProbe;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -89,6 +91,19 @@ final class Nemesis {
             case TERMINATE_ONE -> terminate(any());
             case PAUSE_ONE -> pause(any(), PAUSE_MILLIS_MIN);
             case PAUSE_LEADER -> pause(leader(), SUCCESSOR_LEADS_MILLIS);
+            case STALL_LEADER_DISK -> {
+                TestNode leader = leader();
+                stall(
+                        List.of(leader),
+                        () -> Await.that(
+                                "the leader steps down",
+                                TestCluster.LEADER_WITHIN,
+                                () -> !leader.json("/cluster/leader")
+                                        .path("state")
+                                        .asText()
+                                        .equals("Leader")));
+            }
+            case STALL_ALL_DISKS -> stall(cluster.nodes(), () -> wait(HOLD_MILLIS_MAX));
             case KILL_ISOLATED_LEADER -> {
                 TestNode leader = leader();
                 isolate(leader.id());
@@ -167,6 +182,14 @@ final class Nemesis {
         } finally {
             node.resume();
         }
+    }
+
+    private void stall(List<TestNode> nodes, Runnable meanwhile) {
+        List<DiskProbe> disks = nodes.stream().map(DiskProbe::on).toList();
+        disks.forEach(disk -> disk.failAlways(DiskProbe.Fault.STALL, "*"));
+        meanwhile.run();
+        hold();
+        disks.forEach(DiskProbe::repair);
     }
 
     private Duration heal(Duration limit) {

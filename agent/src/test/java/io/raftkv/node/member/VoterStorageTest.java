@@ -24,10 +24,10 @@ import org.junit.jupiter.api.Test;
 
 /** Three voters, and {@code node1} leads: who should lead instead, and when nobody may write. */
 final class VoterStorageTest {
-    private static final Storage PLENTY = new Storage(300, 100, false);
-    private static final Storage ENOUGH = new Storage(150, 100, false);
-    private static final Storage FULL = new Storage(99, 100, false);
-    private static final Storage DELETED = new Storage(300, 100, true);
+    private static final Storage PLENTY = new Storage(300, 100, false, false, false);
+    private static final Storage ENOUGH = new Storage(150, 100, false, false, false);
+    private static final Storage FULL = new Storage(99, 100, false, false, false);
+    private static final Storage DELETED = new Storage(300, 100, true, false, false);
     private static final Duration WINDOW = Duration.ofMillis(100);
     private static final PeerAddress NODE1 = IntroducedNode.SELF.address();
 

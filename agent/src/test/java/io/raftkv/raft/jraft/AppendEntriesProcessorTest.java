@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.google.protobuf.ByteString;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +21,8 @@ import org.junit.jupiter.api.Test;
 final class AppendEntriesProcessorTest {
     private final List<Long> answered = new ArrayList<>();
     private final Map<Long, RpcRequestClosure> waiting = new HashMap<>();
-    private final AppendEntriesProcessor processor = new AppendEntriesProcessor(Runnable::run);
+    private final AppendEntriesProcessor processor =
+            new AppendEntriesProcessor(Runnable::run, new DiskOperations(Duration.ZERO));
 
     /** Answers when its disk has forced, which the test decides. */
     private final RaftServerService node = (RaftServerService) Proxy.newProxyInstance(

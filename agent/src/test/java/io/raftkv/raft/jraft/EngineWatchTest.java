@@ -36,7 +36,7 @@ final class EngineWatchTest {
         try {
             ThreadMXBean threads = ManagementFactory.getThreadMXBean();
             Await.until("both wait for the other's lock", () -> threads.findDeadlockedThreads() != null);
-            EngineWatch watch = new EngineWatch(List.of(), () -> 0, fatal::add);
+            EngineWatch watch = new EngineWatch(List.of(), () -> 0, () -> false, fatal::add);
 
             watch.look();
             assertThat(fatal).as("they may find a way out").isEmpty();
@@ -52,9 +52,21 @@ final class EngineWatchTest {
             second.join();
         }
         fatal.clear();
-        EngineWatch later = new EngineWatch(List.of(), () -> 0, fatal::add);
+        EngineWatch later = new EngineWatch(List.of(), () -> 0, () -> false, fatal::add);
         later.look();
         later.look();
+        assertThat(fatal).isEmpty();
+    }
+
+    @Test
+    void shouldNotRestartANodeThatWaitsForItsDisk() {
+        Sign missing = new Sign("no response", "none", task -> {}, () -> {});
+        EngineWatch watch = new EngineWatch(List.of(missing), () -> 0, () -> true, fatal::add);
+
+        for (int i = 0; i < 2 * EngineWatch.SILENT_LOOKS_MAX; i++) {
+            watch.look();
+        }
+
         assertThat(fatal).isEmpty();
     }
 
@@ -86,7 +98,7 @@ final class EngineWatchTest {
             long commit = engine.status().commitIndex();
             Lock lock = EngineInternals.field(
                     EngineInternals.field(engine, "node", NodeImpl.class), "writeLock", Lock.class);
-            EngineWatch watch = new EngineWatch(engine.signsOfLife(), () -> 0, fatal::add);
+            EngineWatch watch = new EngineWatch(engine.signsOfLife(), () -> 0, () -> false, fatal::add);
 
             lock.lock();
             try {
@@ -121,7 +133,7 @@ final class EngineWatchTest {
         List<Runnable> waiting = new ArrayList<>();
         Sign slow = new Sign("nothing happens", "nobody", waiting::add, () -> {});
         AtomicLong applied = new AtomicLong();
-        EngineWatch watch = new EngineWatch(List.of(slow), applied::get, fatal::add);
+        EngineWatch watch = new EngineWatch(List.of(slow), applied::get, () -> false, fatal::add);
 
         for (int answers = 0; answers < 3; answers++) {
             for (int look = 0; look <= EngineWatch.SILENT_LOOKS_MAX; look++) {

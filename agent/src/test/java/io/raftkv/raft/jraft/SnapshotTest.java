@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotResponse;
+import com.alipay.sofa.jraft.util.ThreadId;
 import com.google.protobuf.Message;
 import io.raftkv.raft.Await;
 import io.raftkv.snapshot.SnapshotManifest;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -227,6 +230,33 @@ final class SnapshotTest {
             for (int i = 0; i < 2000; i++) {
                 assertThat(only.local("key" + i)).isEqualTo("value" + i);
             }
+        }
+    }
+
+    /** The test holds a replicator's lock, as the replicator does between the engine's range check and its read. */
+    @Test
+    void shouldNotDeleteASegmentWhileAReplicatorReads() throws Exception {
+        try (TestCluster cluster = TestCluster.of(3, directory)) {
+            TestMember leader = cluster.awaitLeader();
+            writeAndSnapshot(leader, 1);
+            Node node = EngineInternals.field(leader.engine(), "node", Node.class);
+            ThreadId replicator = EngineInternals.field(node, "replicatorGroup", ReplicatorGroup.class)
+                    .listReplicators()
+                    .get(0);
+            ReentrantLock reading = EngineInternals.field(replicator, "lock", ReentrantLock.class);
+            Thread purge = new Thread(leader.engine()::purgeLog);
+
+            reading.lock();
+            try {
+                purge.start();
+                Await.until("the deletion waits or ends", () -> reading.hasQueuedThread(purge) || !purge.isAlive());
+                assertThat(leader.firstLogIndex()).isEqualTo(1);
+            } finally {
+                reading.unlock();
+            }
+
+            purge.join();
+            assertThat(leader.firstLogIndex()).isGreaterThan(1);
         }
     }
 

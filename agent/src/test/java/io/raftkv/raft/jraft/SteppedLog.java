@@ -5,6 +5,7 @@ import io.raftkv.node.start.PreparedNode;
 import io.raftkv.raft.EngineOptions.Compaction;
 import io.raftkv.wal.Wal;
 import io.raftkv.wal.WalEntry;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -26,7 +27,9 @@ public final class SteppedLog {
                 newestSnapshotIndex,
                 new ConfigurationHistory(prepared.initialMembership()),
                 new ForceTimes(),
+                new DiskOperations(Duration.ZERO),
                 appended -> {},
+                () -> {},
                 fatal);
     }
 

@@ -9,6 +9,7 @@ import io.raftkv.disk.SimulatedDisk.Survival;
 import io.raftkv.raft.TermAndVoteFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
@@ -70,9 +71,10 @@ class TermAndVotePowerCutTest {
         }
 
         private void live() throws IOException {
-            JraftTermStorage storage = new JraftTermStorage(new TermAndVoteFile(disk, RAFT), cause -> {
-                throw new ProcessEnded(cause);
-            });
+            JraftTermStorage storage =
+                    new JraftTermStorage(new TermAndVoteFile(disk, RAFT), new DiskOperations(Duration.ZERO), cause -> {
+                        throw new ProcessEnded(cause);
+                    });
             storage.load();
             requireRemembered(storage);
             while (true) {

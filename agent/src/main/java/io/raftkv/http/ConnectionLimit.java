@@ -1,0 +1,165 @@
+package io.raftkv.http;
+
+import io.raftkv.http.Admission.InFlight;
+import io.raftkv.metrics.Metrics;
+import io.raftkv.metrics.MetricsCatalogue;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.EndPoint;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Enforces {@code limits.max_connections} by closing idle connections, starting with the address that has the most. New
+ * connections are accepted meanwhile, so a client that leaks connections cannot lock anybody out.
+ */
+final class ConnectionLimit implements Connection.Listener {
+    private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
+
+    /** A connection that was used more recently is likely to send a request just as it is closed. */
+    private static final Duration IDLE_MIN = Duration.ofSeconds(2);
+
+    private static final Duration REPORTED_FOR = Duration.ofMinutes(5);
+
+    private final int max;
+    private final int socketsMax;
+    private final InFlight inFlight;
+    private final Collection<EndPoint> sockets;
+    private final Set<RawTargetConnection> open = ConcurrentHashMap.newKeySet();
+    private volatile TopClient topClient;
+
+    private record TopClient(String address, int connections, long seenNanos) {}
+
+    /**
+     * @param socketsMax the number of sockets at which the connector stops accepting
+     * @param sockets a live view of all sockets, including those that have not completed a TLS handshake
+     */
+    ConnectionLimit(int max, int socketsMax, InFlight inFlight, Collection<EndPoint> sockets) {
+        this.max = max;
+        this.socketsMax = socketsMax;
+        this.inFlight = inFlight;
+        this.sockets = sockets;
+    }
+
+    int max() {
+        return max;
+    }
+
+    /** Returns whether so few sockets are left that clients must not keep theirs between requests. */
+    boolean isNearlyExhausted() {
+        return socketsAboveReserve() > 0;
+    }
+
+    private int socketsAboveReserve() {
+        return sockets.size() - socketsMax + Math.min(Admission.RESERVED_FOR_OPERATIONS, socketsMax / 8);
+    }
+
+    private int count() {
+        return sockets.size() - inFlight.parked();
+    }
+
+    /** Members' connections stay open: a forwarded write on a closing connection would have an unknown outcome. */
+    void closeIdle() {
+        int excess = Math.max(count() - max, socketsAboveReserve());
+        if (excess <= 0) {
+            return;
+        }
+        List<Map.Entry<String, List<ClientSocket>>> clients = sockets.stream()
+                .map(ClientSocket::of)
+                .filter(socket -> !socket.isMember())
+                .collect(Collectors.groupingBy(ConnectionLimit::address))
+                .entrySet()
+                .stream()
+                .sorted(Comparator.comparingInt(client -> -client.getValue().size()))
+                .toList();
+        if (clients.isEmpty()) {
+            return;
+        }
+        report(clients.get(0).getKey(), clients.get(0).getValue().size());
+        Set<ClientSocket> busy = inFlight.busySockets();
+        // The top addresses are charged for the excess even if they are not idle yet, which spares the small clients.
+        for (var client : clients) {
+            client.getValue().stream()
+                    .filter(socket -> !busy.contains(socket) && isIdle(socket))
+                    .limit(Math.max(0, excess))
+                    .forEach(ConnectionLimit::closeIfStillIdle);
+            excess -= (int) client.getValue().stream()
+                    .filter(socket -> !busy.contains(socket))
+                    .count();
+        }
+    }
+
+    private static void closeIfStillIdle(ClientSocket socket) {
+        socket.execute(() -> {
+            if (isIdle(socket)) {
+                socket.close();
+            }
+        });
+    }
+
+    private static boolean isIdle(ClientSocket socket) {
+        return socket.getIdleFor() >= IDLE_MIN.toMillis();
+    }
+
+    private static String address(ClientSocket socket) {
+        return socket.getChannel().socket().getInetAddress().getHostAddress();
+    }
+
+    private void report(String address, int connections) {
+        if (recentTopClient().isEmpty()) {
+            LOG.warn(
+                    "too many connections, closing idle ones limits.max_connections={} top_address={} top_connections={}",
+                    max,
+                    address,
+                    connections);
+        }
+        topClient = new TopClient(address, connections, System.nanoTime());
+    }
+
+    private Map<String, Double> recentTopClient() {
+        TopClient top = topClient;
+        return top == null || System.nanoTime() - top.seenNanos() > REPORTED_FOR.toNanos()
+                ? Map.of()
+                : Map.of(top.address(), (double) top.connections());
+    }
+
+    void register(Metrics metrics) {
+        metrics.gauge(MetricsCatalogue.HTTP_CONNECTIONS, this::count);
+        metrics.gauge(MetricsCatalogue.HTTP_CONNECTIONS_MAX, this::max);
+        metrics.perPeer(MetricsCatalogue.HTTP_TOP_CLIENT, this::recentTopClient);
+    }
+
+    /** Closes connections that take too long to send their headers. A client that sends a byte at a time is never idle. */
+    void closeStuck(Duration limit) {
+        long now = System.nanoTime();
+        for (RawTargetConnection connection : open) {
+            if (connection.isInHeadersLongerThan(limit, now)) {
+                connection.getEndPoint().close();
+            }
+        }
+    }
+
+    @Override
+    public void onOpened(Connection connection) {
+        if (connection instanceof RawTargetConnection http) {
+            open.add(http);
+            if (count() > max) {
+                http.rememberNoHeaders();
+            }
+        }
+    }
+
+    @Override
+    public void onClosed(Connection connection) {
+        if (connection instanceof RawTargetConnection http) {
+            open.remove(http);
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package io.raftkv.node;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.CompactResponse;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.check.Daemon;
+import io.raftkv.disk.Disk.ForceFailedException;
+import io.raftkv.node.NodeOptions.NodeParts;
+import io.raftkv.node.member.ServingGate;
+import io.raftkv.raft.RaftEngine;
+import io.raftkv.store.KeySpaceFailure;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a {@link Compaction} on request, and automatically when free space is below the reserve. It never does so earlier,
+ * because old snapshots and WAL segments can undo an accidental deletion.
+ */
+final class SpaceReclaimer implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(SpaceReclaimer.class);
+    private static final Duration PAUSE_MIN = Duration.ofSeconds(5);
+    private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(30);
+    private static final long NEVER = -1;
+
+    private final NodeParts parts;
+    private final RaftEngine engine;
+    private final DiskReserve reserve;
+    private final ServingGate gate;
+    private final Consumer<Throwable> fatal;
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(Daemon.named("raftkv-compaction"));
+    private CompletableFuture<CompactResponse> requested = CompletableFuture.completedFuture(null);
+    private long nextRunNanos = System.nanoTime();
+    private long compactedRevision = NEVER;
+    private volatile boolean compacting;
+
+    SpaceReclaimer(
+            NodeParts parts, RaftEngine engine, DiskReserve reserve, ServingGate gate, Consumer<Throwable> fatal) {
+        this.parts = parts;
+        this.engine = engine;
+        this.reserve = reserve;
+        this.gate = gate;
+        this.fatal = fatal;
+    }
+
+    void start() {
+        thread.scheduleWithFixedDelay(this::check, 1, 1, TimeUnit.SECONDS);
+    }
+
+    boolean isCompacting() {
+        return compacting;
+    }
+
+    synchronized CompletableFuture<CompactResponse> compact() {
+        if (!requested.isDone()) {
+            return CompletableFuture.failedFuture(new ApiException(
+                    ErrorCode.CONFLICT, "this node is already compacting: try again when it has finished"));
+        }
+        requested = CompletableFuture.supplyAsync(this::run, thread);
+        return requested;
+    }
+
+    private void check() {
+        try {
+            // A background compaction does not watch the free space, and would fill the disk.
+            parts.state().setAutomaticCompaction(!reserve.isLow());
+            if (System.nanoTime() - nextRunNanos < 0 || gate.faultRefusal().isPresent()) {
+                return;
+            }
+            long startNanos = System.nanoTime();
+            if (!reserve.isLow()) {
+                parts.state().flushTombstones();
+            } else if (parts.state().header().revision() != compactedRevision && mayEndShortage()) {
+                run();
+            }
+            long now = System.nanoTime();
+            nextRunNanos = now + Math.max(PAUSE_MIN.toNanos(), now - startNanos);
+        } catch (IOException | RuntimeException e) {
+            nextRunNanos = System.nanoTime() + PAUSE_AFTER_FAILURE.toNanos();
+            if (!thread.isShutdown()) {
+                log.warn("automatic compaction failed, will retry error={}", e.getMessage());
+            }
+        }
+    }
+
+    /** Uses an upper bound of the gain. If other programs have filled the disk, the old snapshots stay. */
+    private boolean mayEndShortage() throws IOException {
+        long snapshotBytes = parts.snapshots().found().stream()
+                .flatMap(found -> found.snapshot().stream())
+                .mapToLong(snapshot -> snapshot.manifest().sizeBytes())
+                .sum();
+        return reserve.isEnoughWith(
+                snapshotBytes + parts.state().tableBytes() + parts.wal().wal().sizeBytes());
+    }
+
+    private CompactResponse run() {
+        long revision = parts.state().header().revision();
+        compacting = true;
+        try {
+            CompactResponse result = new Compaction(parts, engine, reserve).run();
+            compactedRevision = revision;
+            log.info(
+                    "data compacted free_bytes_before={} free_bytes_after={} duration_ms={}",
+                    result.freeBytesBefore(),
+                    result.freeBytesAfter(),
+                    result.durationMs());
+            return result;
+        } catch (IOException | KeySpaceFailure | CompletionException e) {
+            if (ForceFailedException.isBehind(e) && !thread.isShutdown()) {
+                fatal.accept(e);
+            }
+            throw RequestedSnapshots.notMade(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ApiException(ErrorCode.NOT_READY, "this node is stopping");
+        } finally {
+            compacting = false;
+        }
+    }
+
+    /** Does not interrupt a compaction, because an interrupt would close the WAL's files. */
+    @Override
+    public void close() {
+        thread.shutdown();
+    }
+}

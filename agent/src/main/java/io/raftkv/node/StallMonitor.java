@@ -1,0 +1,113 @@
+package io.raftkv.node;
+
+import io.raftkv.api.Problem;
+import io.raftkv.api.Quorum;
+import io.raftkv.check.Daemon;
+import io.raftkv.raft.PeerAddress;
+import io.raftkv.raft.RaftEngine;
+import io.raftkv.raft.RaftEngine.EngineRole;
+import io.raftkv.raft.RaftEngine.EngineStatus;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports a stalled disk and a leader that commits nothing, and makes a leader with a stalled disk step down. It has its own
+ * thread and does not log a stall, because any other thread, and the log file, may be waiting for the same disk.
+ */
+final class StallMonitor implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(StallMonitor.class);
+    private static final Duration INTERVAL = Duration.ofMillis(500);
+
+    /** Counting checks instead of time keeps a paused process from reporting a stall. */
+    static final int CHECKS_WITHOUT_PROGRESS_MAX = 8;
+
+    private final Path dataDirectory;
+    private final RaftEngine engine;
+    private final BooleanSupplier writesWaiting;
+    private final Predicate<PeerAddress> reportsStall;
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(Daemon.named("raftkv-stall-monitor"));
+    private EngineStatus previous;
+    private boolean wasStalled;
+    private int checksWithoutProgress;
+    private volatile boolean stuck;
+
+    StallMonitor(
+            Path dataDirectory, RaftEngine engine, BooleanSupplier writesWaiting, Predicate<PeerAddress> reportsStall) {
+        this.dataDirectory = dataDirectory;
+        this.engine = engine;
+        this.writesWaiting = writesWaiting;
+        this.reportsStall = reportsStall;
+        this.previous = engine.status();
+    }
+
+    void start(Consumer<Throwable> fatal) {
+        Runnable guarded = () -> {
+            try {
+                check();
+            } catch (RuntimeException e) {
+                log.warn("stall check failed, will retry error={}", e.toString());
+            } catch (Error e) {
+                fatal.accept(e);
+            }
+        };
+        thread.scheduleWithFixedDelay(guarded, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    void check() {
+        EngineStatus now = engine.status();
+        boolean leads = now.role() == EngineRole.LEADER;
+        boolean waiting = now.lastLogIndex() > now.commitIndex() || writesWaiting.getAsBoolean();
+        boolean advanced = now.appliedIndex() != previous.appliedIndex();
+        checksWithoutProgress = leads && waiting && !advanced ? checksWithoutProgress + 1 : 0;
+        stuck = checksWithoutProgress >= CHECKS_WITHOUT_PROGRESS_MAX;
+
+        boolean stalled = engine.diskStall().isPresent();
+        if (leads && stalled && wasStalled && canOthersCommit(now.membership().voters())) {
+            engine.stepDown();
+        }
+        wasStalled = stalled;
+        previous = now;
+    }
+
+    /** If the other disks are no faster, an election would only stop the reads that this leader can still serve. */
+    private boolean canOthersCommit(List<PeerAddress> voters) {
+        long keepingUp = engine.progress().entrySet().stream()
+                .filter(peer -> voters.contains(peer.getKey()) && !reportsStall.test(peer.getKey()))
+                .filter(peer -> peer.getValue().matchIndex() >= previous.lastLogIndex())
+                .count();
+        return new Quorum(voters.size()).isReachedBy(keepingUp);
+    }
+
+    List<Problem> problems() {
+        List<Problem> problems = new ArrayList<>();
+        engine.diskStall()
+                .ifPresent(stall -> problems.add(new Problem(
+                        Problem.DISK_STALLED,
+                        "the disk of " + dataDirectory + " is stalled: " + stall.operation() + " has not returned for "
+                                + stall.age().toSeconds() + " s",
+                        "check the disk (dmesg, iostat -x 1); the node recovers when the disk does")));
+        if (stuck) {
+            problems.add(new Problem(
+                    Problem.NO_PROGRESS,
+                    "this node is the leader, but the waiting writes are not being committed",
+                    "check the disks of all voters, and the network between them"));
+        }
+        return problems;
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}

@@ -1,0 +1,29 @@
+package io.raftkv.node.member;
+
+import io.raftkv.command.Bytes;
+import io.raftkv.command.Command;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/** A leader's task that appends empty entries while any member is compacting, because each new snapshot needs a new index. */
+public final class CompactionEntries implements Runnable {
+    /** Holds for a key that is never written. The entry changes nothing, and every version can apply it. */
+    private static final Command.Condition ALWAYS = new Command.Condition.RevisionIs(Bytes.utf8("no-op"), 0);
+
+    private final BooleanSupplier compactingHere;
+    private final ClusterView view;
+    private final ConfigurationChanges changes;
+
+    public CompactionEntries(BooleanSupplier compactingHere, ClusterView view, ConfigurationChanges changes) {
+        this.compactingHere = compactingHere;
+        this.view = view;
+        this.changes = changes;
+    }
+
+    @Override
+    public void run() {
+        if (changes.leads() && (compactingHere.getAsBoolean() || view.isAnyPeerCompacting())) {
+            changes.write(List.of(ALWAYS));
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package io.raftkv.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkv.disk.LocalDisk;
+import io.raftkv.node.start.Life;
+import io.raftkv.node.start.PreparedNode;
+import io.raftkv.node.start.StartingNode;
+import io.raftkv.raft.RaftEngineStub;
+import io.raftkv.snapshot.PublishedSnapshot;
+import io.raftkv.snapshot.SnapshotInvalidException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class CompactionTest {
+    @TempDir
+    private Path directory;
+
+    @Test
+    void shouldKeepOlderSnapshotsIfTheNewestIsDamaged() throws Exception {
+        Path data = directory.resolve("data");
+        PreparedNode prepared = new StartingNode(data, "node1", "raft.bootstrap=true").start();
+        try (Life life = new Life(prepared, 1)) {
+            life.write("old", 10);
+            PublishedSnapshot older = life.snapshot();
+            life.write("new", 10);
+            Path damaged = life.snapshot().directory().resolve("CURRENT");
+            Files.write(damaged, new byte[(int) Files.size(damaged)]);
+            DiskReserve full = new DiskReserve("node1", new LocalDisk(), directory, Long.MAX_VALUE);
+            Compaction compaction = new Compaction(BackedUpNode.parts(data, prepared), new RaftEngineStub(), full);
+
+            assertThatThrownBy(compaction::run).isInstanceOf(SnapshotInvalidException.class);
+
+            assertThat(older.directory()).isDirectory();
+        }
+    }
+}

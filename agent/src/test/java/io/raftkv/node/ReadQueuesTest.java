@@ -1,0 +1,55 @@
+package io.raftkv.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkv.command.Bytes;
+import io.raftkv.node.KvService.Consistency;
+import io.raftkv.node.member.ServingGate;
+import io.raftkv.node.write.RequestTrace;
+import io.raftkv.raft.RaftEngineStub;
+import io.raftkv.store.KeyRange;
+import io.raftkv.store.MemoryKeySpace;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+final class ReadQueuesTest {
+    private static final KvService.ListQuery ALL = new KvService.ListQuery(KeyRange.ALL, false, 10, false, 1000);
+
+    private final List<Runnable> queuedLists = new ArrayList<>();
+
+    @Test
+    void shouldServeAGetWhileListsAreQueued() {
+        KvService service = service(Duration.ofHours(1));
+
+        assertThat(service.list(ALL, Consistency.STALE)).isNotDone();
+        assertThat(service.get(Bytes.utf8("a"), Consistency.STALE, new RequestTrace()))
+                .isCompleted();
+    }
+
+    @Test
+    void shouldSkipAListThatExpiredInTheQueue() {
+        var page = service(Duration.ZERO).list(ALL, Consistency.STALE);
+
+        queuedLists.forEach(Runnable::run);
+
+        assertThatThrownBy(page::join).hasMessageContaining("waited too long");
+    }
+
+    private KvService service(Duration timeout) {
+        return new KeyValueService(
+                new RaftEngineStub(),
+                null,
+                new MemoryKeySpace(),
+                new ReadCache(true, 10, 1000, Duration.ZERO),
+                new ServingGate(),
+                Optional::empty,
+                null,
+                Runnable::run,
+                queuedLists::add,
+                timeout);
+    }
+}
