@@ -83,6 +83,15 @@ groups:
           description: "Without snapshots the write-ahead log grows, and starts take longer."
           runbook: "SnapshotFailing"
 
+      - alert: DiskStalled
+        expr: raftkv_disk_stall_seconds > 30
+        labels:
+          severity: critical
+        annotations:
+          summary: "Stalled disk on {{ $labels.instance }}"
+          description: "A write has not returned for 30 seconds. The node does not count towards the quorum."
+          runbook: "DiskStalled"
+
       - alert: WalFsyncSlow
         expr: |
           histogram_quantile(0.99, sum by (cluster, job, instance, le) (

@@ -128,6 +128,21 @@ tests:
       - expr: count(ALERTS{alertname="SnapshotFailing",alertstate="firing"}) or vector(0)
         eval_time: 85m
         exp_samples: [{labels: '{}', value: 0}]
+  - name: DiskStalled
+    interval: 1m
+    input_series:
+      - series: 'raftkv_disk_stall_seconds{cluster="prod",job="raftkv",instance="node1"}'
+        values: '0 5 65 0'
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="DiskStalled",alertstate="firing"}) or vector(0)
+        eval_time: 1m
+        exp_samples: [{labels: '{}', value: 0}]
+      - expr: count(ALERTS{alertname="DiskStalled",alertstate="firing"}) or vector(0)
+        eval_time: 2m
+        exp_samples: [{labels: '{}', value: 1}]
+      - expr: count(ALERTS{alertname="DiskStalled",alertstate="firing"}) or vector(0)
+        eval_time: 3m
+        exp_samples: [{labels: '{}', value: 0}]
   - name: WalFsyncSlow
     interval: 1m
     input_series:

@@ -16,6 +16,7 @@ import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.RootCommand;
 import io.raftkv.ctl.cli.RootCommand.Registry;
 import io.raftkv.ctl.context.HomePath;
+import io.raftkv.ctl.data.CompactCommand;
 import io.raftkv.ctl.data.DataCommand;
 import io.raftkv.ctl.data.SnapshotCommand;
 import io.raftkv.ctl.doctor.DoctorCommand;
@@ -111,6 +112,7 @@ final class CommandTree {
                         List.of(
                                 new Entry("health", HealthCommand.class),
                                 new Entry("snapshot", SnapshotCommand.class),
+                                new Entry("compact", CompactCommand.class),
                                 new Entry("backup", BackupCommand.class),
                                 new Entry("repo", RepoCommand.class),
                                 new Entry("restore", RestoreCommand.class),

@@ -12,6 +12,7 @@ import io.raftkv.api.ClusterApi.RemoveRequest;
 import io.raftkv.api.ClusterApi.RemoveResponse;
 import io.raftkv.api.ClusterApi.TransferRequest;
 import io.raftkv.api.ClusterApi.TransferResponse;
+import io.raftkv.api.CompactResponse;
 import io.raftkv.api.HistoryApi.HistoryResponse;
 import io.raftkv.api.HistoryApi.Step;
 import io.raftkv.api.Json;
@@ -199,6 +200,10 @@ public final class AgentClient implements Closeable {
     /** The certificates that the agent uses; versions 1.0 and 1.1 do not know the route. */
     public AccessResponse access() {
         return get("/admin/access", AccessResponse.class);
+    }
+
+    public CompactResponse compact() {
+        return post("/admin/compact", NOTHING, CompactResponse.class);
     }
 
     public SnapshotResponse snapshot() {

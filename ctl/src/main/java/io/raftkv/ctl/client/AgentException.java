@@ -62,7 +62,8 @@ public final class AgentException extends CtlException {
             case FORBIDDEN -> "use a token with a higher role: this one may not do that";
             case TOKEN_NOT_FOUND -> "raftkvctl token list; for a JWT, add --jwt";
             case NO_LEADER -> "raftkvctl status   shows which members are missing";
-            case NO_SPACE -> "free disk space on the node, or delete keys; it clears by itself";
+            case NO_SPACE ->
+                "free disk space on the node, or delete keys (raftkvctl kv delete --prefix PREFIX); it clears by itself";
             case LEASE_HELD -> "raftkvctl lease show; once that operation has ended, retry this one";
             case LEASE_LOST -> "another operation took over: check what it did before you continue";
             case OUTCOME_UNKNOWN -> "the change may have happened: check before you retry";

@@ -48,7 +48,8 @@ public record CertificateExpiry(String file, Instant notBefore, Instant notAfter
 
     public boolean isWithin(Threshold threshold, Instant now) {
         Duration cap = Duration.between(notBefore, notAfter).dividedBy(threshold.validityDivisor);
-        return remaining(now).compareTo(Duration.ofDays(threshold.days)) < 0 && remaining(now).compareTo(cap) < 0;
+        return remaining(now).compareTo(Duration.ofDays(threshold.days)) < 0
+                && remaining(now).compareTo(cap) < 0;
     }
 
     private static Instant instant(double epochSeconds) {

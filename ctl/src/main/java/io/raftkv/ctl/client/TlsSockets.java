@@ -73,7 +73,8 @@ public final class TlsSockets {
         if (files.ca().isEmpty()) {
             return null; // The JDK then uses the system's CAs.
         }
-        List<X509Certificate> trusted = new ArrayList<>(PemFiles.certificates(files.ca().get()));
+        List<X509Certificate> trusted =
+                new ArrayList<>(PemFiles.certificates(files.ca().get()));
         if (addSystemAuthorities) {
             trusted.addAll(KeyStores.systemAuthorities());
         }
@@ -92,10 +93,12 @@ public final class TlsSockets {
         if (files.certificate().isEmpty() || files.key().isEmpty()) {
             throw new IOException("a client certificate needs both --cert and --key");
         }
-        List<X509Certificate> unsorted = PemFiles.certificates(files.certificate().get());
+        List<X509Certificate> unsorted =
+                PemFiles.certificates(files.certificate().get());
         PrivateKey key = PemFiles.privateKey(files.key().get());
         CertificateChain chain = CertificateChain.of(unsorted, key)
-                .orElseThrow(() -> new IOException(PemFiles.keyMismatch(files.certificate().get(), files.key().get())));
+                .orElseThrow(() -> new IOException(PemFiles.keyMismatch(
+                        files.certificate().get(), files.key().get())));
         return KeyStores.keyManagers(chain, key);
     }
 }

@@ -52,7 +52,8 @@ public final class ClusterSurvey {
         this(client, context, atMost(timeout, PER_NODE_TIMEOUT), atMost(timeout, SILENCE_MIN), addresses);
     }
 
-    private ClusterSurvey(AgentClient client, Context context, Duration perNode, Duration atMost, NodeAddresses addresses) {
+    private ClusterSurvey(
+            AgentClient client, Context context, Duration perNode, Duration atMost, NodeAddresses addresses) {
         this.addresses = addresses;
         this.client = client;
         this.context = context;

@@ -153,7 +153,14 @@ final class Diagnosis {
             default -> {}
         }
         boolean mixedUp = isElsewhere(node) && !node.isOut(); // as MIXED_CLUSTERS says already
-        if (!mixedUp && node.isVoter() && node.isUp() && !node.votes()) {
+        if (node.isVoter()
+                && node.problems().stream().anyMatch(problem -> problem.code().equals(Problem.DISK_STALLED))) {
+            fail(
+                    Problem.DISK_STALLED,
+                    node.id(),
+                    "cannot write to its disk, so it does not count towards the quorum",
+                    "on its host: dmesg; iostat -x 1 10");
+        } else if (!mixedUp && node.isVoter() && node.isUp() && !node.votes()) {
             fail(
                     "NO_VOTE",
                     node.id(),

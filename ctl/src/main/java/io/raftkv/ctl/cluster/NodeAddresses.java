@@ -38,7 +38,9 @@ public final class NodeAddresses {
         try {
             AgentClient agent = client.at(address).withTimeout(PROBE_TIMEOUT);
             return node.id().equals(agent.health().nodeId())
-                    && Objects.equals(node.cluster(), agent.cluster().map(ClusterTag::toString).orElse(null));
+                    && Objects.equals(
+                            node.cluster(),
+                            agent.cluster().map(ClusterTag::toString).orElse(null));
         } catch (CtlException e) {
             unreachable.add(address);
             return false;

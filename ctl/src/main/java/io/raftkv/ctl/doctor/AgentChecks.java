@@ -52,6 +52,7 @@ final class AgentChecks {
         node.figures().ifPresent(checks::disk);
         node.figures().ifPresent(checks::log);
         node.figures().ifPresent(checks::faults);
+        node.figures().ifPresent(checks::connections);
         return checks.complaints;
     }
 
@@ -151,6 +152,20 @@ final class AgentChecks {
                 "HighWriteLatency")));
     }
 
+    private void connections(MetricsSample figures) {
+        long limit = Math.round(figures.sum("kvstore_http_connections_max"));
+        figures.ofEach("kvstore_http_top_client_connections", "address")
+                .forEach((address, count) -> complaints.add(Complaint.warning(
+                        "CONNECTION_LIMIT",
+                        id,
+                        "limits.max_connections = " + limit + " was exceeded in the last five minutes; " + address
+                                + " had " + Math.round(count) + " connections",
+                        "the node closes idle connections early",
+                        "look for a connection leak on " + address
+                                + " with ss -tnp, or: raftkvctl config apply --set limits.max_connections=" + 2 * limit,
+                        "configure")));
+    }
+
     private void doubts(ConfigResponse config) {
         config.doubts()
                 .forEach(doubt -> complaints.add(Complaint.warning(
@@ -215,8 +230,7 @@ final class AgentChecks {
         return complaint.curedBy(
                 "take a snapshot on " + id,
                 () -> invocation
-                        .client()
-                        .at(node.status().http())
+                        .agentOf(node.status())
                         .withTimeout(Duration.ofMinutes(10))
                         .snapshot());
     }
@@ -269,7 +283,8 @@ final class AgentChecks {
                     "its certificate " + expiry.file()
                             + (left.isNegative() ? " has expired" : " expires in " + HumanDuration.of(left)),
                     "this is the earliest expiry in its chain, after which clients and members reject it",
-                    "find the certificate to renew: raftkvctl tls show; with the CA of raftkvctl: raftkvctl tls renew " + id,
+                    "find the certificate to renew: raftkvctl tls show; with the CA of raftkvctl: raftkvctl tls renew "
+                            + id,
                     "CertificateExpiresSoon"));
         }
     }

@@ -50,6 +50,7 @@ final class ClusterChecks {
             Map.entry("NO_LEADER", "RaftNoLeader"),
             Map.entry("NODE_DOWN", "ServiceDown"),
             Map.entry("NO_VOTE", "RaftQuorumAtRisk"),
+            Map.entry("DISK_STALLED", "DiskStalled"),
             Map.entry("LAG", "FollowerLag"),
             Map.entry("DISK", "DataDiskFillsIn4Hours"),
             Map.entry("DISK_RESERVE", "DataDiskFillsIn4Hours"),

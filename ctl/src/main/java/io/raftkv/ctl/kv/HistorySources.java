@@ -183,7 +183,7 @@ record HistorySources(
             Optional<LivingNode> best = Optional.empty();
             Optional<CtlException> refusal = Optional.empty();
             for (SourceNode node : nodes) {
-                AgentClient agent = invocation.client().at(node.node().http());
+                AgentClient agent = invocation.agentOf(node.node());
                 try {
                     WalResponse wal = agent.withTimeout(invocation.timeout()).wal();
                     if (best.isEmpty() || wal.firstIndex() < best.get().log().firstIndex()) {

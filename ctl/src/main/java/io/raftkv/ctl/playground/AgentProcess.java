@@ -72,7 +72,9 @@ final class AgentProcess {
         builder.environment().putAll(EnvironmentFile.beside(Optional.of(directory.config()), Map.of()));
         // The JVM refuses to start with two garbage collectors.
         boolean collectorChosen = Stream.of("JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
-                .anyMatch(name -> COLLECTOR.matcher(builder.environment().getOrDefault(name, "")).find());
+                .anyMatch(name -> COLLECTOR
+                        .matcher(builder.environment().getOrDefault(name, ""))
+                        .find());
         String options = collectorChosen ? SHORT_LIVED : SHORT_LIVED + " -XX:+UseSerialGC";
         builder.environment().merge("JAVA_OPTS", options, (users, ours) -> ours + " " + users);
         Process process = builder.start();

@@ -68,7 +68,10 @@ final class ReloadingTlsTest {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
         store.setKeyEntry(
-                "node", PemFiles.privateKey(key), new char[0], PemFiles.certificates(certificate).toArray(Certificate[]::new));
+                "node",
+                PemFiles.privateKey(key),
+                new char[0],
+                PemFiles.certificates(certificate).toArray(Certificate[]::new));
         KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         keys.init(store, new char[0]);
         SSLContext context = SSLContext.getInstance("TLS");

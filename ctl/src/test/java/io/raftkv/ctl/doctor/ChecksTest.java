@@ -178,6 +178,10 @@ final class ChecksTest {
         assertThat(agent("last_failure_timestamp_seconds 1.6E9", "last_failure_timestamp_seconds 1.701E9"))
                 .containsExactly("SNAPSHOTS_FAIL");
         assertThat(agent("scrub_errors_total 0.0", "scrub_errors_total 1.0")).containsExactly("SNAPSHOT_DAMAGED");
+        assertThat(agent(
+                        "raftkv_scrub_errors_total 0.0",
+                        "kvstore_http_top_client_connections{address=\"10.0.0.9\"} 5000.0"))
+                .containsExactly("CONNECTION_LIMIT");
         long now = System.currentTimeMillis() / 1000;
         assertThat(agent("hang_timestamp_seconds 0.0", "hang_timestamp_seconds " + (now - 100_000)))
                 .isEmpty();

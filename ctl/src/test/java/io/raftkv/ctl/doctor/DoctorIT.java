@@ -247,7 +247,8 @@ final class DoctorIT {
         Issued authority = maker.authority("CA");
         Issued node = maker.node(authority, "node", List.of("127.0.0.1"));
         Files.writeString(home.resolve("node.key"), PemFiles.text(node.key()));
-        Files.writeString(home.resolve("node.pem"), PemFiles.text(node.certificate()) + PemFiles.text(authority.certificate()));
+        Files.writeString(
+                home.resolve("node.pem"), PemFiles.text(node.certificate()) + PemFiles.text(authority.certificate()));
         Files.copy(home.resolve("node.pem"), home.resolve("member.pem"), StandardCopyOption.REPLACE_EXISTING);
     }
 

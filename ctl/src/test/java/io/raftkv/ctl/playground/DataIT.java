@@ -9,8 +9,11 @@ import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.SilentPlaygroundAgents;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -58,6 +61,39 @@ final class DataIT {
         assertThat(ctl("data", "wal-dump", rest.toString()).out())
                 .contains("put key2")
                 .doesNotContain("put key3");
+    }
+
+    @Test
+    void shouldPurgeADeletedValueFromEveryFile() throws IOException {
+        String secret = "q7Zp1xLw9VbN3kTr";
+        succeed("playground", "start", "--nodes", "1");
+        succeed("kv", "put", "password", secret, "--context", "playground");
+        succeed("kv", "put", "kept", "still here", "--context", "playground");
+        succeed("snapshot", "create", "--context", "playground");
+        succeed("kv", "delete", "password", "--context", "playground");
+        assertThat(ctl("compact", "--context", "playground").code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
+        assertThat(filesWith(secret)).anyMatch(name -> name.endsWith(".wal")).anyMatch(name -> name.endsWith(".sst"));
+
+        CtlRun compacted = ctl("compact", "--yes", "--context", "playground");
+
+        assertThat(compacted.code()).as(compacted.err()).isEqualTo(ExitCode.OK);
+        assertThat(compacted.err()).contains("existing backups still hold");
+        succeed("playground", "kill", "node1");
+        assertThat(filesWith(secret)).isEmpty();
+        assertThat(data("verify").out()).contains("everything is intact");
+        assertThat(json(data("hash", "-o", "json")).path("key_count").asInt()).isEqualTo(1);
+    }
+
+    private List<String> filesWith(String text) throws IOException {
+        List<String> found = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(home)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
+                    found.add(file.toString());
+                }
+            }
+        }
+        return found;
     }
 
     /** Where the record begins whose change this is. */
