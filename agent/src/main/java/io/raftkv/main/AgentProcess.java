@@ -70,7 +70,8 @@ final class AgentProcess {
                 return ended(err, stop.endOfStart(e), stop.exitCode());
             }
             log.debug("start failed", e);
-            return notStarted(err, "cannot start: " + UnresolvedAddress.explain(config, e).orElse(reason(e)));
+            return notStarted(
+                    err, "cannot start: " + UnresolvedAddress.explain(config, e).orElse(reason(e)));
         } catch (InterruptedException e) {
             // Nobody but the signal interrupts this thread.
             StopSignal stop = stopRequest.get();

@@ -44,7 +44,8 @@ public record CertificateChain(List<X509Certificate> certificates, List<X509Cert
     /** Links certificates by name, so that a signature algorithm that only the clients support does not cut the chain. */
     private static CertificateChain startingAt(X509Certificate leaf, List<X509Certificate> unsorted) {
         List<X509Certificate> chain = new ArrayList<>();
-        List<X509Certificate> rest = new ArrayList<>(unsorted.stream().distinct().toList());
+        List<X509Certificate> rest =
+                new ArrayList<>(unsorted.stream().distinct().toList());
         Optional<X509Certificate> next = Optional.of(leaf);
         while (next.isPresent()) {
             X509Certificate last = next.get();
@@ -92,7 +93,10 @@ public record CertificateChain(List<X509Certificate> certificates, List<X509Cert
 
     private static Optional<X509Certificate> rootOf(X509Certificate link, List<X509Certificate> authorities) {
         return issuerOf(
-                link, namedAsIssuer(link, authorities).filter(CertificateChain::isSelfSigned).toList());
+                link,
+                namedAsIssuer(link, authorities)
+                        .filter(CertificateChain::isSelfSigned)
+                        .toList());
     }
 
     /** Among several certificates of one CA, prefers one that is valid now, then a cross certificate, then the newest. */
@@ -104,7 +108,8 @@ public record CertificateChain(List<X509Certificate> certificates, List<X509Cert
                         .thenComparing(BY_EXPIRY));
     }
 
-    private static Stream<X509Certificate> namedAsIssuer(X509Certificate certificate, List<X509Certificate> candidates) {
+    private static Stream<X509Certificate> namedAsIssuer(
+            X509Certificate certificate, List<X509Certificate> candidates) {
         return candidates.stream()
                 .filter(each -> each.getSubjectX500Principal().equals(certificate.getIssuerX500Principal()));
     }

@@ -26,7 +26,8 @@ final class CertificateReload {
             }
         }
         Credentials next = files.read();
-        List<Kind> tolerated = defects(files, active).stream().map(CertificateDefect::kind).toList();
+        List<Kind> tolerated =
+                defects(files, active).stream().map(CertificateDefect::kind).toList();
         for (CertificateDefect defect : defects(files, next)) {
             if (!tolerated.contains(defect.kind())) {
                 throw new IOException(defect.message());
@@ -61,8 +62,10 @@ final class CertificateReload {
     private static void requireKnownName(PortFiles files, Credentials active, Credentials next) throws IOException {
         CertificateNames before = CertificateNames.of(active.certificate());
         CertificateNames after = CertificateNames.of(next.certificate());
-        List<String> used = before.names().stream().filter(name -> !LOOPBACK.contains(name)).toList();
-        for (String name : Stream.concat(used.stream(), files.usage().host().stream()).toList()) {
+        List<String> used =
+                before.names().stream().filter(name -> !LOOPBACK.contains(name)).toList();
+        for (String name :
+                Stream.concat(used.stream(), files.usage().host().stream()).toList()) {
             if (after.include(name)) {
                 return;
             }

@@ -79,20 +79,25 @@ public final class CertificateValidation {
             String state = expired ? "expired at " + notAfter : "is valid only from " + notBefore + " on";
             if (!link.equals(chain.leaf())) {
                 String place = chain.certificates().contains(link) ? "the certificate file" : trustStore();
-                add(Kind.CA_NOT_VALID, Severity.WARNING,
+                add(
+                        Kind.CA_NOT_VALID,
+                        Severity.WARNING,
                         "depends on the CA certificate '" + CertificateNames.subject(link) + "', which " + state
                                 + ": put a valid certificate of that CA into " + place);
             } else if (expired) {
                 add(Kind.EXPIRED, Severity.FATAL, state + ": renew this node's certificate");
             } else {
-                add(Kind.NOT_YET_VALID, usage.raftPort() ? Severity.FATAL : Severity.WARNING,
+                add(
+                        Kind.NOT_YET_VALID,
+                        usage.raftPort() ? Severity.FATAL : Severity.WARNING,
                         state + ": wait until then, or correct this machine's clock");
             }
         }
     }
 
     private void checkIntermediates() {
-        List<X509Certificate> sent = path.stream().filter(chain.certificates()::contains).toList();
+        List<X509Certificate> sent =
+                path.stream().filter(chain.certificates()::contains).toList();
         for (int i = 1; i < sent.size(); i++) {
             if (!CertificateChain.issued(sent.get(i), sent.get(i - 1))) {
                 wrongIntermediate(sent.get(i - 1), sent.get(i), Severity.WARNING);
@@ -107,13 +112,16 @@ public final class CertificateValidation {
         Severity severity = path.size() == 1 ? Severity.FATAL : Severity.WARNING;
         chain.unused().stream()
                 .filter(CertificateChain::isCa)
-                .filter(ca -> path.stream().noneMatch(link -> link.getPublicKey().equals(ca.getPublicKey())))
+                .filter(ca ->
+                        path.stream().noneMatch(link -> link.getPublicKey().equals(ca.getPublicKey())))
                 .findFirst()
                 .ifPresent(unrelated -> wrongIntermediate(last, unrelated, severity));
     }
 
     private void wrongIntermediate(X509Certificate certificate, X509Certificate found, Severity severity) {
-        add(Kind.WRONG_INTERMEDIATE, severity,
+        add(
+                Kind.WRONG_INTERMEDIATE,
+                severity,
                 "has a broken chain: its CA certificate '" + CertificateNames.subject(found) + "' did not sign '"
                         + CertificateNames.subject(certificate) + "'. Replace it with the certificate of '"
                         + CertificateNames.issuer(certificate) + "' that did");
@@ -125,11 +133,15 @@ public final class CertificateValidation {
             return;
         }
         if (!usages.contains(SERVER_AUTH)) {
-            add(Kind.NO_SERVER_AUTH, Severity.WARNING,
+            add(
+                    Kind.NO_SERVER_AUTH,
+                    Severity.WARNING,
                     "lacks the extended key usage serverAuth, so clients reject it: request a server certificate");
         }
         if (usage.mutual() && !usages.contains(CLIENT_AUTH)) {
-            add(Kind.NO_CLIENT_AUTH, Severity.WARNING,
+            add(
+                    Kind.NO_CLIENT_AUTH,
+                    Severity.WARNING,
                     "lacks the extended key usage clientAuth, which this node needs to connect to other members:"
                             + " request a certificate with both serverAuth and clientAuth");
         }
@@ -144,7 +156,9 @@ public final class CertificateValidation {
         try {
             jdk.checkServerTrusted(path.toArray(X509Certificate[]::new), AUTH_TYPE);
         } catch (GeneralSecurityException e) {
-            add(Kind.INVALID_PATH, Severity.WARNING,
+            add(
+                    Kind.INVALID_PATH,
+                    Severity.WARNING,
                     "fails path validation (" + ProblemWords.of(e.getCause() == null ? e : e.getCause())
                             + "): ask the CA for a corrected certificate");
         }
@@ -152,14 +166,19 @@ public final class CertificateValidation {
 
     private void checkNames() throws CertificateParsingException, IOException {
         if (!usage.raftPort() && chain.leaf().getSubjectAlternativeNames() == null) {
-            add(Kind.NO_ALTERNATIVE_NAME, Severity.WARNING,
+            add(
+                    Kind.NO_ALTERNATIVE_NAME,
+                    Severity.WARNING,
                     "has no subject alternative name, so browsers and Go clients reject it: request a certificate"
                             + " that lists this node's host names");
         }
         CertificateNames names = CertificateNames.of(chain.leaf());
         if (usage.host().isPresent() && !names.include(usage.host().get())) {
-            add(Kind.WRONG_NAME, warningInCluster(),
-                    "is for " + names + ", not for this node's advertised host " + usage.host().get()
+            add(
+                    Kind.WRONG_NAME,
+                    warningInCluster(),
+                    "is for " + names + ", not for this node's advertised host "
+                            + usage.host().get()
                             + ": request a certificate with that name, or correct server.advertise_http");
         }
     }
@@ -169,10 +188,13 @@ public final class CertificateValidation {
                 && Stream.concat(chain.certificates().stream(), chain.unused().stream())
                         .noneMatch(each -> PemFiles.isSigned(each, trusted));
         boolean anchored = chain.certificates().stream()
-                .anyMatch(link -> trusted.contains(link) || CertificateChain.issuerOf(link, trusted).isPresent());
+                .anyMatch(link -> trusted.contains(link)
+                        || CertificateChain.issuerOf(link, trusted).isPresent());
         if (fatal || !anchored) {
             X509Certificate last = chain.certificates().get(chain.certificates().size() - 1);
-            add(Kind.UNTRUSTED, fatal ? Severity.FATAL : warningInCluster(),
+            add(
+                    Kind.UNTRUSTED,
+                    fatal ? Severity.FATAL : warningInCluster(),
                     "is not signed by any CA in " + trustStore() + ": add the certificate of '"
                             + CertificateNames.issuer(last) + "' to the certificate file if it is an intermediate CA,"
                             + " or to " + (files.ca().isPresent() ? "the CA file" : "tls.ca") + " if it is a root CA");

@@ -32,7 +32,11 @@ public record Credentials(
     }
 
     static Credentials of(
-            PortFiles files, CertificateChain chain, PrivateKey key, List<X509Certificate> authorities, List<String> warnings)
+            PortFiles files,
+            CertificateChain chain,
+            PrivateKey key,
+            List<X509Certificate> authorities,
+            List<String> warnings)
             throws IOException {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
@@ -61,6 +65,8 @@ public record Credentials(
             trusted.add(chain.leaf());
         }
         X509ExtendedTrustManager signed = KeyStores.trustManager(trusted);
-        return new TrustManager[] {usage.peerName().map(name -> name.besides(signed)).orElse(signed)};
+        return new TrustManager[] {
+            usage.peerName().map(name -> name.besides(signed)).orElse(signed)
+        };
     }
 }

@@ -18,7 +18,8 @@ final class ForeignFormats {
         int length = Math.min(content.length, HEADER_BYTES);
         String header = HexFormat.of().formatHex(content, 0, length);
         if (header.matches(SEQUENCE + "02010330.*")) {
-            throw new IOException(file + " is a PKCS #12 file, not PEM: convert it with " + fromPkcs12(file.toString()));
+            throw new IOException(
+                    file + " is a PKCS #12 file, not PEM: convert it with " + fromPkcs12(file.toString()));
         }
         if (header.startsWith("feedfeed")) {
             throw new IOException(file + " is a Java keystore, not PEM: convert it with keytool -importkeystore"

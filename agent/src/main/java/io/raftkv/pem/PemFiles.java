@@ -7,7 +7,6 @@ import io.raftkv.disk.TextFile.EncodingException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -52,7 +51,8 @@ public final class PemFiles {
             }
             for (Block block : blocks) {
                 if (CERTIFICATES.contains(block.label())) {
-                    certificates.addAll(parseCertificates(Base64.getMimeDecoder().decode(block.body())));
+                    certificates.addAll(
+                            parseCertificates(Base64.getMimeDecoder().decode(block.body())));
                 }
             }
         } catch (GeneralSecurityException | IllegalArgumentException e) {

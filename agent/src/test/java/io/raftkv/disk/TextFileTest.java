@@ -72,7 +72,8 @@ class TextFileTest {
 
     @Test
     void shouldLimitInputOfUnknownSize() throws IOException {
-        assertThat(TextFile.bytes("stdin", new ByteArrayInputStream(new byte[10]), 10)).hasSize(10);
+        assertThat(TextFile.bytes("stdin", new ByteArrayInputStream(new byte[10]), 10))
+                .hasSize(10);
         assertThatThrownBy(() -> TextFile.bytes(Path.of("/dev/zero"), 10))
                 .hasMessage("/dev/zero: it is larger than the limit of 10 bytes");
     }

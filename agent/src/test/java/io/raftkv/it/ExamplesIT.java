@@ -101,7 +101,8 @@ final class ExamplesIT {
         List<Run> withoutKeys = holdLocksThatVanish();
         // This takes a ttl, which the contenders survive only by renewing elsewhere.
         shouldFindALockWhoseAnswerWasLostAndStopInTimeWhenCutOff(cutOff);
-        withoutKeys.forEach(holder -> assertThat(holder.line(1)).as("%s", holder).startsWith("lost "));
+        withoutKeys.forEach(
+                holder -> assertThat(holder.line(1)).as("%s", holder).startsWith("lost "));
         shouldTakeTurns(first, contenders);
         shouldEndOnARefusal(followers);
     }

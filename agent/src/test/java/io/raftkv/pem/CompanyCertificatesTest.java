@@ -81,7 +81,8 @@ final class CompanyCertificatesTest {
         WatchedFiles port = new WatchedFiles(raft(root.certificate()));
         Issued server = days(-1, 30).node(root, "server", List.of("web.corp"));
 
-        assertRejected(port, "fails path validation", days(-1, 30).node(server, "node", List.of(HOST)), server.certificate());
+        assertRejected(
+                port, "fails path validation", days(-1, 30).node(server, "node", List.of(HOST)), server.certificate());
     }
 
     @Test
@@ -112,7 +113,8 @@ final class CompanyCertificatesTest {
         install(leaf, expiring);
         assertThat(raft(root.certificate()).read().firstToExpire()).isEqualTo(expiring);
         assertThat(raft(expiringRoot).read().firstToExpire()).isEqualTo(expiringRoot);
-        assertThat(raft(expiringRoot, root.certificate()).read().firstToExpire()).isEqualTo(expiring);
+        assertThat(raft(expiringRoot, root.certificate()).read().firstToExpire())
+                .isEqualTo(expiring);
         install(leaf);
         assertThat(raft(root.certificate(), expiring).read().firstToExpire()).isEqualTo(expiring);
     }
@@ -132,10 +134,14 @@ final class CompanyCertificatesTest {
     void shouldWarnAboutATruncatedIntermediateAtAStart() throws IOException {
         put(node(), leaf.pem() + PemFiles.text(intermediate).substring(0, 100));
 
-        assertThat(http(HOST, List.of()).read().warnings()).singleElement().asString().contains("is not complete");
+        assertThat(http(HOST, List.of()).read().warnings())
+                .singleElement()
+                .asString()
+                .contains("is not complete");
     }
 
-    private void assertRejected(WatchedFiles port, String reason, Issued next, X509Certificate... chain) throws IOException {
+    private void assertRejected(WatchedFiles port, String reason, Issued next, X509Certificate... chain)
+            throws IOException {
         Credentials before = port.current();
         reload(port, next, chain);
         assertThat(port.problem().orElse("accepted")).contains(node().toString(), reason);

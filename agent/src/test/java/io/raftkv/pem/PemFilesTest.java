@@ -105,13 +105,20 @@ class PemFilesTest {
         openssl("req -new -key ec.key -subj /CN=node -out node.csr");
         Files.write(directory.resolve("node.jks"), HexFormat.of().parseHex("feedfeed00000002"));
 
-        Map.of("node.p12", "PKCS #12 file, not PEM: convert it with openssl pkcs12 -in",
-                        "key.der", "openssl pkey -inform DER",
-                        "key.base64", "base64 -d",
-                        "node.jks", "keytool -importkeystore")
+        Map.of(
+                        "node.p12",
+                        "PKCS #12 file, not PEM: convert it with openssl pkcs12 -in",
+                        "key.der",
+                        "openssl pkey -inform DER",
+                        "key.base64",
+                        "base64 -d",
+                        "node.jks",
+                        "keytool -importkeystore")
                 .forEach((file, remedy) -> {
-                    assertThatThrownBy(() -> PemFiles.privateKey(directory.resolve(file))).hasMessageContaining(remedy);
-                    assertThatThrownBy(() -> PemFiles.certificates(directory.resolve(file))).hasMessageContaining(remedy);
+                    assertThatThrownBy(() -> PemFiles.privateKey(directory.resolve(file)))
+                            .hasMessageContaining(remedy);
+                    assertThatThrownBy(() -> PemFiles.certificates(directory.resolve(file)))
+                            .hasMessageContaining(remedy);
                 });
         assertThatThrownBy(() -> PemFiles.certificates(directory.resolve("node.csr")))
                 .hasMessageEndingWith("only: CERTIFICATE REQUEST");

@@ -86,7 +86,10 @@ final class LoadBalancersIT {
 
     private void startWorkloads(String proxy, String address) throws IOException {
         String url = "http://" + address;
-        Await.that(proxy + " serves", SOON, () -> Http.send("GET", url + "/ready", null).status() == 200);
+        Await.that(
+                proxy + " serves",
+                SOON,
+                () -> Http.send("GET", url + "/ready", null).status() == 200);
         run(new Workload(proxy + "-java", url, new JavaClient(), new JavaClient()));
         for (Map.Entry<String, List<String>> client : CLIENTS.entrySet()) {
             Client requests = new ScriptClient(start(client.getValue()));

@@ -40,20 +40,30 @@ final class Workload {
     Void write(AtomicReference<String> holder) throws InterruptedException {
         Await.that(name + " watches", SOON, () -> bookmark >= 0);
         while (!stopped) {
-            String session = parse(send("POST", "/sessions?ttl=2m", Client.NO_BODY).body()).path("session").asText();
+            String session = parse(
+                            send("POST", "/sessions?ttl=2m", Client.NO_BODY).body())
+                    .path("session")
+                    .asText();
             do {
-                assertThat(send("PUT", "/keys/lock?wait=25s&session=" + session, name).status()).isIn(201, 412);
+                assertThat(send("PUT", "/keys/lock?wait=25s&session=" + session, name)
+                                .status())
+                        .isIn(201, 412);
             } while (!send("GET", "/keys/lock", Client.NO_BODY).body().equals(name));
-            assertThat(holder.getAndSet(name)).as("another holder beside %s", name).isNull();
+            assertThat(holder.getAndSet(name))
+                    .as("another holder beside %s", name)
+                    .isNull();
 
             String key = name + "//" + rounds.get(); // A proxy must not merge the slashes.
             assertThat(send("PUT", "/keys/" + key, "value").status()).isIn(201, 412);
             assertThat(changedKeys.poll(SOON.toSeconds(), TimeUnit.SECONDS)).isEqualTo(key);
 
             // Holding the lock for a moment also limits the load.
-            assertThat(send("GET", "/keys/absent?wait=100ms", Client.NO_BODY).status()).isEqualTo(404);
+            assertThat(send("GET", "/keys/absent?wait=100ms", Client.NO_BODY).status())
+                    .isEqualTo(404);
             holder.set(null);
-            assertThat(send("DELETE", "/sessions?session=" + session, Client.NO_BODY).status()).isIn(204, 409);
+            assertThat(send("DELETE", "/sessions?session=" + session, Client.NO_BODY)
+                            .status())
+                    .isIn(204, 409);
             rounds.incrementAndGet();
         }
         return null;

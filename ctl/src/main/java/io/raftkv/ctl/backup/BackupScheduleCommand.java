@@ -1,7 +1,5 @@
 package io.raftkv.ctl.backup;
 
-import java.nio.charset.StandardCharsets;
-import io.raftkv.disk.TextFile;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.backup.BackupSchedule.ScheduleFiles;
 import io.raftkv.ctl.backup.BackupScheduleCommand.BackupScheduleRemoveCommand;
@@ -17,7 +15,9 @@ import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.repository.FileOwner;
 import io.raftkv.ctl.repository.FreshnessFile;
 import io.raftkv.disk.LocalDisk;
+import io.raftkv.disk.TextFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

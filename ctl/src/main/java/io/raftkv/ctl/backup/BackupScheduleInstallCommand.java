@@ -1,7 +1,5 @@
 package io.raftkv.ctl.backup;
 
-import java.nio.charset.StandardCharsets;
-import io.raftkv.disk.TextFile;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.backup.BackupCreateCommand.IncrementalOptions;
 import io.raftkv.ctl.backup.BackupCreateCommand.RateOption;
@@ -21,7 +19,9 @@ import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.repository.FileOwner;
 import io.raftkv.disk.LocalDisk;
+import io.raftkv.disk.TextFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -268,7 +268,8 @@ final class BackupScheduleInstallCommand extends CtlCommand {
     private static void requireOwn(Path file, String planned) throws IOException {
         String own = BackupSchedule.clusterIn(planned).orElseThrow();
         Optional<String> other = Files.exists(file)
-                ? BackupSchedule.clusterIn(new String(TextFile.bytes(file), StandardCharsets.UTF_8)).filter(name -> !name.equals(own))
+                ? BackupSchedule.clusterIn(new String(TextFile.bytes(file), StandardCharsets.UTF_8))
+                        .filter(name -> !name.equals(own))
                 : Optional.empty();
         if (other.isPresent()) {
             throw new CtlException(

@@ -1,10 +1,10 @@
 package io.raftkv.ctl.backup;
 
-import java.nio.charset.StandardCharsets;
-import io.raftkv.disk.TextFile;
 import io.raftkv.ctl.backup.BackupSchedule.Purpose;
 import io.raftkv.ctl.repository.FileOwner;
+import io.raftkv.disk.TextFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,7 +49,8 @@ record InstalledSchedules(Path directory, boolean cron) {
         for (BackupSchedule schedule : of(repository)) {
             Path file = directory.resolve(cron ? schedule.crontab() : schedule.service());
             if (schedule.purpose() == Purpose.BACKUP && Files.isReadable(file)) {
-                BackupSchedule.copiedToIn(new String(TextFile.bytes(file), StandardCharsets.UTF_8)).ifPresent(copies::add);
+                BackupSchedule.copiedToIn(new String(TextFile.bytes(file), StandardCharsets.UTF_8))
+                        .ifPresent(copies::add);
             }
         }
         return copies;
@@ -61,7 +62,8 @@ record InstalledSchedules(Path directory, boolean cron) {
         for (BackupSchedule schedule : of(repository)) {
             Path file = directory.resolve(cron ? schedule.crontab() : schedule.service());
             if (Files.isReadable(file)) {
-                BackupSchedule.metricsIn(new String(TextFile.bytes(file), StandardCharsets.UTF_8)).ifPresent(directories::add);
+                BackupSchedule.metricsIn(new String(TextFile.bytes(file), StandardCharsets.UTF_8))
+                        .ifPresent(directories::add);
             }
         }
         return directories;
@@ -137,7 +139,8 @@ record InstalledSchedules(Path directory, boolean cron) {
         for (BackupSchedule schedule : named(repository, repository.name())) {
             Path file = directory.resolve(cron ? schedule.crontab() : schedule.service());
             Optional<FileOwner> owner = Files.exists(file)
-                    ? BackupSchedule.ownerIn(new String(TextFile.bytes(file), StandardCharsets.UTF_8), repository.name())
+                    ? BackupSchedule.ownerIn(
+                            new String(TextFile.bytes(file), StandardCharsets.UTF_8), repository.name())
                     : Optional.empty();
             if (owner.isPresent() && !owner.get().isSameAs(repository)) {
                 return owner;
@@ -182,7 +185,8 @@ record InstalledSchedules(Path directory, boolean cron) {
                 if (!Files.exists(file)) {
                     continue;
                 }
-                Optional<FileOwner> owner = BackupSchedule.ownerIn(new String(TextFile.bytes(file), StandardCharsets.UTF_8), name);
+                Optional<FileOwner> owner =
+                        BackupSchedule.ownerIn(new String(TextFile.bytes(file), StandardCharsets.UTF_8), name);
                 boolean runsIt = cron || each.equals(schedule.service());
                 // "x-failed.service" is the report of a failure of "x", or the backup into "x-failed".
                 if (owner.isEmpty() ? runsIt : !owner.get().isSameAs(repository)) {

@@ -16,8 +16,8 @@ public final class BearerToken {
     /** A line of an environment file. Trailing equals signs alone are Base64 padding. */
     private static final Pattern ASSIGNMENT = Pattern.compile("(?m)^\\s*(export\\s+)?[A-Za-z_]\\w*\\s*=\\s*[^=\\s]");
     /** A stored token's secret, a JWT, or a random secret in hexadecimal or Base64. */
-    private static final Pattern SECRET = Pattern.compile(
-            "raftkv_[A-Za-z0-9]{20}|eyJ[\\w-]{8,}\\.[\\w-]+\\.|^[A-Za-z0-9]{32,}$|^[\\w+/-]{32,}=+$");
+    private static final Pattern SECRET =
+            Pattern.compile("raftkv_[A-Za-z0-9]{20}|eyJ[\\w-]{8,}\\.[\\w-]+\\.|^[A-Za-z0-9]{32,}$|^[\\w+/-]{32,}=+$");
 
     private BearerToken() {}
 

@@ -27,7 +27,8 @@ public final class KeyPrefix {
     public static void warnIfPattern(Invocation invocation, String prefix) {
         String literal = "the prefix '" + prefix + "' is matched literally: ";
         if (prefix.contains("*")) {
-            invocation.warn(literal + "* is not a wildcard; did you mean '" + prefix.substring(0, prefix.indexOf('*')) + "'?");
+            invocation.warn(
+                    literal + "* is not a wildcard; did you mean '" + prefix.substring(0, prefix.indexOf('*')) + "'?");
         } else if (prefix.contains(",")) {
             invocation.warn(literal + "a comma does not separate prefixes; give each prefix separately");
         } else if (!prefix.strip().equals(prefix)) {

@@ -54,8 +54,7 @@ public final class ContextStore {
     static Path userFile(Map<String, String> environment) {
         Path configHome = value(environment, "XDG_CONFIG_HOME")
                 .map(Path::of)
-                .orElseGet(
-                        () -> HomeDirectory.of(environment).resolve(".config"));
+                .orElseGet(() -> HomeDirectory.of(environment).resolve(".config"));
         return configHome.resolve("raftkvctl").resolve("config.yaml");
     }
 
@@ -161,9 +160,8 @@ public final class ContextStore {
         /** @param environment read for {@code XDG_STATE_HOME} and {@code HOME} */
         public static Path of(Map<String, String> environment) {
             String stateHome = environment.getOrDefault("XDG_STATE_HOME", "");
-            Path base = stateHome.isBlank()
-                    ? HomeDirectory.of(environment).resolve(".local/state")
-                    : Path.of(stateHome);
+            Path base =
+                    stateHome.isBlank() ? HomeDirectory.of(environment).resolve(".local/state") : Path.of(stateHome);
             return base.resolve("raftkvctl");
         }
     }

@@ -64,7 +64,8 @@ final class ContextYaml {
                     "write each key once, with everything that belongs to it below",
                     e);
         } catch (YAMLException | IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, path + ": " + e.getMessage() + InvisibleCharacters.hintForYaml(text), null, e);
+            throw new CtlException(
+                    ExitCode.USAGE, path + ": " + e.getMessage() + InvisibleCharacters.hintForYaml(text), null, e);
         }
     }
 

@@ -90,8 +90,22 @@ public final class ExportedRecords {
 
     /** Fields that are imported, have their own warning, or hold only a store's metadata. */
     private static final Set<String> KNOWN_FIELDS = Set.of(
-            "key", "value", "encoding", "key_encoding", "revision", "ttl_ms", "expires_in_ms", "session", "lease", "flags",
-            "create_revision", "mod_revision", "version", "lockindex", "createindex", "modifyindex");
+            "key",
+            "value",
+            "encoding",
+            "key_encoding",
+            "revision",
+            "ttl_ms",
+            "expires_in_ms",
+            "session",
+            "lease",
+            "flags",
+            "create_revision",
+            "mod_revision",
+            "version",
+            "lockindex",
+            "createindex",
+            "modifyindex");
 
     private static final int IGNORED_FIELDS_MAX = 10;
 
@@ -129,7 +143,9 @@ public final class ExportedRecords {
         }
         KeyRecord item = store.read(record);
         record.fieldNames().forEachRemaining(field -> {
-            if (!KNOWN_FIELDS.contains(field) && record.hasNonNull(field) && ignoredFields.size() < IGNORED_FIELDS_MAX) {
+            if (!KNOWN_FIELDS.contains(field)
+                    && record.hasNonNull(field)
+                    && ignoredFields.size() < IGNORED_FIELDS_MAX) {
                 ignoredFields.add(field);
             }
         });
@@ -215,8 +231,8 @@ public final class ExportedRecords {
             losses.add(keys(ofSessions, "belongs to a session, and is", "belong to sessions, and are") + " left out");
         }
         if (!ignoredFields.isEmpty()) {
-            losses.add("these fields are not imported: " + String.join(", ", ignoredFields)
-                    + "; to set a TTL, write " + KeyRecord.TTL + " in milliseconds");
+            losses.add("these fields are not imported: " + String.join(", ", ignoredFields) + "; to set a TTL, write "
+                    + KeyRecord.TTL + " in milliseconds");
         }
         if (withFlags > 0) {
             losses.add(keys(withFlags, "has", "have") + " flags: flags are not imported");

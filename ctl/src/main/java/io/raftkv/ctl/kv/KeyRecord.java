@@ -91,7 +91,8 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyLife life) {
 
     /** Formats a key for a message: shortened if it is long, and in base64 if it is not text. */
     static String displayName(byte[] key) {
-        String name = Utf8.decode(key).orElseGet(() -> "base64:" + Base64.getEncoder().encodeToString(key));
+        String name =
+                Utf8.decode(key).orElseGet(() -> "base64:" + Base64.getEncoder().encodeToString(key));
         return name.length() > DISPLAY_LENGTH_MAX ? name.substring(0, DISPLAY_LENGTH_MAX) + "..." : name;
     }
 

@@ -202,7 +202,8 @@ public final class KvCommand extends GroupCommand {
                         "no value was given",
                         "raftkvctl kv put KEY VALUE, --file FILE, or - for stdin");
             }
-            byte[] content = TextFile.bytes("stdin", invocation.output().console().in(), SizeLimits.VALUE_BYTES_MAX);
+            byte[] content =
+                    TextFile.bytes("stdin", invocation.output().console().in(), SizeLimits.VALUE_BYTES_MAX);
             if (content.length == 0) {
                 throw new CtlException(
                         ExitCode.USAGE,
@@ -225,7 +226,11 @@ public final class KvCommand extends GroupCommand {
         @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "Only keys with this prefix.")
         private String prefix;
 
-        @Option(names = "--prefix", arity = "0..1", paramLabel = "PREFIX", description = "The same as the PREFIX argument.")
+        @Option(
+                names = "--prefix",
+                arity = "0..1",
+                paramLabel = "PREFIX",
+                description = "The same as the PREFIX argument.")
         private String prefixOption;
 
         @Option(names = "--start", paramLabel = "KEY", description = "Start at this key.")

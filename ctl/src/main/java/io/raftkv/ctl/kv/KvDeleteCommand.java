@@ -38,7 +38,11 @@ final class KvDeleteCommand extends CtlCommand {
     @Option(names = "--key-base64", description = "KEY is base64, for keys that are not text.")
     private boolean base64;
 
-    @Option(names = "--prefix", arity = "0..1", paramLabel = "PREFIX", description = "Delete all keys that begin with PREFIX (default: KEY).")
+    @Option(
+            names = "--prefix",
+            arity = "0..1",
+            paramLabel = "PREFIX",
+            description = "Delete all keys that begin with PREFIX (default: KEY).")
     private String prefixOption;
 
     @Option(names = "--if-revision", paramLabel = "N", description = "Only if the key has this revision.")
@@ -54,7 +58,8 @@ final class KvDeleteCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         if (prefixOption != null) {
-            deletePrefix(invocation, KeyPrefix.choose(invocation, key, prefixOption).orElseThrow());
+            deletePrefix(
+                    invocation, KeyPrefix.choose(invocation, key, prefixOption).orElseThrow());
         } else if (key != null) {
             deleteKey(invocation);
         } else {
@@ -64,7 +69,8 @@ final class KvDeleteCommand extends CtlCommand {
     }
 
     private void deleteKey(Invocation invocation) throws IOException {
-        Plan plan = new Plan("Delete " + key + " in " + invocation.context().name(), List.of("delete the key"), List.of());
+        Plan plan =
+                new Plan("Delete " + key + " in " + invocation.context().name(), List.of("delete the key"), List.of());
         if (!new Confirmation(invocation, change).permitsEveryday(plan)) {
             return;
         }
@@ -80,7 +86,9 @@ final class KvDeleteCommand extends CtlCommand {
     /** Returns whether the key existed, which the response to an unconditional DELETE does not reveal. */
     private boolean delete(AgentClient client) {
         try {
-            client.delete(KeyArgument.decode(key, base64), revision == null ? IF_PRESENT : WriteCondition.ifRevision(revision));
+            client.delete(
+                    KeyArgument.decode(key, base64),
+                    revision == null ? IF_PRESENT : WriteCondition.ifRevision(revision));
             return true;
         } catch (AgentException e) {
             if (revision == null && e.errorCode() == ErrorCode.CONDITION_FAILED) {
@@ -95,17 +103,23 @@ final class KvDeleteCommand extends CtlCommand {
             throw new CtlException(ExitCode.USAGE, "--if-revision and --key-base64 cannot be combined with --prefix");
         }
         if (prefix.isEmpty()) {
-            throw new CtlException(ExitCode.USAGE, "the prefix is empty, which would delete every key", "check for an unset shell variable");
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "the prefix is empty, which would delete every key",
+                    "check for an unset shell variable");
         }
         PrefixDeletion deletion = new PrefixDeletion(invocation.client(), invocation.output(), prefix);
         long count = deletion.count();
         String matching = "with the prefix '" + prefix + "'";
         Plan plan = new Plan(
-                "Delete " + LifeWords.keys(count, matching, matching) + " in " + invocation.context().name(),
+                "Delete " + LifeWords.keys(count, matching, matching) + " in "
+                        + invocation.context().name(),
                 count == 0 ? List.of() : List.of("delete the keys " + deletion.range()),
-                count == 0 ? List.of() : List.of(
-                        "the deletion is not atomic: keys that are written meanwhile may or may not be deleted",
-                        "locks with this prefix are deleted too"));
+                count == 0
+                        ? List.of()
+                        : List.of(
+                                "the deletion is not atomic: keys that are written meanwhile may or may not be deleted",
+                                "locks with this prefix are deleted too"));
         if ((count > 0 || change.dryRun()) && !new Confirmation(invocation, change).permits(plan)) {
             return;
         }

@@ -47,7 +47,10 @@ import picocli.CommandLine.Parameters;
                     + " time, use raftkvctl backup. Exit 3 if a key cannot be written as a file."
         })
 final class KvExportCommand extends CtlCommand {
-    @Parameters(arity = "0..1", paramLabel = "FILE", description = "NDJSON file to write (default: -, for stdout). An argument that ends with / is a prefix.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "FILE",
+            description = "NDJSON file to write (default: -, for stdout). An argument that ends with / is a prefix.")
     private String file;
 
     @Option(names = "--dir", paramLabel = "DIR", description = "Empty directory to fill: key = path, value = content.")
@@ -70,7 +73,8 @@ final class KvExportCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         if (prefix == null && file != null && file.endsWith("/") && !Files.isDirectory(HomePath.of(file))) {
-            invocation.say("'" + file + "' ends with /, so it is used as the prefix; to export into a directory, use --dir");
+            invocation.say(
+                    "'" + file + "' ends with /, so it is used as the prefix; to export into a directory, use --dir");
             prefix = file;
             file = null;
         } else if (file != null && directory != null) {

@@ -73,7 +73,8 @@ final class KvWatchCommand extends CtlCommand {
     /** In {@code --prefix PREFIX -- COMMAND}, the parser assigns the program's name to the PREFIX argument. */
     private void resolvePrefix(Invocation invocation) {
         if (prefixOption != null && prefix != null) {
-            List<String> words = Stream.concat(Stream.of(prefix), command.stream()).toList();
+            List<String> words =
+                    Stream.concat(Stream.of(prefix), command.stream()).toList();
             if (ChildCommand.behindDelimiter(spec, words).isPresent()) {
                 command = words;
                 prefix = null;

@@ -61,7 +61,8 @@ final class PrefixDeletion {
 
     /** Names the first and the last key that were counted. */
     String range() {
-        return "from " + KeyRecord.displayName(first.unsafeArray()) + " to " + KeyRecord.displayName(last.unsafeArray());
+        return "from " + KeyRecord.displayName(first.unsafeArray()) + " to "
+                + KeyRecord.displayName(last.unsafeArray());
     }
 
     /**
@@ -72,9 +73,11 @@ final class PrefixDeletion {
     long run() {
         String remedy = "repeat the command to delete the rest";
         try (Progress progress = output.waiting("delete");
-                Interruption ignored = Interruption.tell(output, () -> "interrupted after " + tally() + "; " + remedy)) {
+                Interruption ignored =
+                        Interruption.tell(output, () -> "interrupted after " + tally() + "; " + remedy)) {
             scan(keys -> {
-                List<Bytes> counted = keys.stream().filter(key -> key.compareTo(last) <= 0).toList();
+                List<Bytes> counted =
+                        keys.stream().filter(key -> key.compareTo(last) <= 0).toList();
                 if (!counted.isEmpty()) {
                     delete(counted);
                 }
@@ -86,7 +89,8 @@ final class PrefixDeletion {
             if (deleted.get() == 0) {
                 throw e;
             }
-            throw new CtlException(ExitCode.PARTIAL, "the deletion stopped after " + tally() + ": " + e.getMessage(), remedy, e);
+            throw new CtlException(
+                    ExitCode.PARTIAL, "the deletion stopped after " + tally() + ": " + e.getMessage(), remedy, e);
         }
     }
 
@@ -123,7 +127,9 @@ final class PrefixDeletion {
                 .toList();
         try {
             BatchResponse response = client.batch(Json.bytes(new BatchRequest(operations, null, null)));
-            deleted.addAndGet(response.results().stream().filter(BatchResponse.Result::existed).count());
+            deleted.addAndGet(response.results().stream()
+                    .filter(BatchResponse.Result::existed)
+                    .count());
         } catch (AgentException e) {
             if (e.errorCode() != ErrorCode.TOO_LARGE || keys.size() == 1) {
                 throw e;

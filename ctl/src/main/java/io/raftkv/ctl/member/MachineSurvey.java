@@ -188,7 +188,8 @@ final class MachineSurvey {
             if (file == null) {
                 continue;
             }
-            List<X509Certificate> chain = CertificateChain.of(certificates(host, file)).certificates();
+            List<X509Certificate> chain =
+                    CertificateChain.of(certificates(host, file)).certificates();
             CertificateNames names = CertificateNames.of(chain.get(0));
             if (section.equals("tls.") && !names.include(name)) {
                 throw new CtlException(

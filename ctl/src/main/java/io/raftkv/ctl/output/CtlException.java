@@ -93,7 +93,9 @@ public class CtlException extends RuntimeException {
         if (problem instanceof NoSuchFileException) {
             return ExitCode.NOT_FOUND;
         }
-        if (problem instanceof FileTooLargeException || problem instanceof NotDirectoryException || words.endsWith("Not a directory")) {
+        if (problem instanceof FileTooLargeException
+                || problem instanceof NotDirectoryException
+                || words.endsWith("Not a directory")) {
             return ExitCode.USAGE;
         }
         return words.endsWith("Read-only file system") ? ExitCode.NOT_WRITABLE : ExitCode.FAILURE;

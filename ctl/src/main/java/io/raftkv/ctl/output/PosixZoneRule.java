@@ -58,7 +58,8 @@ final class PosixZoneRule {
 
     private static LocalDate date(int year, String text) {
         if (text.startsWith("J")) { // February 29 is never counted
-            return LocalDate.ofYearDay(YEAR_MIN, Integer.parseInt(text.substring(1))).withYear(year);
+            return LocalDate.ofYearDay(YEAR_MIN, Integer.parseInt(text.substring(1)))
+                    .withYear(year);
         }
         if (!text.startsWith("M")) {
             return LocalDate.ofYearDay(year, 1).plusDays(Integer.parseInt(text));

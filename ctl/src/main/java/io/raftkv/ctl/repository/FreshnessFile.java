@@ -1,8 +1,8 @@
 package io.raftkv.ctl.repository;
 
-import io.raftkv.disk.TextFile;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.Disk.DiskFile;
+import io.raftkv.disk.TextFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -102,8 +102,9 @@ public final class FreshnessFile {
         }
         for (String suffix : List.of("", DRILLS)) {
             Path plain = file(directory, cluster, owner.name(), suffix);
-            Optional<FileOwner> other =
-                    disk.exists(plain) ? FileOwner.in(new String(TextFile.bytes(plain), StandardCharsets.UTF_8), owner.name()) : Optional.empty();
+            Optional<FileOwner> other = disk.exists(plain)
+                    ? FileOwner.in(new String(TextFile.bytes(plain), StandardCharsets.UTF_8), owner.name())
+                    : Optional.empty();
             if (other.isPresent() && !other.get().isSameAs(owner)) {
                 return owner.longerName();
             }

@@ -27,7 +27,13 @@ public final class RecoverKind implements OperationKind {
     }
 
     private record Recovered(
-            String clusterId, String from, long index, List<String> voters, List<String> lost, List<String> setAside, List<RestoredLocks.Lock> locks) {}
+            String clusterId,
+            String from,
+            long index,
+            List<String> voters,
+            List<String> lost,
+            List<String> setAside,
+            List<RestoredLocks.Lock> locks) {}
 
     @Override
     public String name() {

@@ -43,7 +43,8 @@ public final class RestoreKind implements OperationKind {
         this.invocation = invocation;
     }
 
-    private record Restored(long index, String stamp, List<String> restored, List<String> setAside, List<RestoredLocks.Lock> locks) {}
+    private record Restored(
+            long index, String stamp, List<String> restored, List<String> setAside, List<RestoredLocks.Lock> locks) {}
 
     @Override
     public String name() {
@@ -273,8 +274,10 @@ public final class RestoreKind implements OperationKind {
                 .filter(place -> place.aside() != null)
                 .map(place -> place.node() == null ? place.aside() : place.node() + ":" + place.aside())
                 .toList();
-        RestoredLocks locks = parameters.cluster() == null ? RestoredLocks.NONE : RestoredLocks.find(invocation::client);
-        Report report = Report.of("Restored", new Restored(point.index(), point.stamp(), restored, aside, locks.locks()))
+        RestoredLocks locks =
+                parameters.cluster() == null ? RestoredLocks.NONE : RestoredLocks.find(invocation::client);
+        Report report = Report.of(
+                        "Restored", new Restored(point.index(), point.stamp(), restored, aside, locks.locks()))
                 .line("restored to index ", point.index(), ", ", point.stamp())
                 .names(restored);
         aside.forEach(path -> report.line("  set aside  ", path));

@@ -51,7 +51,8 @@ record RestoredLocks(List<Lock> locks, Optional<String> incomplete) {
             if (Long.parseLong(session.session()) > lastRestored) {
                 return true;
             }
-            for (String key : unlessGone(() -> client.session(session.session()).keys()).orElse(List.of())) {
+            for (String key :
+                    unlessGone(() -> client.session(session.session()).keys()).orElse(List.of())) {
                 if (locks.size() == LISTED_MAX) {
                     return false;
                 }
@@ -85,10 +86,11 @@ record RestoredLocks(List<Lock> locks, Optional<String> incomplete) {
             report.line("  restored lock  ", lock.key(), "  revision ", lock.revision(), "  ", holder);
         }
         if (!locks.isEmpty()) {
-            report.line("  A restored lock is held while its session is renewed, even if its client has released it since.")
+            report.line(
+                            "  A restored lock is held while its session is renewed, even if its client has released it since.")
                     .line("  To free such a lock: raftkvctl kv delete KEY --if-revision REVISION");
         }
-        incomplete.ifPresent(reason ->
-                report.line("  Not all sessions were checked for restored locks (", reason, "); GET /sessions lists them."));
+        incomplete.ifPresent(reason -> report.line(
+                "  Not all sessions were checked for restored locks (", reason, "); GET /sessions lists them."));
     }
 }

@@ -76,13 +76,7 @@ public final class ConfigCommand extends GroupCommand {
             String dataDir = config.storage().dataDir().toString();
             Report report = Report.of(
                             "ConfigVerdict",
-                            new Verdict(
-                                    file.toString(),
-                                    true,
-                                    config.raft().nodeId(),
-                                    dataDir,
-                                    List.of(),
-                                    warnings))
+                            new Verdict(file.toString(), true, config.raft().nodeId(), dataDir, List.of(), warnings))
                     .line(file, ": ", Cell.of("valid", Style.GOOD))
                     .line("  node ", config.raft().nodeId(), ", data in ", dataDir)
                     .name(file.toString());

@@ -195,8 +195,7 @@ public final class TopCommand extends CtlCommand {
             return Optional.empty();
         }
         try {
-            MetricsSample figures =
-                    MetricsSample.parse(invocation.agentOf(node).metrics());
+            MetricsSample figures = MetricsSample.parse(invocation.agentOf(node).metrics());
             return Optional.of(new Sample(figures, System.nanoTime()));
         } catch (CtlException noAnswer) {
             return Optional.empty();

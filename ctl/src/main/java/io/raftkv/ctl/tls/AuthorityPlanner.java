@@ -134,7 +134,10 @@ final class AuthorityPlanner {
         TlsFiles files = invocation.context().tls();
         if (files.certificate().isEmpty()
                 || !PemFiles.isSigned(
-                        CertificateChain.of(PemFiles.certificates(files.certificate().get())).leaf(), former)) {
+                        CertificateChain.of(PemFiles.certificates(
+                                        files.certificate().get()))
+                                .leaf(),
+                        former)) {
             return;
         }
         Path own = files.certificate().get();

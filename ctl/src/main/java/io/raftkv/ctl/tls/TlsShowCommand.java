@@ -123,9 +123,9 @@ final class TlsShowCommand extends CtlCommand {
 
     private static void addRows(Table table, NodeCertificates node) {
         List<CertificateInUse> ports = node.certificates();
-        boolean shared =
-                ports.size() == 2 && ports.get(0).sha256().equals(ports.get(1).sha256())
-                        && Objects.equals(ports.get(0).firstToExpire(), ports.get(1).firstToExpire());
+        boolean shared = ports.size() == 2
+                && ports.get(0).sha256().equals(ports.get(1).sha256())
+                && Objects.equals(ports.get(0).firstToExpire(), ports.get(1).firstToExpire());
         if (ports.isEmpty()) {
             table.row(node.node(), node.source() == null ? "unknown" : "no TLS", "-", "-", "-");
         }

@@ -15,7 +15,8 @@ final class HomeDirectoryTest {
         Path home = HomeDirectory.of(Map.of("TMPDIR", temporary.toString()), Path.of("?"));
 
         assertThat(home).hasParent(temporary);
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(home))).isEqualTo("rwx------");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(home)))
+                .isEqualTo("rwx------");
     }
 
     @Test

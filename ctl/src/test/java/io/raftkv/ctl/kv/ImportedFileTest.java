@@ -321,7 +321,8 @@ final class ImportedFileTest {
 
         assertThat(cluster.life("a")).isEqualTo(new KeyLife.Timed(3_600_000));
         assertThat(cluster.life("b")).isEqualTo(KeyLife.PERMANENT);
-        assertThat(given("key;value;ttl_ms\nc;1;60.000\n", "kv", "import").code()).isEqualTo(ExitCode.USAGE);
+        assertThat(given("key;value;ttl_ms\nc;1;60.000\n", "kv", "import").code())
+                .isEqualTo(ExitCode.USAGE);
     }
 
     @Test
@@ -333,7 +334,8 @@ final class ImportedFileTest {
 
     @Test
     void shouldRecognizeEtcdRecordsWithAnOmittedValue() {
-        String records = "[{\"key\":\"YQ==\",\"mod_revision\":2,\"value\":\"MQ==\"},{\"key\":\"Yg==\",\"mod_revision\":3}]";
+        String records =
+                "[{\"key\":\"YQ==\",\"mod_revision\":2,\"value\":\"MQ==\"},{\"key\":\"Yg==\",\"mod_revision\":3}]";
 
         assertThat(given(records, "kv", "import").err()).contains("--from=etcd to decode it");
         assertThat(given(records, "kv", "import", "--from=etcd").err()).isEmpty();
@@ -343,7 +345,9 @@ final class ImportedFileTest {
 
     @Test
     void shouldRecognizeAnEtcdSnapshot() throws Exception {
-        Path file = Files.write(home.resolve("snapshot.db"), HexFormat.of().parseHex("00000000000000000400000000000000edda0ced02000000"));
+        Path file = Files.write(
+                home.resolve("snapshot.db"),
+                HexFormat.of().parseHex("00000000000000000400000000000000edda0ced02000000"));
 
         assertThat(run("kv", "import", file.toString()).err()).contains("is an etcd snapshot", "etcdctl get");
     }
@@ -354,7 +358,8 @@ final class ImportedFileTest {
 
         CtlRun refused = given(rows, "kv", "import", "--dry-run");
         assertThat(refused.code()).isEqualTo(ExitCode.PARTIAL);
-        assertThat(refused.err()).contains("the value of big has 1400000 bytes, but limits.max_request_size is 1048576");
+        assertThat(refused.err())
+                .contains("the value of big has 1400000 bytes, but limits.max_request_size is 1048576");
 
         cluster.node(1).configure("limits.max_request_size", "2MiB", "file", false);
         assertThat(given(rows, "kv", "import", "--dry-run").code()).isEqualTo(ExitCode.OK);
@@ -367,6 +372,7 @@ final class ImportedFileTest {
 
     @Test
     void shouldExplainALimitOfTheJsonParser() {
-        assertThat(given("{\"key\":" + "[".repeat(2000), "kv", "import").err()).contains("stdin:1: the record is too large");
+        assertThat(given("{\"key\":" + "[".repeat(2000), "kv", "import").err())
+                .contains("stdin:1: the record is too large");
     }
 }

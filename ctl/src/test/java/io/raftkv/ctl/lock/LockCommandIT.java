@@ -110,13 +110,17 @@ final class LockCommandIT {
         String endpoints = String.join(",", program.agents().values());
         Process process = new ProcessBuilder(
                         "sh", "-c", script, "sh", home.toString(), System.getProperty("java.home"), endpoints, command)
-                .redirectInput(Files.writeString(home.resolve("stdin"), "input\n").toFile())
+                .redirectInput(
+                        Files.writeString(home.resolve("stdin"), "input\n").toFile())
                 .redirectOutput(output.toFile())
                 .redirectErrorStream(true)
                 .start();
         holders.add(process);
-        Await.that("the job has run", SOON,
-                () -> !process.isAlive() || Files.readString(output, StandardCharsets.ISO_8859_1).endsWith("input\n"));
+        Await.that(
+                "the job has run",
+                SOON,
+                () -> !process.isAlive()
+                        || Files.readString(output, StandardCharsets.ISO_8859_1).endsWith("input\n"));
         return Stream.of(Files.readString(output, StandardCharsets.ISO_8859_1).split("[\0\n]", -1))
                 .filter(line -> !line.matches("RAFTKV_LOCK_.*|RAFTKVCTL_REVISION=.*|(?!SigBlk|SigIgn)\\w+:\t.*"))
                 .map(line -> line.replace("0".repeat(99_999), "0"))
@@ -129,7 +133,7 @@ final class LockCommandIT {
         Process holder = hold("signals", "1m", "trap 'touch USR1' USR1; trap 'touch USR2' USR2");
 
         MortalProgram.signal("QUIT", holder);
-for (String signal : List.of("USR1", "USR2")) {
+        for (String signal : List.of("USR1", "USR2")) {
             MortalProgram.signal(signal, holder);
             Await.that("the job gets " + signal, SOON, () -> Files.exists(brood.file(signal)));
         }

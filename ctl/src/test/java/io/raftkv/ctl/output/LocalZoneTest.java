@@ -33,7 +33,8 @@ final class LocalZoneTest {
 
     @Test
     void shouldReadALinkedOrCopiedZoneFile() throws IOException {
-        Path named = Files.createFile(Files.createDirectories(directory.resolve("zoneinfo/Europe")).resolve("Berlin"));
+        Path named = Files.createFile(
+                Files.createDirectories(directory.resolve("zoneinfo/Europe")).resolve("Berlin"));
         Path copy = Files.writeString(directory.resolve("copy"), "TZif2\0\nCET-1CEST,M3.5.0,M10.5.0/3\n");
 
         assertSameOffsets(":" + Files.createSymbolicLink(directory.resolve("localtime"), named), "Europe/Berlin");
@@ -48,8 +49,11 @@ final class LocalZoneTest {
 
     private static void assertSameOffsets(String variable, String expected) throws IOException {
         ZoneId zone = LocalZone.of(variable).orElseThrow().toZoneId();
-        for (LocalDateTime time = LocalDateTime.of(2021, 1, 1, 0, 0); time.getYear() == 2021; time = time.plusHours(1)) {
-            assertThat(zone.getRules().getValidOffsets(time)).isEqualTo(ZoneId.of(expected).getRules().getValidOffsets(time));
+        for (LocalDateTime time = LocalDateTime.of(2021, 1, 1, 0, 0);
+                time.getYear() == 2021;
+                time = time.plusHours(1)) {
+            assertThat(zone.getRules().getValidOffsets(time))
+                    .isEqualTo(ZoneId.of(expected).getRules().getValidOffsets(time));
         }
     }
 }

@@ -144,7 +144,10 @@ final class MadeUp {
                         .map(id -> new Snapshots(id, Optional.of(snapshot), 4120))
                         .toList()),
                 Seen.of(NODES.stream()
-                        .map(id -> new Guard(id, protection, List.of(shortLived, new CertificateExpiry("node.pem", daysAgo(400), certificateEnd))))
+                        .map(id -> new Guard(
+                                id,
+                                protection,
+                                List.of(shortLived, new CertificateExpiry("node.pem", daysAgo(400), certificateEnd))))
                         .toList()),
                 tokens,
                 shelves,

@@ -115,7 +115,9 @@ final class FakeKeys {
                 throw new FakeFailure(ErrorCode.CONDITION_FAILED, "a key has revision " + revision, revision);
             }
         }
-        if (request.operations().stream().anyMatch(each -> Bytes.wrap(decode(each.key(), each.keyEncoding())).equals(Bytes.utf8(LOST)))) {
+        if (request.operations().stream()
+                .anyMatch(each ->
+                        Bytes.wrap(decode(each.key(), each.keyEncoding())).equals(Bytes.utf8(LOST)))) {
             throw new FakeFailure(ErrorCode.OUTCOME_UNKNOWN, "no result came", null);
         }
         List<BatchResponse.Result> results = new ArrayList<>();
