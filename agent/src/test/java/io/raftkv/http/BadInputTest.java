@@ -50,7 +50,7 @@ final class BadInputTest {
                 "GET | /batch | POST",
                 "GET | /cluster/join | POST",
                 "GET | /admin/snapshot | POST",
-                "POST | /health | GET, HEAD",
+                "POST | /health | GET, HEAD, OPTIONS",
                 "PATCH | /stats | GET, HEAD",
                 "TRACE | /keys/a | GET, HEAD, PUT, DELETE",
                 "BREW | /keys/a | GET, HEAD, PUT, DELETE"
