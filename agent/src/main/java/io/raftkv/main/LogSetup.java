@@ -71,6 +71,8 @@ final class LogSetup {
         QUIET.forEach(name -> context.getLogger(name).setLevel(Level.WARN));
         // It warns about the content of strangers' requests.
         context.getLogger("org.eclipse.jetty.http.HttpParser").setLevel(Level.OFF);
+        // It logs a failed request whole, with keys and values. The sender logs the failure too.
+        context.getLogger("com.alipay.sofa.jraft.rpc.RpcRequestProcessor").setLevel(Level.OFF);
     }
 
     /** Nothing is logged any more. */

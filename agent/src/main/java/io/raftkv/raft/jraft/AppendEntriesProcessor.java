@@ -1,13 +1,17 @@
 package io.raftkv.raft.jraft;
 
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.impl.core.NodeRequestProcessor;
+import com.alipay.sofa.jraft.storage.LogManager;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
+import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
@@ -21,6 +25,7 @@ import java.util.concurrent.Executor;
  */
 final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesRequest> {
     private final DiskOperations diskOperations;
+    private LogManager log;
 
     /** @param executor with one thread, because requests must be handled in the order in which they were sent */
     AppendEntriesProcessor(Executor executor, DiskOperations diskOperations) {
@@ -35,7 +40,38 @@ final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesReq
             return RpcFactoryHelper.responseFactory()
                     .newResponse(defaultResp(), RaftError.EBUSY, "the disk is stalled");
         }
-        return service.handleAppendEntriesRequest(request, done);
+        if (log == null && service instanceof NodeImpl node) {
+            log = EngineInternals.field(node, "logManager", LogManager.class);
+        }
+        return service.handleAppendEntriesRequest(log == null ? request : skipCompacted(request), done);
+    }
+
+    /**
+     * Removes the entries that this node has already compacted. They are committed, so they match the leader's. A leader
+     * resends them if the acknowledgments were lost. The engine would report a conflict because it no longer knows their terms,
+     * and the leader would go back to entry 1, which corrupts the engine's log in memory.
+     */
+    private AppendEntriesRequest skipCompacted(AppendEntriesRequest request) {
+        long first = log.getFirstLogIndex();
+        if (first == 1 || request.getPrevLogIndex() >= first) {
+            return request;
+        }
+        // Either the snapshot ends just before the first entry, or it includes the first entry.
+        long anchor = log.getTerm(first - 1) > 0 ? first - 1 : first;
+        if (request.getPrevLogIndex() == anchor) {
+            return request;
+        }
+        int skipped = (int) Math.min(anchor - request.getPrevLogIndex(), request.getEntriesCount());
+        List<EntryMeta> entries = request.getEntriesList();
+        long skippedBytes =
+                entries.stream().limit(skipped).mapToLong(EntryMeta::getDataLen).sum();
+        return request.toBuilder()
+                .setPrevLogIndex(anchor)
+                .setPrevLogTerm(log.getTerm(anchor))
+                .clearEntries()
+                .addAllEntries(entries.subList(skipped, entries.size()))
+                .setData(request.getData().substring((int) skippedBytes))
+                .build();
     }
 
     @Override

@@ -233,6 +233,32 @@ final class SnapshotTest {
         }
     }
 
+    /** A leader that has missed a follower's acknowledgments resends entries, here from the first one. */
+    @Test
+    void shouldAcceptEntriesAgainThatTheFollowerHasCompacted() throws Exception {
+        try (TestCluster cluster = TestCluster.of(3, directory)) {
+            TestMember leader = cluster.awaitLeader();
+            TestMember follower = cluster.follower();
+            leader.putNow("compacted", "1");
+            assertThat(follower.read("compacted")).isEqualTo("1");
+            Await.result(follower.engine().snapshot());
+            follower.engine().shortenLog();
+            Node node = EngineInternals.field(leader.engine(), "node", Node.class);
+            ThreadId replicator = EngineInternals.field(node, "replicatorGroup", ReplicatorGroup.class)
+                    .getReplicator(Peers.toEngine(follower.address()));
+            EngineInternals.set(replicator.lock(), "nextIndex", 1);
+            replicator.unlock();
+
+            leader.putNow("new", "2");
+
+            Await.until(
+                    "the follower applies or fails",
+                    () -> follower.local("new") != null || follower.fatalCause() != null);
+            assertThat(follower.fatalCause()).isNull();
+            assertThat(follower.local("new")).isEqualTo("2");
+        }
+    }
+
     /** The test holds a replicator's lock, as the replicator does between the engine's range check and its read. */
     @Test
     void shouldNotDeleteASegmentWhileAReplicatorReads() throws Exception {
