@@ -77,7 +77,7 @@ public final class JraftEngine implements RaftEngine {
     private static final Logger LOG = LoggerFactory.getLogger(JraftEngine.class);
     private static final byte[] NO_CONTEXT = new byte[0];
     private static final int CLOSE_WAIT_SECONDS = 10;
-    private static final Duration STATUS_PATIENCE = Duration.ofMillis(100);
+    private static final Duration STATUS_LOCK_TIMEOUT = Duration.ofMillis(100);
 
     private final EngineOptions options;
     private final EngineThreads threads = EngineThreads.start();
@@ -320,9 +320,9 @@ public final class JraftEngine implements RaftEngine {
 
     private Seen look() {
         // The engine holds its lock while it stores a new term.
-        Duration patience = diskOperations.isStalled() ? Duration.ZERO : STATUS_PATIENCE;
+        Duration lockTimeout = diskOperations.isStalled() ? Duration.ZERO : STATUS_LOCK_TIMEOUT;
         try {
-            if (lock.tryLock(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (lock.tryLock(lockTimeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 try {
                     seen = new Seen(
                             node.getCurrentConf(),

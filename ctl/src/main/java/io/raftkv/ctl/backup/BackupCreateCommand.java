@@ -312,12 +312,12 @@ final class BackupCreateCommand extends CtlCommand {
     }
 
     private BackupOrigin origin(Invocation invocation, List<SourceNode> sources, BackupTerms terms) {
-        Duration patience = invocation.givenTimeout().orElse(SourceNode.SNAPSHOT_WITHIN);
+        Duration timeout = invocation.givenTimeout().orElse(SourceNode.SNAPSHOT_WITHIN);
         List<StreamOrigin.Source> agents = sources.stream()
                 .map(each -> new StreamOrigin.Source(
                         each.node().id(),
                         each.why(),
-                        invocation.agentOf(each.node()).withTimeout(patience)))
+                        invocation.agentOf(each.node()).withTimeout(timeout)))
                 .toList();
         return new StreamOrigin(agents, terms, chosen -> use(invocation, chosen));
     }

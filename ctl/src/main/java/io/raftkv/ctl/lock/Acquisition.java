@@ -65,11 +65,11 @@ final class Acquisition {
         }
     }
 
-    /** Until it has a session it gives up like any other request. From then on it outlasts outages while it has patience. */
-    HeldLock acquire(Deadline patience) throws ConflictException, InterruptedException {
+    /** Until it has a session it gives up like any other request. From then on it outlasts outages while it has deadline. */
+    HeldLock acquire(Deadline deadline) throws ConflictException, InterruptedException {
         try {
             session = open();
-            return compete(patience);
+            return compete(deadline);
         } catch (AgentException e) {
             if (e.errorCode() != ErrorCode.OUTCOME_UNKNOWN) {
                 throw e;
@@ -85,9 +85,9 @@ final class Acquisition {
         }
     }
 
-    private HeldLock compete(Deadline patience) throws ConflictException, InterruptedException {
+    private HeldLock compete(Deadline deadline) throws ConflictException, InterruptedException {
         boolean seemsFree = true;
-        for (int lateTries = 0; lateTries <= LATE_TRIES_MAX; lateTries += patience.isOver() ? 1 : 0) {
+        for (int lateTries = 0; lateTries <= LATE_TRIES_MAX; lateTries += deadline.isOver() ? 1 : 0) {
             try {
                 if (session.hasEnded()) {
                     session = open();
@@ -98,14 +98,14 @@ final class Acquisition {
                     Optional<LockEntry> entry = nodes.ask(node -> node.read(claim.key()), timeout);
                     seemsFree = entry.isEmpty();
                     if (entry.isPresent()) {
-                        fence = takeOrAwait(entry.get(), patience);
+                        fence = takeOrAwait(entry.get(), deadline);
                     }
                 }
                 if (fence.isPresent()) {
                     return held(fence.getAsLong());
                 }
             } catch (CtlException problem) {
-                outlast(problem, patience);
+                outlast(problem, deadline);
             }
         }
         throw new ConflictException(claim.key() + " goes from one holder to the next");
@@ -132,17 +132,17 @@ final class Acquisition {
     }
 
     /** @return the fencing number; empty if the key must be read again */
-    private OptionalLong takeOrAwait(LockEntry entry, Deadline patience)
+    private OptionalLong takeOrAwait(LockEntry entry, Deadline deadline)
             throws ConflictException, InterruptedException {
         if (entry.session().equals(Optional.of(session.id()))) {
             return stamped(entry);
         }
-        if (patience.isOver()) {
+        if (deadline.isOver()) {
             throw new ConflictException(claim.key() + " is held by " + holder(entry));
         }
         announce("waiting for " + claim.key() + ", which is held by " + Claim.line(entry.value()));
-        standInLine(patience);
-        Duration pause = Collections.min(List.of(timing.betweenLooks(), patience.left()));
+        standInLine(deadline);
+        Duration pause = Collections.min(List.of(timing.betweenLooks(), deadline.left()));
         if (served.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS)) {
             output.detail("a request that waited for " + claim.key() + " has succeeded");
         }
@@ -173,13 +173,13 @@ final class Acquisition {
         return new HeldLock(claim.key(), fence, session, nodes, timing);
     }
 
-    private void standInLine(Deadline patience) {
+    private void standInLine(Deadline deadline) {
         LockCalls node = nodes.preferred();
         String id = session.id();
         if (lines.add(node)) {
             Daemon.start("line", () -> {
                 try {
-                    waitAt(node, id, patience).ifPresent(revision -> served.release());
+                    waitAt(node, id, deadline).ifPresent(revision -> served.release());
                 } catch (CtlException e) {
                     output.detail("waiting in line: " + e.getMessage());
                 } finally {
@@ -190,23 +190,23 @@ final class Acquisition {
     }
 
     /** Repeats a request that has timed out without a pause, so that the session keeps its place in the node's queue. */
-    private OptionalLong waitAt(LockCalls node, String id, Deadline patience) {
+    private OptionalLong waitAt(LockCalls node, String id, Deadline deadline) {
         while (true) {
-            Duration wait = Collections.min(List.of(LockCalls.WAIT_MAX, patience.left()));
+            Duration wait = Collections.min(List.of(LockCalls.WAIT_MAX, deadline.left()));
             Deadline earliestRepeat = Deadline.in(LockCalls.WAIT_MAX.dividedBy(2));
             OptionalLong fence = node.create(claim.key(), claim.value(Instant.now()), id, wait);
-            if (fence.isPresent() || finished || patience.isOver() || !earliestRepeat.isOver()) {
+            if (fence.isPresent() || finished || deadline.isOver() || !earliestRepeat.isOver()) {
                 return fence;
             }
         }
     }
 
-    private void outlast(CtlException problem, Deadline patience) throws InterruptedException {
+    private void outlast(CtlException problem, Deadline deadline) throws InterruptedException {
         if (Session.isLost(problem)) {
             session.noteEnd();
             return;
         }
-        if (patience.isOver() || Obstacle.ofRepeatable(problem) == Obstacle.FINAL) {
+        if (deadline.isOver() || Obstacle.ofRepeatable(problem) == Obstacle.FINAL) {
             throw problem;
         }
         announce("still waiting for " + claim.key() + ": " + problem.getMessage());
