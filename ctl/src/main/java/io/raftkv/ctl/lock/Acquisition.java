@@ -65,7 +65,7 @@ final class Acquisition {
         }
     }
 
-    /** Until it has a session it gives up like any other request. From then on it outlasts outages while it has deadline. */
+    /** Fails like any other request until a session is open. After that, retries through outages until the deadline. */
     HeldLock acquire(Deadline deadline) throws ConflictException, InterruptedException {
         try {
             session = open();
