@@ -7,11 +7,14 @@ import io.raftkv.it.cluster.HttpAnswer;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -108,12 +111,12 @@ class FullDiskIT {
         }
         write(5, 100);
         assertThat(node.post("/admin/snapshot", "").status()).isEqualTo(200);
-        Await.that(
-                "a short WAL",
-                SOON,
-                () -> node.json("/admin/wal").path("size_bytes").asLong() < 3 * MEBIBYTE);
-        disks.of(node).fillLeaving(26 * MEBIBYTE);
-        Await.that("refusal", SOON, () -> leader.put("fits", "1").status() == 507);
+        // The WAL reports its new size before it has deleted the segments, so wait for the files.
+        Await.that("deleted WAL segments", SOON, () -> walSegments() <= 2);
+        Await.that("refusal", SOON, () -> {
+            disks.of(node).fillLeaving(26 * MEBIBYTE);
+            return leader.put("fits", "1").status() == 507;
+        });
 
         for (int i = 0; i < 20; i += 2) {
             assertThat(leader.delete("large-" + i).status()).isEqualTo(204);
@@ -192,6 +195,12 @@ class FullDiskIT {
         requireEverything();
         write(5, 100);
         requireEverything();
+    }
+
+    private long walSegments() throws IOException {
+        try (Stream<Path> files = Files.list(node.data())) {
+            return files.filter(file -> file.toString().endsWith(".wal")).count();
+        }
     }
 
     private void start(String reserve) {
