@@ -509,7 +509,7 @@ restore, join, remove, restart, health and recovery.</ctl.description>
   </build>
 
   <profiles>
-    <!-- Signs all packages with an OpenPGP key that the environment names: README.md in this directory. -->
+    <!-- Signs all packages with an OpenPGP key that the environment names: see agent/docs/install.md. -->
     <profile>
       <id>sign</id>
       <build>

@@ -163,7 +163,7 @@ final class AgentChecks {
                         "the node closes idle connections early",
                         "look for a connection leak on " + address
                                 + " with ss -tnp, or: raftkvctl config apply --set limits.max_connections=" + 2 * limit,
-                        "configure")));
+                        "config-apply")));
     }
 
     private void doubts(ConfigResponse config) {
@@ -174,7 +174,7 @@ final class AgentChecks {
                         doubt,
                         "it runs as it did with version 1.1, but an upgrade or a new node will refuse this",
                         "correct it on its host, then: raftkvctl node restart " + id,
-                        "configuration")));
+                        "config-diff")));
     }
 
     private static String words(double seconds) {

@@ -253,7 +253,7 @@ final class ClusterChecks {
                                     .flatMap(difference -> unusual(difference).stream())
                                     .distinct()
                                     .toList()),
-                    "configuration"));
+                    "config-diff"));
         }
         return complaints;
     }

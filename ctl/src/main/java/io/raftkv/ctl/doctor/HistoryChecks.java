@@ -146,7 +146,7 @@ final class HistoryChecks {
     }
 
     private Complaint unusual(String code, Rise rise, String meaning) {
-        return Complaint.warning(code, rise.node(), story(rise), meaning, remedy(rise), "unusual");
+        return Complaint.warning(code, rise.node(), story(rise), meaning, remedy(rise), "anomalies");
     }
 
     private String remedy(Rise rise) {
@@ -256,7 +256,7 @@ final class HistoryChecks {
                         "the agent then ends, and its service starts it again",
                         "raftkvctl config apply --set limits.memory=" + (4 * heapMax >> 20) + "MiB --node " + node.id()
                                 + "   # if its machine has that much",
-                        "unusual"));
+                        "anomalies"));
             } else {
                 later.add(new Filling(node, full));
             }

@@ -21,8 +21,8 @@ enum Chore {
     RESTORE(Cadence.MONTHLY, "Test restore", "drill"),
     CAPACITY(Cadence.MONTHLY, "Capacity", "report"),
     SECURITY(Cadence.QUARTERLY, "Security review", "report"),
-    PERFORMANCE(Cadence.QUARTERLY, "Performance review", "speed"),
-    RECOVERY(Cadence.QUARTERLY, "Recovery rehearsal", "rehearse"),
+    PERFORMANCE(Cadence.QUARTERLY, "Performance review", "benchmark"),
+    RECOVERY(Cadence.QUARTERLY, "Recovery rehearsal", "playground"),
     RUNBOOKS(Cadence.QUARTERLY, "Your runbooks", "report");
 
     private final Cadence cadence;

@@ -136,7 +136,7 @@ final class ProgramSurvey {
                         ExitCode.REFUSED,
                         node + ": no agent is installed where upgrades look for it, in /usr/lib/raftkv-agent or"
                                 + " /usr/local/bin/kvstore",
-                        "install the package there first (packaging/README.md)"));
+                        "install the package there first (agent/docs/install.md)"));
         String to = target.apply(software);
         Optional<NodeStatus> seen = status.node(node).filter(NodeStatus::isUp);
         if (to.isEmpty()) {
