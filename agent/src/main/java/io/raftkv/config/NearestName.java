@@ -1,5 +1,6 @@
 package io.raftkv.config;
 
+import java.util.Optional;
 import java.util.Collection;
 import java.util.Comparator;
 
@@ -33,6 +34,15 @@ public final class NearestName {
         return "known are " + String.join(", ", valid);
     }
 
+    /** Returns the nearest name, unless more than half of the written characters would have to change. */
+    public static Optional<String> closeTo(String written, Collection<String> valid) {
+        if (valid.isEmpty() || written.length() > LENGTH_MAX) {
+            return Optional.empty();
+        }
+        int limit = Math.min(DISTANCE_MAX, written.length() / 2);
+        return Optional.of(to(written, valid)).filter(name -> distance(written, name) <= limit);
+    }
+
     private static int distance(String written, String name) {
         return Math.min(edits(written, name), edits(lastPart(written), lastPart(name)) + 1);
     }
@@ -41,8 +51,9 @@ public final class NearestName {
         return name.substring(name.lastIndexOf('.') + 1);
     }
 
-    /** Characters to insert, delete or replace to make one word of the other (Levenshtein 1966), row by row. */
+    /** Counts insertions, deletions, substitutions and swaps of adjacent characters (optimal string alignment). */
     private static int edits(String from, String to) {
+        int[] beforePrevious = new int[0];
         int[] previous = new int[to.length() + 1];
         for (int column = 0; column <= to.length(); column++) {
             previous[column] = column;
@@ -53,7 +64,11 @@ public final class NearestName {
             for (int column = 1; column <= to.length(); column++) {
                 int replaced = previous[column - 1] + (from.charAt(row - 1) == to.charAt(column - 1) ? 0 : 1);
                 current[column] = Math.min(replaced, Math.min(previous[column], current[column - 1]) + 1);
+                if (row > 1 && column > 1 && from.charAt(row - 1) == to.charAt(column - 2) && from.charAt(row - 2) == to.charAt(column - 1)) {
+                    current[column] = Math.min(current[column], beforePrevious[column - 2] + 1);
+                }
             }
+            beforePrevious = previous;
             previous = current;
         }
         return previous[to.length()];

@@ -55,10 +55,8 @@ final class Completion {
     /** {@code raftkvctl completion}. */
     @Command(
             name = "completion",
-            description = {
-                "Print the completion script for a shell: bash, zsh or fish.",
-                "For bash: source <(raftkvctl completion bash)"
-            })
+            description = "Print the completion script for bash, zsh or fish.",
+ footer = {"source <(raftkvctl completion bash)", "raftkvctl completion fish > ~/.config/fish/completions/raftkvctl.fish"})
     static final class CompletionCommand extends CtlCommand {
         @Parameters(paramLabel = "SHELL", description = "One of: ${COMPLETION-CANDIDATES}.")
         private CompletionScript shell;

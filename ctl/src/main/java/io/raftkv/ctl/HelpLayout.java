@@ -1,5 +1,7 @@
 package io.raftkv.ctl;
 
+import java.util.stream.Stream;
+import io.raftkv.ctl.cli.Subcommands;
 import io.raftkv.api.ExitCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,11 +10,13 @@ import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** How {@code --help} looks: commands in groups, a command's own options before the common ones, exit codes. */
+/** Lays out {@code --help}: commands grouped by task, then a command's own options, examples and the common options. */
 final class HelpLayout {
+    private static final int GROUP_EXAMPLES_MAX = 3;
     private static final String COMMAND_GROUPS = "commandGroups";
     private static final String COMMON_OPTIONS = "commonOptions";
-    private static final String EXIT_STATUS = "exitStatus";
+    private static final String EXAMPLES = "examples";
+    private static final String MORE_HELP = "moreHelp";
 
     private HelpLayout() {}
 
@@ -38,9 +42,9 @@ final class HelpLayout {
             keys.add(CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
             keys.add(CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST);
         }
+        keys.add(EXAMPLES);
         keys.add(COMMON_OPTIONS);
-        keys.add(CommandLine.Model.UsageMessageSpec.SECTION_KEY_FOOTER);
-        keys.add(EXIT_STATUS);
+        keys.add(MORE_HELP);
         line.setHelpSectionKeys(keys);
         line.getHelpSectionMap().put(COMMAND_GROUPS, HelpLayout::commandGroups);
         line.getHelpSectionMap()
@@ -53,7 +57,8 @@ final class HelpLayout {
                         help -> optionList(help, ownOptions(help)));
         line.getHelpSectionMap()
                 .put(COMMON_OPTIONS, help -> "\nCommon options:\n" + optionList(help, commonOptions(help)));
-        line.getHelpSectionMap().put(EXIT_STATUS, help -> root ? exitStatus() : "");
+        line.getHelpSectionMap().put(EXAMPLES, HelpLayout::exampleSection);
+        line.getHelpSectionMap().put(MORE_HELP, help -> root ? "\nFor more, run: raftkvctl help COMMAND | exit-codes | environment\n" : "");
         line.getSubcommands().values().forEach(HelpLayout::apply);
     }
 
@@ -93,11 +98,24 @@ final class HelpLayout {
         return layout.toString();
     }
 
-    private static String exitStatus() {
-        StringBuilder text = new StringBuilder("\nExit status:\n");
-        for (ExitCode code : ExitCode.values()) {
-            text.append(String.format("  %3d  %s%n", code.value(), code.meaning()));
+    /** Examples are not wrapped, so that they can be copied. */
+    private static String exampleSection(Help help) {
+        List<String> examples = examples(help.commandSpec());
+        return examples.isEmpty() ? "" : "
+Examples:
+" + String.join("
+", examples).indent(2);
+    }
+
+    /** Returns the lines of a command's footer. A group without a footer shows the first example of each subcommand. */
+    static List<String> examples(CommandSpec command) {
+        String[] footer = command.usageMessage().footer();
+        if (footer.length > 0) {
+            return Stream.of(footer).map(line -> line.replace("%%", "%")).toList();
         }
-        return text.toString();
+        return Subcommands.visible(command).stream()
+                .flatMap(each -> examples(each).stream().filter(line -> !line.startsWith("#")).limit(1))
+                .limit(GROUP_EXAMPLES_MAX)
+                .toList();
     }
 }

@@ -120,8 +120,7 @@ public final class RaftkvCtl {
             return failure(new CtlException(
                     ExitCode.USAGE,
                     unreadable.get(),
-                    "use a terminal that is set to UTF-8. For a key that is not text, use --key-base64; for such a"
-                            + " value, --file"));
+                    "use a UTF-8 terminal, or pass a binary key with --key-base64 and a binary value with --file"));
         }
         CommandLine line = CommandTree.toRun(arguments, environment, console);
         line.setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8));
@@ -154,14 +153,7 @@ public final class RaftkvCtl {
         String message = problem.getMessage();
         if (problem instanceof UnmatchedArgumentException unmatched) {
             message = words(command, unmatched);
-            List<String> suggestions = unmatched.getSuggestions();
-            if (!suggestions.isEmpty()) {
-                remedy = "did you mean " + String.join(" or ", suggestions) + "? See " + remedy;
-            } else if (!unmatched.isUnknownOption() && !command.getSubcommands().isEmpty()) {
-                String written = unmatched.getUnmatched().get(0);
-                remedy = NearestName.advice(written, command.getSubcommands().keySet())
-                                .replaceFirst("[^?]$", "$0.") + " See " + remedy;
-            }
+            remedy = Suggestions.of(unmatched).map(text -> text + " See ").orElse("") + remedy;
             if (unmatched.isUnknownOption() && command.getCommandName().equals("put")) {
                 remedy += "; a value that begins with - needs -- before it: raftkvctl kv put KEY -- VALUE";
             }

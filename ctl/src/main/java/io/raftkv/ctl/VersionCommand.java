@@ -18,9 +18,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code raftkvctl version}. */
-@Command(name = "version", description = "Show the versions of this program and of the agents.")
+@Command(name = "version", description = "Show the client and agent versions.", footer = {"raftkvctl version", "raftkvctl version --client"})
 final class VersionCommand extends CtlCommand {
-    @Option(names = "--client", description = "Show only the version of this program; do not ask the agents.")
+    @Option(names = "--client", description = "Show only the client version, without contacting the agents.")
     private boolean clientOnly;
 
     private record Server(String endpoint, VersionResponse server, String error) {}
@@ -36,7 +36,7 @@ final class VersionCommand extends CtlCommand {
                 .name(ProgramVersion.text());
         if (!servers.isEmpty()) {
             report.line().table(table(servers));
-            formats(servers).forEach((formats, nodes) -> report.line(nodes, " write the formats: ", formats));
+            formats(servers).forEach((formats, nodes) -> report.line("Format versions on ", nodes, ": ", formats));
         }
         invocation.print(report);
         servers.stream().filter(each -> each.server() == null).forEach(each -> invocation.warn(each.error()));

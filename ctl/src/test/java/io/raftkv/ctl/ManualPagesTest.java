@@ -14,15 +14,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class ManualPagesTest {
-    private static final Path RUNBOOKS = Path.of("../runbooks");
     private static final Pattern VARIABLE = Pattern.compile("\"(RAFTKVCTL_[A-Z_]+|RAFTKV_LOCK_[A-Z]+|RAFTKV_AGENT)\"");
 
     @TempDir
     private Path directory;
 
     @Test
-    void shouldTellWhatTheHelpTellsWithExamplesFromTheRunbooks() throws IOException {
-        ManualPages.write(RUNBOOKS, directory);
+    void shouldContainTheHelpAndItsExamples() throws IOException {
+        ManualPages.write(directory);
 
         assertThat(Files.readString(directory.resolve("raftkvctl-backup-create.1")))
                 .contains(".TH \"RAFTKVCTL\\-BACKUP\\-CREATE\" 1")
@@ -37,7 +36,7 @@ final class ManualPagesTest {
     /** A line of text that begins with a dot would be taken for a request, and vanish. */
     @Test
     void shouldHoldNoRequestButItsOwn() throws IOException {
-        ManualPages.write(RUNBOOKS, directory);
+        ManualPages.write(directory);
 
         try (Stream<Path> pages = Files.list(directory)) {
             for (Path page : pages.toList()) {
@@ -54,7 +53,7 @@ final class ManualPagesTest {
         Set<String> read = new TreeSet<>();
         try (Stream<Path> sources = Files.walk(Path.of("src/main/java"))) {
             for (Path source : sources.filter(file -> file.toString().endsWith(".java"))
-                    .filter(file -> !file.endsWith("ManualPages.java"))
+                    .filter(file -> !file.endsWith("EnvironmentVariables.java"))
                     .toList()) {
                 Matcher variable = VARIABLE.matcher(Files.readString(source));
                 while (variable.find()) {
@@ -64,6 +63,6 @@ final class ManualPagesTest {
         }
 
         assertThat(read).isNotEmpty();
-        assertThat(ManualPages.ENVIRONMENT.keySet()).containsAll(read);
+        assertThat(EnvironmentVariables.descriptions().keySet()).containsAll(read);
     }
 }

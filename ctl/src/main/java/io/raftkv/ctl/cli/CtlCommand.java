@@ -38,7 +38,7 @@ public abstract class CtlCommand extends LeafCommand {
             throw new ParameterException(
                     spec.commandLine(),
                     "'" + spec.qualifiedName() + "' needs one of: "
-                            + String.join(", ", spec.subcommands().keySet()));
+                            + String.join(", ", Subcommands.visibleNames(spec)));
         }
     }
 

@@ -29,7 +29,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "raftkvctl",
         synopsisHeading = "Usage: ",
-        description = "Operate RaftKV clusters. Every procedure of the runbook is one command.",
+        description = "Operate RaftKV clusters.",
+        footer = {"raftkvctl playground start", "raftkvctl status --context playground", "raftkvctl kv put greeting hello --endpoints http://localhost:8080"},
         versionProvider = ProgramVersion.class)
 public final class RootCommand implements Runnable {
     private final Registry registry;

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.runbook;
 
+import java.util.regex.MatchResult;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
@@ -25,11 +26,11 @@ import picocli.CommandLine.Parameters;
 /** {@code raftkvctl runbook}. */
 @Command(
         name = "runbook",
-        description = "Read the page for a procedure or an alert, without a network.",
+        description = "Read the built-in runbooks for procedures and alerts.",
         subcommands = {RunbookListCommand.class, RunbookShowCommand.class})
 public final class RunbookCommand extends GroupCommand {
     /** {@code raftkvctl runbook list}. */
-    @Command(name = "list", description = "List all pages.")
+    @Command(name = "list", description = "List the runbooks.", footer = "raftkvctl runbook list")
     static final class RunbookListCommand extends CtlCommand {
         private record PageList(List<Page> pages) {}
 
@@ -48,7 +49,7 @@ public final class RunbookCommand extends GroupCommand {
     }
 
     /** {@code raftkvctl runbook show}. */
-    @Command(name = "show", description = "Show one page. Exit 4 if there is none.")
+    @Command(name = "show", description = {"Print a runbook.", "Exits with 4 if the runbook does not exist."}, footer = {"raftkvctl runbook show quorum-loss", "raftkvctl runbook show RaftNoLeader"})
     static final class RunbookShowCommand extends CtlCommand {
         private static final Pattern LINK = Pattern.compile("\\[([^\\]]+)]\\(([^)]+)\\)");
         private static final Pattern ITEM = Pattern.compile("\\s*(- |\\d+\\. )");
@@ -62,7 +63,7 @@ public final class RunbookCommand extends GroupCommand {
         @Parameters(
                 paramLabel = "PAGE",
                 completionCandidates = PageNames.class,
-                description = "Name of an alert, or of a page: see raftkvctl runbook list.")
+                description = "Name of a runbook or an alert, as shown by 'raftkvctl runbook list'.")
         private String name;
 
         private record ShownPage(String name, String text) {}
@@ -148,7 +149,14 @@ public final class RunbookCommand extends GroupCommand {
         }
 
         private static String plain(String text) {
-            return MARKS.matcher(LINK.matcher(text).replaceAll("$1")).replaceAll("$1");
+            return MARKS.matcher(LINK.matcher(text).replaceAll(link -> Matcher.quoteReplacement(linkText(link)))).replaceAll("$1");
+        }
+
+        /** A terminal cannot follow a link, so the target's file name is added to the link text. */
+        private static String linkText(MatchResult link) {
+            String text = link.group(1);
+            String file = link.group(2).replaceFirst("#.*", "").replaceFirst("^(\\.\\./)+", "");
+            return file.isEmpty() || file.endsWith(text) || file.endsWith(text + ".md") ? text : text + " (" + file + ")";
         }
     }
 

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.runbook;
 
+import java.util.Locale;
+import java.util.Map;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.output.CtlException;
 import java.io.IOException;
@@ -18,6 +20,9 @@ final class RunbookPages {
     /** A row of an index: what a page is for, and its link. */
     private static final Pattern ROW =
             Pattern.compile("(?m)^\\| ([^|\\[]*?)(?: \\| )?\\[([\\w-]+)(?:\\.md)?]\\(\\2\\.md\\) \\|(.*)$");
+
+    /** Maps the page names of earlier releases, which alerts and scripts may still use, to the current names. */
+    private static final Map<String, String> RENAMED = Map.of("unusual", "anomalies", "rehearse", "playground", "configure", "config-apply", "configuration", "config-diff", "speed", "benchmark");
 
     private RunbookPages() {}
 
@@ -45,7 +50,8 @@ final class RunbookPages {
 
     /** @param name in any case, with or without {@code .md} and directories */
     static Page find(String name) {
-        String wanted = name.replaceFirst(".*/", "").replaceFirst("\\.md$", "");
+        String typed = name.replaceFirst(".*/", "").replaceFirst("\\.md$", "");
+        String wanted = RENAMED.getOrDefault(typed.toLowerCase(Locale.ROOT), typed);
         return all().stream()
                 .filter(page -> page.name().equalsIgnoreCase(wanted))
                 .findFirst()

@@ -30,6 +30,17 @@ final class RunbookCommandTest {
         assertThat(show("tuning")).contains("\nBatches (`wal.batch_*`).");
     }
 
+    @ParameterizedTest
+    @CsvSource({"unusual,anomalies", "Rehearse,playground", "runbooks/configure.md,config-apply", "configuration,config-diff", "speed,benchmark"})
+    void shouldAcceptThePageNamesOfEarlierReleases(String earlier, String current) {
+        assertThat(show(earlier)).isEqualTo(show(current));
+    }
+
+    @Test
+    void shouldNameTheTargetOfALink() {
+        assertThat(show("lease")).contains("(quorum-loss.md)").doesNotContain("](");
+    }
+
     private String show(String page) {
         CtlRun run = CtlRun.with(home).run("runbook", "show", page);
         assertThat(run.status()).as(run.err()).isZero();

@@ -1,0 +1,21 @@
+package io.raftkv.ctl.cli;
+
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import java.util.List;
+/** Lists the subcommands that users are shown. Earlier spellings still work, but are hidden. */
+public final class Subcommands {
+    private Subcommands() {}
+
+    public static List<CommandSpec> visible(CommandSpec command) {
+        return command.subcommands().values().stream()
+                .map(CommandLine::getCommandSpec)
+                .filter(each -> !each.usageMessage().hidden())
+                .distinct()
+                .toList();
+    }
+
+    public static List<String> visibleNames(CommandSpec command) {
+        return visible(command).stream().map(CommandSpec::name).toList();
+    }
+}
