@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
 /** {@code raftkvctl bench}. */
 @Command(
         name = "bench",
-        description = "Measure how fast the cluster is, and compare it with an earlier measurement.",
+        description = "Benchmark the cluster and compare results.",
         subcommands = {BenchRunCommand.class, BenchCompareCommand.class})
 public final class BenchCommand extends GroupCommand {
     private static final int CLIENTS_MAX = 1000;
@@ -48,12 +48,12 @@ public final class BenchCommand extends GroupCommand {
         long seconds =
                 Math.round(settings.partSeconds() * 2 * settings.clients().size());
         Plan plan = new Plan(
-                "Put load on " + invocation.context().name() + " for " + HumanDuration.of(Duration.ofSeconds(seconds)),
+                "Benchmark " + invocation.context().name() + " for " + HumanDuration.of(Duration.ofSeconds(seconds)),
                 List.of(
-                        "write keys that begin with raftkvctl-bench/, as fast as the cluster takes them",
+                        "write keys with the prefix raftkvctl-bench/ as fast as the cluster accepts them",
                         "read them",
                         "delete them"),
-                List.of("requests of others take longer meanwhile"));
+                List.of("other clients will see higher latency during the benchmark"));
         return new Confirmation(invocation, change).permitsEveryday(plan)
                 ? Optional.of(new Benchmark(invocation, settings).run())
                 : Optional.empty();
@@ -63,8 +63,13 @@ public final class BenchCommand extends GroupCommand {
     @Command(
             name = "run",
             description = {
-                "Measure how fast the leader answers puts and gets from here.",
-                "Keep the result with -o json > FILE, and compare with it later."
+                "Measure the throughput and latency of puts and gets.",
+                "Requests are sent from this machine to the leader. To use the result with bench compare"
+                        + " later, save it with -o json > FILE."
+            },
+            footer = {
+                "raftkvctl bench run",
+                "raftkvctl bench run --clients 1,16,64 --duration 30s --value-size 1KiB"
             })
     static final class BenchRunCommand extends CtlCommand {
         @Option(
@@ -73,7 +78,8 @@ public final class BenchCommand extends GroupCommand {
                 split = ",",
                 defaultValue = "1,64",
                 description =
-                        "Clients at the same time; several numbers, one after the other (default: ${DEFAULT-VALUE}).")
+                        "Number of concurrent clients. A comma-separated list runs one benchmark for"
+                                + " each number (default: ${DEFAULT-VALUE}).")
         private List<Integer> clients;
 
         @Option(
@@ -81,14 +87,15 @@ public final class BenchCommand extends GroupCommand {
                 paramLabel = "TIME",
                 defaultValue = "10s",
                 description =
-                        "How long to measure each operation with each number of clients (default: ${DEFAULT-VALUE}).")
+                        "Duration of the measurement for each operation and client count (default:"
+                                + " ${DEFAULT-VALUE}).")
         private String duration;
 
         @Option(
                 names = "--value-size",
                 paramLabel = "SIZE",
                 defaultValue = "256B",
-                description = "Size of the values (default: ${DEFAULT-VALUE}).")
+                description = "Size of each value (default: ${DEFAULT-VALUE}).")
         private String valueSize;
 
         @Mixin
@@ -99,7 +106,7 @@ public final class BenchCommand extends GroupCommand {
             Settings settings = new Settings(partDuration().toMillis() / 1e3, valueBytes(), clients);
             if (clients.stream().anyMatch(number -> number < 1 || number > CLIENTS_MAX)) {
                 throw new CtlException(
-                        ExitCode.USAGE, "--clients: numbers from 1 to " + CLIENTS_MAX + ", such as 1,64");
+                        ExitCode.USAGE, "--clients: expected numbers from 1 to " + CLIENTS_MAX + ", such as 1,64");
             }
             measure(invocation, change, settings).ifPresent(result -> invocation.print(result.report()));
             return ExitCode.OK;
@@ -108,7 +115,7 @@ public final class BenchCommand extends GroupCommand {
         private Duration partDuration() {
             Duration given = GivenValue.parse("--duration", () -> HumanDuration.parse(duration));
             if (given.compareTo(PART_MIN) < 0) {
-                throw new CtlException(ExitCode.USAGE, "--duration: at least " + HumanDuration.of(PART_MIN));
+                throw new CtlException(ExitCode.USAGE, "--duration must be at least " + HumanDuration.of(PART_MIN));
             }
             return given;
         }
@@ -116,7 +123,8 @@ public final class BenchCommand extends GroupCommand {
         private int valueBytes() {
             long given = GivenValue.parse("--value-size", () -> HumanSize.parse(valueSize));
             if (given > VALUE_BYTES_MAX) {
-                throw new CtlException(ExitCode.USAGE, "--value-size: at most " + HumanSize.of(VALUE_BYTES_MAX));
+                throw new CtlException(ExitCode.USAGE, "--value-size must be at most "
+                        + HumanSize.of(VALUE_BYTES_MAX));
             }
             return (int) given;
         }
@@ -126,8 +134,13 @@ public final class BenchCommand extends GroupCommand {
     @Command(
             name = "compare",
             description = {
-                "Measure again with the settings of an earlier result, or compare two results.",
-                "Exit 10 if something is more than a quarter slower."
+                "Compare a saved benchmark result with a new run or another saved result.",
+                "A new run uses the same settings as the saved result.",
+                "Exits with 10 if throughput has dropped by more than 25 percent in any measurement."
+            },
+            footer = {
+                "raftkvctl bench compare before.json",
+                "raftkvctl bench compare before.json after.json"
             })
     static final class BenchCompareCommand extends CtlCommand {
         /** Less than this share of the earlier rate is no chance any more, on most machines. */
@@ -140,7 +153,7 @@ public final class BenchCommand extends GroupCommand {
                 index = "1",
                 arity = "0..1",
                 paramLabel = "AFTER",
-                description = "File with the later result (default: measure now).")
+                description = "File with the later result (default: run the benchmark now).")
         private Path after;
 
         @Mixin
@@ -164,7 +177,7 @@ public final class BenchCommand extends GroupCommand {
             if (differences.isEmpty()) {
                 throw new CtlException(
                         ExitCode.USAGE,
-                        "the two results have nothing in common: they are for other numbers of clients",
+                        "the results cannot be compared, because they use different client counts",
                         "raftkvctl bench compare " + before);
             }
             invocation.print(report(new Comparison(earlier, later.get(), differences)));
@@ -189,11 +202,11 @@ public final class BenchCommand extends GroupCommand {
             Table table = Table.of(
                     Column.left("OPERATION"),
                     Column.right("CLIENTS"),
-                    Column.right("PER SECOND"),
-                    Column.right("NOW"),
+                    Column.right("OPS/S BEFORE"),
+                    Column.right("OPS/S AFTER"),
                     Column.right("RATIO"),
-                    Column.right("P99"),
-                    Column.right("NOW"));
+                    Column.right("P99 BEFORE"),
+                    Column.right("P99 AFTER"));
             for (Difference each : comparison.differences()) {
                 table.row(
                         each.operation(),

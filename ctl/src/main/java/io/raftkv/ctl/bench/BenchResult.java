@@ -66,11 +66,11 @@ record BenchResult(
         try {
             JsonNode document = Json.mapper().readTree(TextFile.read(file));
             if (!KIND.equals(document.path("kind").asText())) {
-                throw new CtlException(ExitCode.USAGE, file + " is not the result of a benchmark", remedy);
+                throw new CtlException(ExitCode.USAGE, file + " is not a benchmark result", remedy);
             }
             return Json.mapper().treeToValue(document, BenchResult.class);
         } catch (JsonProcessingException e) {
-            throw new CtlException(ExitCode.USAGE, file + " is not the whole result of a benchmark", remedy, e);
+            throw new CtlException(ExitCode.USAGE, file + " is not a complete benchmark result", remedy, e);
         }
     }
 
@@ -78,10 +78,10 @@ record BenchResult(
         Table table = Table.of(
                 Column.left("OPERATION"),
                 Column.right("CLIENTS"),
-                Column.right("PER SECOND"),
+                Column.right("OPS/S"),
                 Column.right("MEDIAN"),
                 Column.right("P99"),
-                Column.right("LONGEST"),
+                Column.right("MAX"),
                 Column.right("FAILED"));
         for (Part part : parts) {
             table.row(
@@ -94,7 +94,7 @@ record BenchResult(
                     part.failed());
         }
         Table machines =
-                Table.of(Column.left("NODE"), Column.right("DISK WRITE"), Column.right("ROUND TRIP FROM HERE"));
+                Table.of(Column.left("NODE"), Column.right("FSYNC"), Column.right("CLIENT ROUND TRIP"));
         nodes.forEach(node -> machines.row(node.id(), time(node.forceMicros()), time(node.roundTripMicros())));
         return Report.of(KIND, this)
                 .line(
@@ -103,7 +103,7 @@ record BenchResult(
                         leader,
                         "  version ",
                         version,
-                        "  values of ",
+                        "  value size ",
                         HumanSize.of(settings.valueBytes()))
                 .line("")
                 .table(table)

@@ -65,7 +65,7 @@ final class Benchmark {
         NodeStatus leader = status.node(status.leader())
                 .filter(NodeStatus::isUp)
                 .orElseThrow(() -> new CtlException(
-                        ExitCode.NO_LEADER, "no node leads, so there is nothing to measure", "raftkvctl doctor"));
+                        ExitCode.NO_LEADER, "cannot run the benchmark: the cluster has no leader", "raftkvctl doctor"));
         AgentClient client = invocation.agentOf(leader);
         try (HeldLease lease = HeldLease.take(invocation.client(), "bench");
                 StopRequest stop = new StopRequest(output)) {
@@ -119,17 +119,17 @@ final class Benchmark {
                     new Load(clients, Duration.ofMillis(Math.round(settings.partSeconds() * 1000)), stop).run(request);
         }
         if (stop.getAsBoolean()) {
-            throw new CtlException(ExitCode.INTERRUPTED, "stopped before everything was measured");
+            throw new CtlException(ExitCode.INTERRUPTED, "interrupted before the benchmark finished");
         }
         Latencies latencies = outcome.latencies();
         if (latencies.count() == 0) {
             throw outcome.failure() != null
                     ? outcome.failure()
-                    : new CtlException(ExitCode.TIMEOUT, "no " + operation + " was answered within the time", null);
+                    : new CtlException(ExitCode.TIMEOUT, "no " + operation
+                            + " request completed during the measurement", null);
         }
         if (outcome.failure() != null) {
-            output.warn(words + ": " + outcome.failed() + " failed, the first one with: "
-                    + outcome.failure().getMessage());
+            output.warn(words + ": " + outcome.failed() + " failed; first error: " + outcome.failure().getMessage());
         }
         return new Part(
                 operation,
@@ -170,7 +170,7 @@ final class Benchmark {
             try {
                 text = node.isUp() ? invocation.agentOf(node).metrics() : "";
             } catch (CtlException notForUs) {
-                output.detail(node.id() + " does not show its metrics: " + notForUs.getMessage());
+                output.detail("cannot read the metrics of " + node.id() + ": " + notForUs.getMessage());
             }
             samples.put(node.id(), MetricsSample.parse(text));
         }

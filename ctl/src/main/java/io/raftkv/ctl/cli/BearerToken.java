@@ -27,7 +27,8 @@ public final class BearerToken {
             throw new CtlException(
                     ExitCode.ACCESS_DENIED,
                     "the token file does not exist, and its name looks like a token",
-                    "give a path in --token-file, RAFTKVCTL_TOKEN_FILE or token_file, or the token itself in RAFTKVCTL_TOKEN");
+                    "specify a path in --token-file, RAFTKVCTL_TOKEN_FILE or token_file, or the token"
+                            + " itself in RAFTKVCTL_TOKEN");
         }
     }
 
@@ -47,14 +48,16 @@ public final class BearerToken {
         if (ASSIGNMENT.matcher(bare(text)).find()) {
             throw new CtlException(
                     ExitCode.ACCESS_DENIED,
-                    place + " holds a variable assignment (NAME=VALUE) instead of a token",
+                    place + " contains a variable assignment (NAME=VALUE) instead of a token",
                     "keep only the part after the equals sign");
         }
         String token = in(text).orElseThrow(() -> new CtlException(
-                ExitCode.ACCESS_DENIED, place + " does not hold a token: it must be one line of visible characters"));
+                ExitCode.ACCESS_DENIED, place
+                        + " does not contain a token: expected one line of printable characters"));
         if (TokenSecret.looksLikeOne(token) && !TokenSecret.isWhole(token)) {
             throw new CtlException(
-                    ExitCode.ACCESS_DENIED, place + " does not hold a whole token; was it cut when it was copied?");
+                    ExitCode.ACCESS_DENIED, place
+                            + " does not contain a complete token; it may have been truncated when it was copied");
         }
         return token;
     }

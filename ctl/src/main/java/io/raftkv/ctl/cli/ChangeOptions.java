@@ -5,19 +5,20 @@ import picocli.CommandLine.Option;
 
 /** For commands that change something: show the plan first, or confirm in advance. */
 public final class ChangeOptions {
-    @Option(names = "--dry-run", description = "Show the plan and change nothing.")
+    @Option(names = "--dry-run", description = "Show the plan without making changes.")
     private boolean dryRun;
 
     @Option(
             names = {"-y", "--yes"},
-            description = "Do not ask for confirmation. A protected context still asks: see --confirm.")
+            description = "Skip the confirmation prompt. For a protected context, use --confirm instead.")
     private boolean yes;
 
     @Option(
             names = "--confirm",
             paramLabel = "NAME",
             description =
-                    "Confirm in advance: give the name that you would have to type, such as that of a protected context.")
+                    "Confirm without a prompt when the command asks you to type a name, such as the name"
+                            + " of a protected context.")
     private String confirm;
 
     public boolean dryRun() {

@@ -105,11 +105,11 @@ public final class ChildCommand {
             boolean exists = !name().isEmpty() && places.stream().anyMatch(Files::exists);
             IOException problem = new IOException(exists ? "Permission denied" : "No such file or directory");
             if (exists) {
-                return refusal(problem, "it must be a file that you may execute: chmod +x");
+                return refusal(problem, "make sure that it is an executable file: chmod +x");
             }
             return name().contains("/") || name().contains(" ")
                     ? refusal(problem)
-                    : refusal(problem, "give its whole path; PATH is " + searchPath());
+                    : refusal(problem, "specify the full path; PATH is " + searchPath());
         });
         if (isScriptWithCrLf(program)) {
             throw refusal(
@@ -161,7 +161,7 @@ public final class ChildCommand {
     }
 
     private CtlException refusal(IOException problem) {
-        return refusal(problem, "no shell is involved; for one, use: -- sh -c 'COMMAND'");
+        return refusal(problem, "the command is not run in a shell; to use a shell: -- sh -c 'COMMAND'");
     }
 
     private CtlException refusal(IOException problem, String remedy) {

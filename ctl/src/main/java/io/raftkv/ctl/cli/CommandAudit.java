@@ -73,7 +73,7 @@ public final class CommandAudit {
             trail.append(entry);
         } catch (IOException | RuntimeException e) {
             if (!warned) {
-                warn.accept("this command could not be recorded in the audit trail: " + ProblemWords.of(e));
+                warn.accept("this command could not be recorded in the audit log: " + ProblemWords.of(e));
                 warned = true;
             }
         }

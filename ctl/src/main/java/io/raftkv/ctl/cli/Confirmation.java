@@ -75,7 +75,7 @@ public final class Confirmation {
         if (!invocation.canAsk()) {
             throw new CtlException(
                     ExitCode.CONFIRMATION_NEEDED,
-                    plan.title() + ": this needs confirmation, but nobody can be asked here",
+                    plan.title() + ": confirmation is required, but input is not interactive",
                     typedName == null ? "--yes, or --dry-run to see the plan" : "--confirm " + typedName);
         }
         show(plan, output);
@@ -87,8 +87,8 @@ public final class Confirmation {
         if (typedName != null && !isNamed(options.confirm().orElseThrow(), typedName)) {
             throw new CtlException(
                     ExitCode.CONFIRMATION_NEEDED,
-                    "--confirm says '" + options.confirm().orElseThrow() + "', but the name to confirm is '" + typedName
-                            + "'");
+                    "--confirm is '" + options.confirm().orElseThrow() + "', but the name to confirm is '"
+                            + typedName + "'");
         }
     }
 

@@ -37,7 +37,7 @@ public abstract class CtlCommand extends LeafCommand {
         public final void run() {
             throw new ParameterException(
                     spec.commandLine(),
-                    "'" + spec.qualifiedName() + "' needs one of: "
+                    "'" + spec.qualifiedName() + "' requires a subcommand: "
                             + String.join(", ", Subcommands.visibleNames(spec)));
         }
     }

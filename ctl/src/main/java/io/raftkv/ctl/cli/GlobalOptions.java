@@ -45,14 +45,14 @@ public final class GlobalOptions {
             paramLabel = "NAME",
             scope = ScopeType.INHERIT,
             completionCandidates = ContextNames.class,
-            description = "Cluster to talk to, by the name of its context.")
+            description = "Name of the context (cluster) to use.")
     private String contextName;
 
     @Option(
             names = "--config",
             paramLabel = "FILE",
             scope = ScopeType.INHERIT,
-            description = "Context file to use instead of the user's and the machine's.")
+            description = "Context file to use instead of the per-user and system-wide files.")
     private Path configFile;
 
     @Option(
@@ -60,7 +60,7 @@ public final class GlobalOptions {
             paramLabel = "URL",
             split = ",",
             scope = ScopeType.INHERIT,
-            description = "Agents to ask, in this order, instead of the context's.")
+            description = "Agent URLs to try, in order. Overrides the context's endpoints.")
     private List<String> endpoints;
 
     @Option(
@@ -74,14 +74,14 @@ public final class GlobalOptions {
             names = "--timeout",
             paramLabel = "TIME",
             scope = ScopeType.INHERIT,
-            description = "How long to try before giving up, e.g. 500ms, 30s, 5m.")
+            description = "Timeout, such as 500ms, 30s or 5m.")
     private String timeout;
 
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
             scope = ScopeType.INHERIT,
-            description = "File with the bearer token. There is no option for the token itself.")
+            description = "File containing the bearer token. The token cannot be passed on the command line.")
     private Path tokenFile;
 
     @Option(
@@ -108,7 +108,7 @@ public final class GlobalOptions {
     @Option(
             names = "--no-input",
             scope = ScopeType.INHERIT,
-            description = "Never ask questions; exit 13 if an answer is needed.")
+            description = "Never prompt. Exit with 13 if input is required.")
     private boolean noInput;
 
     @Option(
@@ -120,10 +120,10 @@ public final class GlobalOptions {
     @Option(
             names = {"-v", "--verbose"},
             scope = ScopeType.INHERIT,
-            description = "Print more details about what is being done.")
+            description = "Print detailed progress messages.")
     private boolean verbose;
 
-    @Option(names = "--no-color", scope = ScopeType.INHERIT, description = "No colours (also: NO_COLOR).")
+    @Option(names = "--no-color", scope = ScopeType.INHERIT, description = "Disable colored output (or set NO_COLOR).")
     private boolean noColor;
 
     /** The context that was named on the command line. */
@@ -179,7 +179,7 @@ public final class GlobalOptions {
         } catch (IllegalArgumentException e) {
             throw new CtlException(ExitCode.USAGE, "--timeout: " + e.getMessage(), null, e);
         }
-        throw new CtlException(ExitCode.USAGE, "--timeout must be longer than zero");
+        throw new CtlException(ExitCode.USAGE, "--timeout must be greater than zero");
     }
 
     Duration timeout(Map<String, String> environment) {
@@ -282,7 +282,7 @@ public final class GlobalOptions {
     private static List<String> urls(String origin, String text) {
         List<String> urls = Context.endpointsIn(text);
         if (urls.isEmpty()) {
-            throw new CtlException(ExitCode.USAGE, origin + " names no endpoint", "http://HOST:8080");
+            throw new CtlException(ExitCode.USAGE, origin + " contains no endpoint", "http://HOST:8080");
         }
         return urls;
     }
@@ -322,7 +322,7 @@ public final class GlobalOptions {
         } catch (IOException e) {
             BearerToken.rejectAsPath(file);
             throw new CtlException(
-                    ExitCode.ACCESS_DENIED, "cannot read the token file " + file, "check the path and its mode", e);
+                    ExitCode.ACCESS_DENIED, "cannot read the token file " + file, "check the path and the file permissions", e);
         }
     }
 

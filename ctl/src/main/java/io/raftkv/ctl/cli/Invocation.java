@@ -178,7 +178,8 @@ public final class Invocation implements Closeable {
                 .findFirst()
                 .orElseThrow(() -> new CtlException(
                         ExitCode.REFUSED,
-                        "operation " + operation.id() + " is a " + name + ", which this version does not know",
+                        "operation " + operation.id() + " has the kind " + name
+                                + ", which this version does not support",
                         "use the version that started it: " + operation.begun().program()));
     }
 

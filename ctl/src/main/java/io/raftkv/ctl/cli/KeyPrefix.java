@@ -16,7 +16,7 @@ public final class KeyPrefix {
      */
     public static Optional<String> choose(Invocation invocation, String argument, String option) {
         if (argument != null && option != null && !option.isEmpty()) {
-            throw new CtlException(ExitCode.USAGE, "give the prefix once: as an argument or with --prefix");
+            throw new CtlException(ExitCode.USAGE, "specify the prefix either as an argument or with --prefix, not both");
         }
         Optional<String> prefix = Optional.ofNullable(argument != null ? argument : option);
         prefix.ifPresent(text -> warnIfPattern(invocation, text));
@@ -30,7 +30,7 @@ public final class KeyPrefix {
             invocation.warn(
                     literal + "* is not a wildcard; did you mean '" + prefix.substring(0, prefix.indexOf('*')) + "'?");
         } else if (prefix.contains(",")) {
-            invocation.warn(literal + "a comma does not separate prefixes; give each prefix separately");
+            invocation.warn(literal + "a comma does not separate prefixes; specify each prefix separately");
         } else if (!prefix.strip().equals(prefix)) {
             invocation.warn(literal + "it begins or ends with whitespace");
         }

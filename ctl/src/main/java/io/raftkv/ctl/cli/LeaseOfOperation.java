@@ -100,8 +100,8 @@ final class LeaseOfOperation implements StepPermit, AutoCloseable {
         abandon();
         if (!absenceTold) {
             invocation.say("continuing without a lease: " + because.getMessage()
-                    + "; no cluster is up to give one, so nothing"
-                    + " stops another operation from starting meanwhile");
+                    + "; the cluster is unavailable, so nothing prevents another operation from starting at the"
+                    + " same time");
             absenceTold = true;
         }
     }
@@ -122,7 +122,7 @@ final class LeaseOfOperation implements StepPermit, AutoCloseable {
     private void abandon() {
         held.ifPresent(lease -> {
             lease.abandon();
-            invocation.output().detail("the cluster is down, and its lease with it");
+            invocation.output().detail("the lease is unavailable because the cluster is down");
         });
         held = Optional.empty();
         invocation.workWithoutLease();

@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 
 /** A node of the inventory, for what needs its host. */
 public final class NodeArgument {
-    @Parameters(paramLabel = "ID", description = "Id of the node.")
+    @Parameters(paramLabel = "ID", description = "Node ID.")
     private String id;
 
     public String id() {
@@ -48,7 +48,7 @@ public final class NodeArgument {
         if (context.nodes().isEmpty()) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    "context " + context.name() + " has no inventory, so the machines of its nodes are not known",
+                    "context " + context.name() + " has no inventory, so its nodes' hosts are unknown",
                     "raftkvctl context add " + context.name() + " --replace --node id=ID,http=URL,ssh=HOST,sudo=true");
         }
         return context.nodes();
@@ -62,7 +62,8 @@ public final class NodeArgument {
         @Option(
                 names = "--node",
                 paramLabel = "ID",
-                description = "Use the data of this node of the inventory instead, on its host.")
+                description = "Use this node's data directory, on its host, instead of DATA_DIR. The node must be in"
+                        + " the inventory.")
         private String id;
 
         /** Where it lies, and the program that reads it there. */
@@ -75,7 +76,7 @@ public final class NodeArgument {
                         directory == null
                                 ? "no data directory was given"
                                 : "both a data directory and a node were given",
-                        "give a DATA_DIR on this machine, or --node ID for a node of the inventory");
+                        "specify a DATA_DIR on this machine, or --node ID for a node in the inventory");
             }
             return directory == null ? ofInventory(invocation, id) : onThisMachine(invocation, directory);
         }

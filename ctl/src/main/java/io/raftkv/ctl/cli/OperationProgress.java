@@ -38,7 +38,7 @@ public final class OperationProgress implements OperationListener, AutoCloseable
     @Override
     public synchronized void examined(int step, String name) {
         waitFor(name);
-        current.note("checking whether it is done, or can begin");
+        current.note("checking the step's status and preconditions");
     }
 
     @Override

@@ -131,7 +131,7 @@ public final class Operations {
             kind.tidy(done);
         } catch (IOException | CtlException e) {
             output.warn(
-                    "the clean-up failed (" + ProblemWords.of(e) + "); try again: raftkvctl op resume " + done.id());
+                    "cleanup failed (" + ProblemWords.of(e) + "); try again: raftkvctl op resume " + done.id());
         }
     }
 
@@ -157,7 +157,7 @@ public final class Operations {
         boolean halfWay =
                 open.operation().steps().stream().anyMatch(step -> step.mayHaveActed() && step.number() != failed);
         output.say("this step failed: " + ProblemWords.of(because));
-        output.say("rolling back what was done");
+        output.say("rolling back the operation");
         try {
             requireEnded(run.takeBack(operator), open.operation().id(), "abort");
         } catch (IOException | RuntimeException e) {
@@ -169,7 +169,7 @@ public final class Operations {
         }
         return Optional.of(new CtlException(
                 ExitCode.ROLLED_BACK,
-                ProblemWords.of(because) + "; everything is as it was before",
+                ProblemWords.of(because) + "; all changes were rolled back",
                 because instanceof CtlException known ? known.remedy().orElse(null) : null,
                 because));
     }

@@ -15,13 +15,13 @@ public final class PrometheusOptions {
     @Option(
             names = "--prometheus",
             paramLabel = "URL",
-            description = "The Prometheus server that watches the cluster (default: the context's).")
+            description = "URL of the Prometheus server that monitors the cluster (default: the URL in the context).")
     private String url;
 
     @Option(
             names = "--login-file",
             paramLabel = "FILE",
-            description = "File with USER:PASSWORD, if Prometheus wants a login.")
+            description = "File containing USER:PASSWORD for Prometheus basic authentication.")
     private Path loginFile;
 
     /** Empty if neither option nor context names one. The context's login goes to the context's server only. */
@@ -37,7 +37,7 @@ public final class PrometheusOptions {
         }
         Prometheus given = new Prometheus(url, login);
         if (given.hasPassword()) {
-            invocation.warn("other users can read the password in the list of processes: use --login-file");
+            invocation.warn("other users can read the password in the process list; use --login-file instead");
         }
         return Optional.of(given);
     }
@@ -48,7 +48,7 @@ public final class PrometheusOptions {
             Path file = server.loginFile().get();
             login = Optional.of(TextFile.read(file).strip());
             if (!login.get().matches("[^:\\n]+:.*")) {
-                throw new CtlException(ExitCode.USAGE, file + " has to hold one line: USER:PASSWORD");
+                throw new CtlException(ExitCode.USAGE, file + " must contain one line: USER:PASSWORD");
             }
         }
         return new PrometheusClient(server.url(), login, invocation.context().tls(), invocation.timeout());

@@ -58,17 +58,18 @@ public final class AgentException extends CtlException {
     /** @return {@code null} if there is nothing to add to the agent's own message */
     private static String remedyFor(ErrorCode code) {
         return switch (code) {
-            case UNAUTHENTICATED -> "raftkvctl login, or give a token with --token-file FILE or RAFTKVCTL_TOKEN_FILE";
-            case FORBIDDEN -> "use a token with a higher role: this one may not do that";
+            case UNAUTHENTICATED -> "raftkvctl login, or provide a token with --token-file FILE or RAFTKVCTL_TOKEN_FILE";
+            case FORBIDDEN -> "use a token whose role permits this request";
             case TOKEN_NOT_FOUND -> "raftkvctl token list; for a JWT, add --jwt";
-            case NO_LEADER -> "raftkvctl status   shows which members are missing";
+            case NO_LEADER -> "raftkvctl status   # shows which members are down";
             case NO_SPACE ->
-                "free disk space on the node, or delete keys (raftkvctl kv delete --prefix PREFIX); it clears by itself";
+                "free disk space on the node, or delete keys (raftkvctl kv delete --prefix PREFIX);"
+                        + " writes then resume automatically";
             case LEASE_HELD -> "raftkvctl lease show; once that operation has ended, retry this one";
-            case LEASE_LOST -> "another operation took over: check what it did before you continue";
-            case OUTCOME_UNKNOWN -> "the change may have happened: check before you retry";
+            case LEASE_LOST -> "another operation acquired the lease; check what it changed before you continue";
+            case OUTCOME_UNKNOWN -> "the change may have been applied; check before you retry";
             case SUPERSEDED -> Readmission.of("ID");
-            case UNKNOWN_PATH -> "this agent does not support the call; compare the versions: raftkvctl version";
+            case UNKNOWN_PATH -> "this agent does not support the request; compare the versions: raftkvctl version";
             case BAD_REQUEST,
                     KEY_NOT_FOUND,
                     NODE_NOT_FOUND,

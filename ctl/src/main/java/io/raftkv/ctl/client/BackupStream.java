@@ -54,7 +54,8 @@ public final class BackupStream implements Closeable {
     public void requireArrived(String sha256) throws BackupCutException {
         String sent = reply.trailers().get("x-raftkv-backup-sha256");
         if (sent != null && !sent.equals(sha256)) {
-            throw new BackupCutException("the backup from " + endpoint + " was changed on the way", null);
+            throw new BackupCutException("the backup from " + endpoint
+                    + " was corrupted in transit (checksum mismatch)", null);
         }
     }
 
@@ -63,7 +64,7 @@ public final class BackupStream implements Closeable {
             InputStream body = reply.body();
             return body.read(buffer);
         } catch (SocketTimeoutException e) {
-            throw new BackupCutException("the backup from " + endpoint + " stopped arriving", e);
+            throw new BackupCutException("the backup transfer from " + endpoint + " stalled", e);
         } catch (IOException e) {
             throw new BackupCutException("the backup from " + endpoint + " was cut off: " + e.getMessage(), e);
         }

@@ -57,8 +57,9 @@ public final class EarlierAgents {
                         && WITHOUT_TTL.matcher(String.valueOf(message)).matches()
                 ? new AgentException(
                         ErrorCode.NOT_SUPPORTED,
-                        "the agent at " + endpoint + " is too old for keys with a ttl. Remedy: upgrade it (raftkvctl"
-                                + " runbook show upgrade)")
+                        "the agent at " + endpoint
+                                + " is too old for keys with a TTL. Remedy: upgrade it (raftkvctl runbook show"
+                                + " upgrade)")
                 : new AgentException(code, message);
     }
 

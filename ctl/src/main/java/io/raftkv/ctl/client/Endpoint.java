@@ -33,7 +33,7 @@ public record Endpoint(boolean secure, String host, int port) {
         throw new CtlException(
                 ExitCode.USAGE,
                 "'" + text + "' is not an endpoint",
-                "write http://HOST:PORT, https://HOST:PORT or HOST:PORT");
+                "use http://HOST:PORT, https://HOST:PORT or HOST:PORT");
     }
 
     /** For the {@code Host} header: {@code host:port}. */

@@ -43,7 +43,7 @@ final class HttpReader {
                 return new HttpReply(status, headers, new byte[0]);
             }
         }
-        throw new IOException("more than " + CONTINUES_MAX + " interim answers");
+        throw new IOException("more than " + CONTINUES_MAX + " interim responses");
     }
 
     /** The whole body behind such a head. */
@@ -74,7 +74,7 @@ final class HttpReader {
 
     private static int status(String line) throws IOException {
         if (!line.startsWith("HTTP/1.") || line.length() < 12) {
-            throw new IOException("this is not an HTTP answer; is the port right?");
+            throw new IOException("the response is not HTTP; check the port");
         }
         try {
             return Integer.parseInt(line.substring(9, 12));
@@ -128,7 +128,7 @@ final class HttpReader {
                 return body.toByteArray();
             }
             if ((long) body.size() + length > BODY_BYTES_MAX) {
-                throw new IOException("answer larger than " + BODY_BYTES_MAX + " bytes");
+                throw new IOException("response larger than " + BODY_BYTES_MAX + " bytes");
             }
             body.writeBytes(exactly(length, beforeRead));
             if (!line(beforeRead).isEmpty()) {
@@ -146,7 +146,7 @@ final class HttpReader {
         } catch (NumberFormatException e) {
             throw new IOException("bad length '" + number + "'", e);
         }
-        throw new IOException("answer of " + number + " bytes; the most is " + BODY_BYTES_MAX);
+        throw new IOException("response of " + number + " bytes exceeds the limit of " + BODY_BYTES_MAX);
     }
 
     private byte[] exactly(int length, BeforeRead beforeRead) throws IOException {
@@ -156,7 +156,7 @@ final class HttpReader {
             beforeRead.run();
             int count = in.read(bytes, done, length - done);
             if (count < 0) {
-                throw new EOFException("the answer ended after " + done + " of " + length + " bytes");
+                throw new EOFException("the response ended after " + done + " of " + length + " bytes");
             }
             done += count;
         }
@@ -173,7 +173,7 @@ final class HttpReader {
                 return body.toByteArray();
             }
             if ((long) body.size() + count > BODY_BYTES_MAX) {
-                throw new IOException("answer larger than " + BODY_BYTES_MAX + " bytes");
+                throw new IOException("response larger than " + BODY_BYTES_MAX + " bytes");
             }
             body.write(buffer, 0, count);
         }
@@ -185,7 +185,7 @@ final class HttpReader {
         while (true) {
             int next = in.read();
             if (next < 0) {
-                throw new EOFException("the connection ended before the answer did");
+                throw new EOFException("the connection was closed before the response was complete");
             }
             if (next == '\n') {
                 String text = line.toString(StandardCharsets.ISO_8859_1);
@@ -237,7 +237,7 @@ final class HttpReader {
             }
             int count = reader.read(target, offset, (int) Math.min(length, left));
             if (count < 0) {
-                throw new EOFException("the connection ended in the middle of the answer");
+                throw new EOFException("the connection was closed in the middle of the response");
             }
             left -= count;
             return count;

@@ -48,7 +48,7 @@ public final class PrometheusClient implements Closeable {
         Matcher parts = URL.matcher(url.strip().replaceFirst("^:?(\\d{1,5})$", "localhost:$1"));
         if (!parts.matches()) {
             // Without the text, which may hold a password.
-            throw new CtlException(ExitCode.USAGE, "this is not the URL of a Prometheus server", EXAMPLE);
+            throw new CtlException(ExitCode.USAGE, "invalid Prometheus URL", EXAMPLE);
         }
         String scheme = parts.group(1) == null ? "http" : parts.group(1);
         String port = parts.group(4) != null
@@ -70,7 +70,7 @@ public final class PrometheusClient implements Closeable {
         try {
             return RepositoryAddress.decoded(text);
         } catch (IllegalArgumentException e) {
-            throw new CtlException(ExitCode.USAGE, "a percent sign in a URL is written as %25", EXAMPLE, e);
+            throw new CtlException(ExitCode.USAGE, "a percent sign in a URL must be encoded as %25", EXAMPLE, e);
         }
     }
 
@@ -126,7 +126,7 @@ public final class PrometheusClient implements Closeable {
             throw ofPrometheus(e);
         }
         if (!"success".equals(answer.path("status").asText())) {
-            throw new CtlException(ExitCode.FAILURE, url() + " does not answer like a Prometheus server", EXAMPLE);
+            throw new CtlException(ExitCode.FAILURE, url() + " did not return a Prometheus API response", EXAMPLE);
         }
         return answer.path("data");
     }
@@ -137,20 +137,20 @@ public final class PrometheusClient implements Closeable {
             return new CtlException(
                     e.exitCode(),
                     "Prometheus: " + e.getMessage(),
-                    "check that its certificate names this host; if it has a private CA, put that CA and the"
-                            + " cluster's CA into one file: --ca FILE",
+                    "check that the Prometheus certificate matches the host name; if it uses its own CA,"
+                            + " put that CA and the cluster's CA into one file: --ca FILE",
                     e.getCause());
         }
         return e.exitCode() == ExitCode.ACCESS_DENIED
                 ? new CtlException(
                         e.exitCode(),
-                        url() + (headers.isEmpty() ? " wants a login" : " refuses this login"),
-                        "--login-file FILE, with USER:PASSWORD in it",
+                        url() + (headers.isEmpty() ? " requires authentication" : " rejected the credentials"),
+                        "--login-file FILE, where FILE contains USER:PASSWORD",
                         e)
                 : new CtlException(
                         e.exitCode(),
                         "Prometheus at " + url() + ": " + e.getMessage(),
-                        "is it running there, below that path? " + EXAMPLE,
+                        "check that Prometheus is running at this address and path: " + EXAMPLE,
                         e);
     }
 

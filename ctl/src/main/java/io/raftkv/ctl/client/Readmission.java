@@ -12,8 +12,8 @@ public final class Readmission {
 
     /** @param id of the node, or {@code ID} */
     public static String of(String id) {
-        return "to let " + (id.equals("ID") ? "the node" : id) + " in again: raftkvctl replace " + id
-                + "; files that it still has are kept (runbook page replace)";
+        return "to add " + (id.equals("ID") ? "the node" : id) + " back to the cluster: raftkvctl replace " + id
+                + "; its existing files are kept (see the replace runbook)";
     }
 
     /** Whether the node is out for good, so that waiting for it is no use. */

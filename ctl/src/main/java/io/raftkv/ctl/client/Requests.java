@@ -221,13 +221,14 @@ public final class Requests {
         UnansweredException(Endpoint endpoint) {
             super(
                     ExitCode.FAILURE,
-                    endpoint + " speaks only https",
-                    "use https:// and --ca FILE; with ssh to the hosts, this mends your context: raftkvctl login --host NODE");
+                    endpoint + " accepts only HTTPS",
+                    "use https:// and --ca FILE; or, if you have SSH access to the hosts, update your"
+                            + " context: raftkvctl login --host NODE");
         }
 
         /** A proxy answered in place of an agent. */
         UnansweredException(Endpoint endpoint, int status) {
-            super(ExitCode.FAILURE, gateway(endpoint, status), "does the proxy there reach a running agent?");
+            super(ExitCode.FAILURE, gateway(endpoint, status), "check that the proxy can reach a running agent");
         }
 
         @Override
@@ -237,7 +238,7 @@ public final class Requests {
     }
 
     private static String gateway(Endpoint endpoint, int status) {
-        return endpoint + " is a proxy that got no answer from an agent (HTTP status " + status + ")";
+        return endpoint + " is a proxy that got no response from an agent (HTTP status " + status + ")";
     }
 
     private static CtlException error(Endpoint endpoint, HttpCall call, HttpReply reply) {
@@ -261,7 +262,8 @@ public final class Requests {
                             + String.join("; ", waiting.get().reasons()));
         }
         if (status < PROXY_STATUS_MIN) {
-            return new AgentException(codeOf(status), "the answer has HTTP status " + status + " and no explanation");
+            return new AgentException(codeOf(status), "the response has HTTP status " + status
+                    + " and no error message");
         }
         return call.isRead()
                 ? new UnansweredException(endpoint, status)
@@ -324,7 +326,7 @@ public final class Requests {
             return Json.mapper().readValue(reply.body(), type);
         } catch (IOException e) {
             throw new CtlException(
-                    ExitCode.FAILURE, "this program does not understand the agent's answer", "raftkvctl version", e);
+                    ExitCode.FAILURE, "cannot parse the agent's response", "raftkvctl version", e);
         }
     }
 
@@ -363,10 +365,10 @@ public final class Requests {
                     && !expectedClusterId.get().equals(tag.get().clusterId())) {
                 throw new CtlException(
                         ExitCode.REFUSED,
-                        endpoint + " belongs to cluster " + tag.get().clusterId() + ", but the context names "
+                        endpoint + " belongs to cluster " + tag.get().clusterId() + ", but the context expects "
                                 + expectedClusterId.get(),
-                        "check --context; if you founded the cluster anew on purpose, change cluster_id in the"
-                                + " context");
+                        "check --context; if you intentionally bootstrapped a new cluster, change"
+                                + " cluster_id in the context");
             }
             if (seen == null || (followsEpochs && tag.get().follows(seen))) {
                 seen = tag.get();
@@ -375,8 +377,8 @@ public final class Requests {
             if (!seen.equals(tag.get())) {
                 throw new CtlException(
                         ExitCode.REFUSED,
-                        "the endpoints belong to different clusters or epochs: " + seenAt + " says " + seen + ", "
-                                + endpoint + " says " + tag.get() + " (cluster id/epoch)",
+                        "the endpoints belong to different clusters or epochs: " + seenAt + " reports " + seen + ", "
+                                + endpoint + " reports " + tag.get() + " (cluster ID/epoch)",
                         "choose one of them with --endpoints");
             }
         }

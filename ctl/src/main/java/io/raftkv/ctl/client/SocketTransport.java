@@ -95,7 +95,7 @@ final class SocketTransport implements Closeable {
         }
         boolean late = e instanceof SocketTimeoutException;
         String message =
-                late ? endpoint + " did not answer in time" : "connection to " + endpoint + " lost: " + e.getMessage();
+                late ? endpoint + " did not respond in time" : "connection to " + endpoint + " lost: " + e.getMessage();
         return new TransportException(Effect.UNKNOWN, late, message, e);
     }
 
@@ -124,11 +124,11 @@ final class SocketTransport implements Closeable {
             throw new TransportException(Effect.NONE, false, endpoint + ": unknown host " + endpoint.host(), e);
         } catch (SocketTimeoutException e) {
             throw new TransportException(
-                    Effect.NONE, true, endpoint + " cannot be reached: the connection timed out", e);
+                    Effect.NONE, true, endpoint + " is unreachable: the connection timed out", e);
         } catch (SSLException e) {
             throw new UntrustedException(endpoint, e);
         } catch (IOException e) {
-            throw new TransportException(Effect.NONE, false, endpoint + " cannot be reached: " + e.getMessage(), e);
+            throw new TransportException(Effect.NONE, false, endpoint + " is unreachable: " + e.getMessage(), e);
         }
     }
 
@@ -244,7 +244,7 @@ final class SocketTransport implements Closeable {
         }
 
         String remedy() {
-            return "is the agent running there? check --endpoints and --context";
+            return "check that the agent is running, and check --endpoints and --context";
         }
     }
 
@@ -261,7 +261,7 @@ final class SocketTransport implements Closeable {
 
         private static String words(Endpoint endpoint, SSLException cause) {
             return isUnknownAuthority(cause)
-                    ? endpoint + " has a certificate of an authority that is not trusted here"
+                    ? endpoint + " has a certificate signed by an untrusted CA"
                     : "TLS with " + endpoint + " failed: " + cause.getMessage();
         }
 
@@ -273,9 +273,9 @@ final class SocketTransport implements Closeable {
         @Override
         String remedy() {
             return unknownAuthority
-                    ? "name the file with the certificate of the cluster's authority: --ca FILE"
-                    : "check --ca, --cert and --key, whether the certificate names this address, and whether the agent"
-                            + " speaks https";
+                    ? "specify the cluster's CA certificate: --ca FILE"
+                    : "check --ca, --cert and --key, that the certificate matches this address, and that"
+                            + " the agent has TLS enabled";
         }
     }
 
@@ -351,7 +351,7 @@ final class SocketTransport implements Closeable {
         }
 
         private static SocketTimeoutException unread(IOException cause) {
-            SocketTimeoutException late = new SocketTimeoutException("the request was not read in time");
+            SocketTimeoutException late = new SocketTimeoutException("timed out sending the request");
             late.initCause(cause);
             return late;
         }

@@ -62,7 +62,7 @@ public final class TlsSockets {
                 throw new CtlException(
                         ExitCode.USAGE,
                         "TLS cannot be set up: " + ProblemWords.of(e),
-                        "check --ca, --cert and --key; they are PEM files",
+                        "check --ca, --cert and --key; they must be PEM files",
                         e);
             }
         }

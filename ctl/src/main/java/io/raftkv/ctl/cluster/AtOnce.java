@@ -39,7 +39,7 @@ public final class AtOnce {
             throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new CtlException(ExitCode.INTERRUPTED, "interrupted while several nodes were at work", null, e);
+            throw new CtlException(ExitCode.INTERRUPTED, "interrupted while waiting for several nodes", null, e);
         } finally {
             threads.shutdownNow();
         }

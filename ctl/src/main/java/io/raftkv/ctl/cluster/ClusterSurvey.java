@@ -132,7 +132,7 @@ public final class ClusterSurvey {
         try {
             return answer.get(2 * perNode.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            return NodeProbe.failed(endpoint, "no answer within " + perNode.toMillis() + "ms", null);
+            return NodeProbe.failed(endpoint, "no response within " + perNode.toMillis() + "ms", null);
         } catch (ExecutionException e) {
             return NodeProbe.failed(endpoint, String.valueOf(e.getCause().getMessage()), null);
         } catch (InterruptedException e) {
@@ -205,8 +205,8 @@ public final class ClusterSurvey {
         public OutOfSightException(String node, String url) {
             super(
                     ExitCode.TIMEOUT,
-                    node + " is running, but does not answer at " + url
-                            + ". It may be serving clients, so it is left as it is",
+                    node + " is running, but does not respond at " + url
+                            + ". It was left running because it may be serving clients",
                     "make sure that this machine can reach that address, then resume");
         }
     }

@@ -53,7 +53,7 @@ final class Diagnosis {
 
     private void examine(boolean answered) {
         if (answered && status.leader().isEmpty()) {
-            fail("NO_LEADER", null, "no node leads: nothing can be written", leaderRemedy());
+            fail("NO_LEADER", null, "the cluster has no leader and cannot accept writes", leaderRemedy());
         }
         for (NodeStatus node : status.nodes()) {
             examine(node, answered);
@@ -63,7 +63,7 @@ final class Diagnosis {
             fail(
                     "ALL_DRAINED",
                     null,
-                    "every node that is up is drained: no client is served",
+                    "all running nodes are drained, so no node serves clients",
                     "raftkvctl node undrain ID");
         }
         Map<String, List<String>> clusters = nodesBy(node -> node.isOut() ? null : node.cluster());
@@ -111,13 +111,14 @@ final class Diagnosis {
             return "raftkvctl wait --for=leader";
         }
         if (status.voters() == 0) {
-            return "start the nodes that are down; if they are lost for good: raftkvctl recover quorum --dry-run";
+            return "start the nodes that are down; if they are permanently lost: raftkvctl recover quorum"
+                    + " --dry-run";
         }
         int needed = new Quorum(status.voters()).majority();
-        return "start the nodes that are down, and repair those that do not vote: it takes " + needed + " of the "
-                + status.voters() + " voters, and there " + (needed + status.tolerates() == 1 ? "is " : "are ")
-                + (needed + status.tolerates())
-                + "; if the others are lost for good: raftkvctl recover quorum --dry-run";
+        return "start the nodes that are down, and repair those that do not vote: quorum requires " + needed
+                + " of the " + status.voters() + " voters, and " + (needed + status.tolerates()) + " "
+                + (needed + status.tolerates() == 1 ? "is " : "are ")
+                + "available; if the others are permanently lost: raftkvctl recover quorum --dry-run";
     }
 
     private void examine(NodeStatus node, boolean answered) {
@@ -127,19 +128,19 @@ final class Diagnosis {
                 fail(
                         "NODE_DOWN",
                         node.id(),
-                        why.isEmpty() ? "does not answer" : withoutName(node.id(), why),
+                        why.isEmpty() ? "is unreachable" : withoutName(node.id(), why),
                         remedy(node, answered));
             case "degraded" ->
                 fail(
                         "NODE_DEGRADED",
                         node.id(),
-                        why.isEmpty() ? "says it is degraded" : why,
+                        why.isEmpty() ? "reports that it is degraded" : why,
                         node.isOut() ? Readmission.of(node.id()) : null);
             case "no member" ->
                 fail(
                         "NO_MEMBER",
                         node.id(),
-                        why.isEmpty() ? "answers, but is not a member of this cluster" : why,
+                        why.isEmpty() ? "is reachable, but is not a member of this cluster" : why,
                         // After a restart of all, no agent knows the members before its leader has begun its work.
                         status.leader().isEmpty() || status.voters() == 0 ? null : admission(node));
             case "drained" ->
@@ -149,7 +150,7 @@ final class Diagnosis {
                         "is drained: it serves no clients",
                         "raftkvctl node undrain " + node.id());
             case "joining" -> warn("MEMBERSHIP_CHANGE", node.id(), "is joining", null);
-            case "promoting" -> warn("MEMBERSHIP_CHANGE", node.id(), "is about to get its vote", null);
+            case "promoting" -> warn("MEMBERSHIP_CHANGE", node.id(), "is being promoted to voter", null);
             default -> {}
         }
         boolean mixedUp = isElsewhere(node) && !node.isOut(); // as MIXED_CLUSTERS says already
@@ -158,14 +159,15 @@ final class Diagnosis {
             fail(
                     Problem.DISK_STALLED,
                     node.id(),
-                    "cannot write to its disk, so it does not count towards the quorum",
+                    "cannot write to its disk, so it does not count toward quorum",
                     "on its host: dmesg; iostat -x 1 10");
         } else if (!mixedUp && node.isVoter() && node.isUp() && !node.votes()) {
             fail(
                     "NO_VOTE",
                     node.id(),
-                    "answers, but does not vote: for the majority it counts as down",
-                    node.isOut() ? null : "does the leader reach its Raft address, " + node.address() + "?");
+                    "is reachable, but does not vote, so it does not count toward quorum",
+                    node.isOut() ? null : "check that the leader can reach this node's Raft address, "
+                            + node.address());
         }
         // How far one is that does not answer, the leader does not know; and another cluster has another log.
         if (!isElsewhere(node) && node.isUp() && node.lag() != null && node.lag() > NodeStatus.LAG_WARNING) {
@@ -176,8 +178,9 @@ final class Diagnosis {
             fail(
                     "DISK_RESERVE",
                     node.id(),
-                    "less than storage.reserve is free: " + (leads ? "writes are refused" : "it cannot take writes"),
-                    "free disk space" + (leads ? "; raftkvctl leader transfer helps if another node has room" : ""));
+                    "free disk space is below storage.reserve: "
+                            + (leads ? "writes are rejected" : "the node cannot accept writes"),
+                    "free disk space" + (leads ? "; if another node has enough space: raftkvctl leader transfer" : ""));
         } else if (node.diskUsedPercent() != null && node.diskUsedPercent() >= NodeStatus.DISK_WARNING_PERCENT) {
             warn("DISK", node.id(), "disk is " + node.diskUsedPercent() + "% full", null);
         }
@@ -188,18 +191,18 @@ final class Diagnosis {
                         ? Readmission.of(node.id())
                         : "raftkvctl join " + node.id() + " "
                                 + Endpoint.parse(node.http()).host())
-                + ", or take it out of the context";
+                + ", or remove the node from the context";
     }
 
     private static String remedy(NodeStatus node, boolean answered) {
         boolean runs = node.refusal() != null && Requests.isMistrust(node.refusal());
         if (answered && !runs) {
             boolean named = node.suffrage() != null;
-            return (node.isHung() ? "hung: restart it" : "start it again")
+            return (node.isHung() ? "restart the hung node" : "start the node")
                     + (named ? ": raftkvctl node " + (node.isHung() ? "restart " : "start ") + node.id() : "");
         }
         return node.refusal() == null
-                ? "is the agent running there? check --endpoints and --context"
+                ? "check that the agent is running, and check --endpoints and --context"
                 : node.refusal().remedy().orElse(null);
     }
 

@@ -243,12 +243,12 @@ public final class HeldLease implements AutoCloseable {
         /** For people. */
         public static String until(LeaseResponse lease) {
             if (lease.expiresInMs() == null) {
-                return "not known, because no leader answers";
+                return "unknown, because no leader is reachable";
             }
             long seconds = Duration.ofMillis(lease.expiresInMs()).toSeconds();
             return lease.expiresInMs() == 0
-                    ? "it has expired: the next operation can take it"
-                    : "it expires in " + seconds + "s, unless its holder renews it";
+                    ? "the lease has expired, so the next operation can acquire it"
+                    : "the lease expires in " + seconds + "s unless its holder renews it";
         }
 
         /**

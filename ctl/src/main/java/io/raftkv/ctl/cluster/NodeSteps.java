@@ -20,7 +20,7 @@ public final class NodeSteps {
 
     /** @param kept where data is that an agent wrote, and that was in the way of an undo */
     public static UndoResult undone(Optional<Path> kept) {
-        return kept.map(path -> UndoResult.undone("what was written there since is kept in " + path))
+        return kept.map(path -> UndoResult.undone("data written since this step is kept in " + path))
                 .orElse(UndoResult.UNDONE);
     }
 
@@ -121,8 +121,9 @@ public final class NodeSteps {
                     listener::note,
                     words -> new CtlException(
                             ExitCode.TIMEOUT,
-                            "some nodes have no vote yet, or have not caught up: " + words,
-                            "this continues by itself; to wait for it: raftkvctl wait --for=caught-up"));
+                            "some nodes are not voters yet or have not caught up: " + words,
+                            "the nodes continue to catch up in the background; to wait for them:"
+                                    + " raftkvctl wait --for=caught-up"));
         }
     }
 }

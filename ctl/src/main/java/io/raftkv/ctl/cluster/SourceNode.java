@@ -41,19 +41,20 @@ public record SourceNode(NodeStatus node, String why) {
         if (denied.isPresent()) {
             return new CtlException(
                     ExitCode.ACCESS_DENIED,
-                    "the nodes do not tell how much data they have: " + reasons(status),
+                    "access to the nodes' replication status was denied: " + reasons(status),
                     denied.get().remedy().orElse(null),
                     denied.get());
         }
         if (!status.hasLeader() && status.nodes().stream().anyMatch(NodeStatus::isUp)) {
             return new CtlException(
                     ExitCode.NO_LEADER,
-                    "no node leads, so nobody can tell which node has every acknowledged write",
-                    "raftkvctl status shows what is missing; to take what one node has: --node ID, for a backup with --stale");
+                    "the cluster has no leader, so it is unknown which node has every acknowledged write",
+                    "raftkvctl status shows which nodes are down; to use one node's data anyway, specify"
+                            + " --node ID (for a backup, also --stale)");
         }
         return new CtlException(
                 ExitCode.REFUSED,
-                "there is no node to take the data from: " + reasons(status),
+                "no suitable source node: " + reasons(status),
                 "raftkvctl status; to choose a node: --node ID");
     }
 
@@ -62,7 +63,7 @@ public record SourceNode(NodeStatus node, String why) {
         String words = status.nodes().stream()
                 .map(node -> reason(node, Objects.toString(node.http(), node.id())))
                 .collect(Collectors.joining("; "));
-        return words.isEmpty() ? "none is known" : words;
+        return words.isEmpty() ? "no nodes are known" : words;
     }
 
     private static String reason(NodeStatus node, String address) {
@@ -71,7 +72,7 @@ public record SourceNode(NodeStatus node, String why) {
             return why.contains(address) ? why : address + ": " + why;
         }
         if (!node.isUp()) {
-            return address + ": " + (node.reasons().isEmpty() ? "no answer" : String.join(", ", node.reasons()));
+            return address + ": " + (node.reasons().isEmpty() ? "no response" : String.join(", ", node.reasons()));
         }
         return address + ": " + (node.lag() == null ? "not caught up" : node.lag() + " entries behind the leader");
     }
@@ -137,6 +138,6 @@ public record SourceNode(NodeStatus node, String why) {
         if (!node.isUp()) {
             throw new CtlException(ExitCode.REFUSED, id + " is down: " + String.join("; ", node.reasons()));
         }
-        return new SourceNode(node, "as asked, " + node.role());
+        return new SourceNode(node, "as requested, " + node.role());
     }
 }

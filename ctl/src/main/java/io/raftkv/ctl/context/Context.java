@@ -39,7 +39,7 @@ public record Context(
         Check.argument(!endpoints.isEmpty(), "context %s has no endpoints", name);
         Check.argument(
                 prometheus.filter(Prometheus::hasPassword).isEmpty(),
-                "context %s has a password in the URL of its Prometheus; put USER:PASSWORD into a login file",
+                "context %s has a password in its Prometheus URL; put USER:PASSWORD into a login file",
                 name);
         clusterId = clusterId.map(Context::clusterId);
         Set<String> ids = new HashSet<>();

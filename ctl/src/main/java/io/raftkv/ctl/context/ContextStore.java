@@ -173,7 +173,7 @@ public final class ContextStore {
         NoContextChosenException() {
             super(
                     ExitCode.USAGE,
-                    "there are several contexts, and none was chosen",
+                    "there are several contexts, and none is selected",
                     "raftkvctl context use NAME, or --context NAME");
         }
     }

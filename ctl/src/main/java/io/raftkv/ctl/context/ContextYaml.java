@@ -61,7 +61,7 @@ final class ContextYaml {
             throw new CtlException(
                     ExitCode.USAGE,
                     path + ": " + e.getMessage(),
-                    "write each key once, with everything that belongs to it below",
+                    "merge the duplicate entries under a single key",
                     e);
         } catch (YAMLException | IllegalArgumentException e) {
             throw new CtlException(

@@ -37,8 +37,9 @@ public final class HomePath {
         if (!Files.exists(literal)) {
             return meant;
         }
-        WARNINGS.add(text + " was taken for " + literal + ", which exists, and not for " + meant
-                + "; move it there, and always write that directory as ./~, because ~ alone is your home directory");
+        WARNINGS.add(text + " was interpreted as the existing path " + literal + ", not as " + meant
+                + "; move it to the latter path, and refer to the directory named ~ as ./~, because ~ alone means"
+                + " your home directory");
         return text;
     }
 

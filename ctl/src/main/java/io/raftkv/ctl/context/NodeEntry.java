@@ -31,12 +31,12 @@ public record NodeEntry(
     private static final String UNIT_NAME = "[A-Za-z0-9:_.@\\\\][A-Za-z0-9:_.@\\\\-]*";
 
     public NodeEntry {
-        Check.argument(!id.isBlank(), "a node has no id");
-        Check.argument(!http.isBlank(), "node %s has no http address", id);
+        Check.argument(!id.isBlank(), "a node has no ID");
+        Check.argument(!http.isBlank(), "node %s has no HTTP address", id);
         Check.argument(
                 ssh.map(host -> host.matches("[^-\\s\\p{Cntrl}][^\\s\\p{Cntrl}]*"))
                         .orElse(true),
-                "node %s: '%s' is not a valid host for ssh",
+                "node %s: '%s' is not a valid SSH host",
                 id,
                 ssh.orElse(""));
         Check.argument(

@@ -22,14 +22,14 @@ public record RepositoryAddress(String text) {
     private static final String FILE = "file";
 
     public RepositoryAddress {
-        Check.argument(!text.isBlank(), "the address of a repository is empty");
+        Check.argument(!text.isBlank(), "the repository address is empty");
         Matcher url = URL.matcher(text);
         if (url.matches()) {
             // Without repeating it: the message may end up in a log.
             Check.argument(
                     !PASSWORD.matcher(url.group(2)).matches(),
-                    "the address of a repository must not contain a password: everybody could read it in the list of"
-                            + " processes");
+                    "a repository address must not contain a password, because other users could read it"
+                            + " in the process list");
             String place = url.group(2).replaceAll("/+$", "");
             text = url.group(1).toLowerCase(Locale.ROOT).equals(FILE)
                     ? decoded(url.group(2))
@@ -66,7 +66,7 @@ public record RepositoryAddress(String text) {
         if (url.matches() && url.group(3) != null) {
             for (String setting : url.group(3).split("&")) {
                 int equals = setting.indexOf('=');
-                Check.argument(equals > 0, "'%s' in the address of a repository is not NAME=VALUE", setting);
+                Check.argument(equals > 0, "'%s' in the repository address is not NAME=VALUE", setting);
                 settings.put(decoded(setting.substring(0, equals)), decoded(setting.substring(equals + 1)));
             }
         }

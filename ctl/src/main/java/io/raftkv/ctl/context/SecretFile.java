@@ -30,7 +30,7 @@ public final class SecretFile implements AutoCloseable {
     public static SecretFile prepare(Path wanted, String secret) throws IOException {
         boolean replaces = Files.exists(wanted);
         if (replaces && !Files.isRegularFile(wanted)) {
-            throw new CtlException(ExitCode.USAGE, wanted + " is not a file", "name a file for the secret");
+            throw new CtlException(ExitCode.USAGE, wanted + " is not a file", "specify a file for the secret");
         }
         Path file = replaces ? wanted.toRealPath() : wanted.toAbsolutePath();
         Path next = null;

@@ -63,10 +63,10 @@ final class AgentChecks {
                 .ifPresent(seconds -> complaints.add(Complaint.warning(
                         "WRITE_LATENCY",
                         id,
-                        "1 write in 100 takes up to " + words(seconds),
-                        "clients wait that long for an answer",
+                        "p99 write latency is up to " + words(seconds),
+                        "clients see slow writes",
                         "raftkvctl node logs " + id
-                                + " --since 10m   # its lines 'slow operation' say where the time goes",
+                                + " --since 10m   # the 'slow operation' lines show where the time is spent",
                         "HighWriteLatency")));
         double reads = recent.sum("kvstore_storage_operations_total", "operation=\"get\"");
         double hits = recent.sum("kvstore_storage_operations_total", "operation=\"get\"", "status=\"cache_hit\"");
@@ -78,8 +78,8 @@ final class AgentChecks {
             complaints.add(Complaint.warning(
                     "CACHE_HIT_RATE",
                     id,
-                    "the cache answers " + Math.round(100 * hits / reads) + " of 100 reads",
-                    "the others take a look into the database",
+                    "the cache hit rate is " + Math.round(100 * hits / reads) + "%",
+                    "each cache miss requires a database read",
                     "raftkvctl config apply --set cache.max_size=100000",
                     "LowCacheHitRate"));
         }
@@ -89,8 +89,8 @@ final class AgentChecks {
             complaints.add(Complaint.warning(
                     "WRITES_FAIL",
                     id,
-                    Math.round(failed) + " writes failed in the last seconds",
-                    "they were not confirmed in time, or refused",
+                    Math.round(failed) + " writes failed in the last few seconds",
+                    "the writes timed out or were rejected",
                     "raftkvctl status",
                     "ProposalsFailing"));
         }
@@ -111,8 +111,8 @@ final class AgentChecks {
         complaints.add(Complaint.warning(
                 "SLOW_DISK",
                 id,
-                "to force a write to its disk takes " + words(mean),
-                leads ? "every write waits for it, because it leads" : "it may be missing for a majority in time",
+                "mean fsync latency is " + words(mean),
+                leads ? "this node is the leader, so every write is delayed" : "writes are delayed whenever this node is needed for quorum",
                 leads ? "raftkvctl leader transfer" : node.whoUsesTheDisk(),
                 "WalFsyncSlow"));
     }
@@ -136,9 +136,9 @@ final class AgentChecks {
             complaints.add(Complaint.warning(
                     "SLOW_NETWORK",
                     id,
-                    "a message to any other node and back takes " + words(Collections.min(roundTrips.values()))
-                            + " or more",
-                    "every write waits for that, because it leads",
+                    "the round-trip time to every other node is at least "
+                            + words(Collections.min(roundTrips.values())),
+                    "this node is the leader, so every write is delayed",
                     "raftkvctl leader transfer",
                     "HighWriteLatency"));
             return;
@@ -146,9 +146,9 @@ final class AgentChecks {
         roundTrips.forEach((peer, mean) -> complaints.add(Complaint.warning(
                 "SLOW_NETWORK",
                 peer,
-                "a message from the leader and back takes " + words(mean),
-                "writes wait for that whenever a majority needs this node",
-                "look at the network between " + id + " and " + peer + ": ping, or mtr",
+                "the round-trip time from the leader is " + words(mean),
+                "writes are delayed whenever this node is needed for quorum",
+                "check the network between " + id + " and " + peer + " with ping or mtr",
                 "HighWriteLatency")));
     }
 
@@ -172,14 +172,15 @@ final class AgentChecks {
                         "DOUBTFUL_SETTING",
                         id,
                         doubt,
-                        "it runs as it did with version 1.1, but an upgrade or a new node will refuse this",
-                        "correct it on its host, then: raftkvctl node restart " + id,
+                        "the node behaves as it did in version 1.1, but an upgrade or a new node will"
+                                + " reject this setting",
+                        "correct the setting on the node's host, then: raftkvctl node restart " + id,
                         "config-diff")));
     }
 
     private static String words(double seconds) {
         return Double.isInfinite(seconds)
-                ? "more than any limit that is measured"
+                ? "a value above the largest histogram bucket"
                 : HumanDuration.of(Duration.ofMillis(Math.round(seconds * 1000)));
     }
 
@@ -191,24 +192,24 @@ final class AgentChecks {
             complaints.add(snapshotHelps(Complaint.warning(
                     "LOG_SEGMENTS",
                     id,
-                    "the log has " + Math.round(segments) + " files",
-                    "it is not shortened, and fills the disk",
+                    "the WAL has " + Math.round(segments) + " segments",
+                    "the WAL is not being compacted and will fill the disk",
                     "raftkvctl snapshot create --node " + id,
                     "HighWALSegmentCount")));
         } else if (bytes > WAL_BYTES_MAX) {
             complaints.add(snapshotHelps(Complaint.failure(
                     "LOG_SIZE",
                     id,
-                    "the log has " + HumanSize.of(Math.round(bytes)),
-                    "it is not shortened, and fills the disk",
+                    "the WAL size is " + HumanSize.of(Math.round(bytes)),
+                    "the WAL is not being compacted and will fill the disk",
                     "raftkvctl snapshot create --node " + id,
                     "DiskSpaceCritical")));
         } else if (entries > ENTRIES_MAX) {
             complaints.add(snapshotHelps(Complaint.warning(
                     "LOG_ENTRIES",
                     id,
-                    Math.round(entries) + " entries of the log are in no snapshot",
-                    "the next start has to replay them",
+                    Math.round(entries) + " log entries are not covered by a snapshot",
+                    "the node has to replay these entries at its next start",
                     "raftkvctl snapshot create --node " + id,
                     "RaftLogGrowing")));
         }
@@ -217,10 +218,10 @@ final class AgentChecks {
             complaints.add(Complaint.warning(
                     "SNAPSHOTS_FAIL",
                     id,
-                    "its last snapshot failed, "
+                    "the last snapshot failed "
                             + HumanDuration.of(Duration.between(Instant.ofEpochSecond((long) failure), Instant.now()))
                             + " ago",
-                    "the log grows until one succeeds",
+                    "the WAL grows until a snapshot succeeds",
                     "raftkvctl snapshot create --node " + id,
                     "SnapshotFailing"));
         }
@@ -240,8 +241,8 @@ final class AgentChecks {
             complaints.add(Complaint.failure(
                     "SNAPSHOT_DAMAGED",
                     id,
-                    "its newest snapshot is not as it was written",
-                    "its disk loses data, and the living data may be damaged too",
+                    "the latest snapshot is corrupt",
+                    "the disk is losing data, so the live data may also be corrupt",
                     "raftkvctl replace " + id,
                     "SnapshotDamaged"));
         }
@@ -251,10 +252,10 @@ final class AgentChecks {
             complaints.add(Complaint.warning(
                     "HUNG",
                     id,
-                    "its agent hung " + HumanDuration.of(sinceHang) + " ago, and ended itself with exit code 75",
-                    "its service has started it again; this is a bug in raftkv-agent",
+                    "the agent hung " + HumanDuration.of(sinceHang) + " ago and exited with code 75",
+                    "the service was restarted automatically; this is a bug in raftkv-agent",
                     "raftkvctl node logs " + id + " --since " + (sinceHang.toMinutes() + 2)
-                            + "m   # its lines 'thread' show the reason; please report them",
+                            + "m   # please include the 'thread' lines in a bug report",
                     "InstanceRestarting"));
         }
         CertificateExpiry.of(figures).forEach(this::certificate);
@@ -264,9 +265,9 @@ final class AgentChecks {
             complaints.add(Complaint.warning(
                     "TOKEN_EXPIRY",
                     id,
-                    "a token that its clients use "
+                    "a token that is in use "
                             + (left.isNegative() ? "has expired" : "expires in " + HumanDuration.of(left)),
-                    "they are refused from then on",
+                    "requests with an expired token are rejected",
                     "raftkvctl token list; then: raftkvctl token rotate NAME",
                     "TokenExpiresSoon"));
         }
@@ -280,11 +281,12 @@ final class AgentChecks {
                     expiry.isWithin(Threshold.CRITICAL, now) ? Severity.FAILURE : Severity.WARNING,
                     "CERTIFICATE",
                     id,
-                    "its certificate " + expiry.file()
+                    "the certificate " + expiry.file()
                             + (left.isNegative() ? " has expired" : " expires in " + HumanDuration.of(left)),
-                    "this is the earliest expiry in its chain, after which clients and members reject it",
-                    "find the certificate to renew: raftkvctl tls show; with the CA of raftkvctl: raftkvctl tls renew "
-                            + id,
+                    "clients and members reject a chain once any certificate in it expires; this is the"
+                            + " earliest expiry",
+                    "find the certificate to renew: raftkvctl tls show; if you use the built-in CA:"
+                            + " raftkvctl tls renew " + id,
                     "CertificateExpiresSoon"));
         }
     }

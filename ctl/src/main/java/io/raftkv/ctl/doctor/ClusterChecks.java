@@ -111,7 +111,7 @@ final class ClusterChecks {
                 finding.severity(),
                 finding.code(),
                 finding.node(),
-                starts ? "does not answer yet: its service is starting" : finding.evidence(),
+                starts ? "not responding yet: the service is starting" : finding.evidence(),
                 null,
                 Optional.ofNullable(finding.remedy())
                         .filter(remedy -> !starts && !HOST_HELPS.contains(finding.code()))
@@ -119,7 +119,7 @@ final class ClusterChecks {
                 PAGES.getOrDefault(finding.code(), GENERAL_PAGE));
         return finding.code().equals("NODE_DRAINED")
                 ? complaint.curedBy(
-                        "let " + finding.node() + " serve again",
+                        "undrain " + finding.node(),
                         () -> invocation
                                 .survey()
                                 .take()
@@ -134,9 +134,9 @@ final class ClusterChecks {
         return Complaint.failure(
                 "CERTIFICATE",
                 node,
-                "its certificate has expired",
-                "clients and members refuse it",
-                "put a renewed one in its place; with the CA of raftkvctl: raftkvctl tls renew " + node,
+                "the certificate has expired",
+                "clients and members cannot connect to this node",
+                "install a renewed certificate; if you use the built-in CA: raftkvctl tls renew " + node,
                 "CertificateExpiresSoon");
     }
 
@@ -152,8 +152,8 @@ final class ClusterChecks {
                 finding.code(),
                 finding.node(),
                 finding.evidence(),
-                "no node answers: their machines may be overloaded, or the network between here and there is slow",
-                "raftkvctl status --timeout 1m; if it hangs: raftkvctl node stop " + finding.node()
+                "no node responds: the hosts may be overloaded, or the network path to them may be slow",
+                "raftkvctl status --timeout 1m; if the node is hung: raftkvctl node stop " + finding.node()
                         + " --accept-outage; then: raftkvctl node start " + finding.node(),
                 "RaftNoLeader");
     }
@@ -186,7 +186,8 @@ final class ClusterChecks {
                 .filter(node -> node.id().equals(status.leader()))
                 .flatMap(node -> node.host().stream())
                 .findFirst()
-                .map(leader -> leader.byHand().apply(attempt) + "   # whether the leader reaches its Raft port")
+                .map(leader -> leader.byHand().apply(attempt)
+                        + "   # tests whether the leader can reach this node's Raft port")
                 .orElse(finding.remedy());
     }
 
@@ -206,8 +207,8 @@ final class ClusterChecks {
                         "ELECTIONS",
                         null,
                         "the leader has changed " + changes + " times within 15 minutes",
-                        "writes pause each time",
-                        "raftkvctl node logs --since 15m   # its lines 'leadership lost' say why",
+                        "writes pause during each leader change",
+                        "raftkvctl node logs --since 15m   # the 'leadership lost' lines show the cause",
                         "FrequentLeaderChanges"));
     }
 
@@ -229,7 +230,7 @@ final class ClusterChecks {
                     "COMPACTION_OFF",
                     null,
                     COMPACTION + " is false on " + String.join(", ", neverShortened),
-                    "the log is never shortened there, and fills the disk",
+                    "without compaction, the WAL will fill the disk",
                     "raftkvctl config apply --set " + COMPACTION + "=true" + onlyOn(neverShortened),
                     "HighWALSegmentCount"));
         }
@@ -243,7 +244,7 @@ final class ClusterChecks {
                     null,
                     "the nodes differ in "
                             + differences.stream().map(KeyDifference::key).collect(Collectors.joining(", ")),
-                    "the cluster behaves differently depending on who leads",
+                    "the cluster behaves differently depending on which node is the leader",
                     "raftkvctl config diff; then, for example: raftkvctl config apply"
                             + differences.stream()
                                     .map(difference -> " --set " + difference.key() + "="
@@ -304,9 +305,10 @@ final class ClusterChecks {
                 : Optional.of(Complaint.warning(
                         "HALF_CLOSED",
                         null,
-                        "the cluster is half closed: " + String.join(", ", settings) + " on " + String.join(", ", ids),
-                        "it still serves whoever comes without TLS or without a token",
-                        "raftkvctl access close   # or go back: raftkvctl access open",
+                        "the cluster is only partly secured: " + String.join(", ", settings) + " on "
+                                + String.join(", ", ids),
+                        "the cluster still accepts plaintext or unauthenticated requests",
+                        "raftkvctl access enable   # or, to revert: raftkvctl access disable",
                         "access"));
     }
 
@@ -324,7 +326,7 @@ final class ClusterChecks {
                             null,
                             "operation " + stored.id() + " was interrupted and is not finished: "
                                     + stored.operation().orElseThrow().begun().title(),
-                            "other changes are refused until it is",
+                            "other operations are rejected until this one is finished",
                             "raftkvctl op resume " + stored.id(),
                             "interrupted"))
                     .toList();
@@ -345,8 +347,8 @@ final class ClusterChecks {
                         "TOKEN",
                         null,
                         "your token " + (left.isNegative() ? "has expired" : "expires in " + HumanDuration.of(left)),
-                        "schedules on this machine that use it will fail",
-                        "put a new one into the file that the context names, or into RAFTKVCTL_TOKEN",
+                        "scheduled jobs on this machine that use the token will fail",
+                        "put a new token in the context's token file or in RAFTKVCTL_TOKEN",
                         GENERAL_PAGE));
     }
 
@@ -413,7 +415,7 @@ final class ClusterChecks {
                     "REPOSITORY",
                     null,
                     "the repository " + location.name() + " cannot be read: " + ProblemWords.of(e),
-                    "nobody knows whether its backups are there",
+                    "the backups in this repository cannot be checked",
                     // What cannot be opened cannot be checked either.
                     (e instanceof CtlException known ? known.remedy() : Optional.<String>empty())
                             .orElse("raftkvctl repo check --repo " + location.name()),
@@ -435,7 +437,7 @@ final class ClusterChecks {
                     null,
                     "the newest verified backup in " + name + " is "
                             + age.map(time -> time.toHours() + " hours old").orElse("missing"),
-                    "what was written since then would be lost with the cluster",
+                    "if the cluster is lost, writes that are not in a backup cannot be restored",
                     remedy,
                     "BackupTooOld"));
         }
@@ -447,8 +449,8 @@ final class ClusterChecks {
             complaints.add(Complaint.warning(
                     "DRILL_AGE",
                     null,
-                    "the last test restore from " + name + " was " + HumanDuration.of(drill.get()) + " ago",
-                    "nobody knows whether a restore works",
+                    "the last restore drill from " + name + " was " + HumanDuration.of(drill.get()) + " ago",
+                    "no recent drill has verified that the backups can be restored",
                     "raftkvctl backup drill --repo " + name,
                     "DrillTooOld"));
         }

@@ -61,8 +61,8 @@ final class DifferingData {
                 .map(id -> Complaint.failure(
                         "DATA_DIFFERS",
                         id,
-                        "its data differs from that of the majority at entry " + index + " of the log",
-                        "clients may have got wrong answers from it",
+                        "this node's data differs from the majority's at log index " + index,
+                        "this node may have returned incorrect data to clients",
                         "raftkvctl replace " + id,
                         PAGE))
                 .toList();
@@ -76,8 +76,9 @@ final class DifferingData {
         return Complaint.failure(
                 "DATA_DIFFERS",
                 null,
-                String.join(" and ", nodes) + " have different data at entry " + index + " of the log",
-                "no majority says which is right, and clients get other answers from one than from the other",
+                String.join(" and ", nodes) + " have different data at log index " + index,
+                "there is no majority to determine which data is correct, and reads return different"
+                        + " results on different nodes",
                 "raftkvctl node drain " + other + "   # then all clients read from the leader",
                 PAGE);
     }

@@ -38,10 +38,17 @@ import picocli.CommandLine.Option;
 @Command(
         name = "doctor",
         description = {
-            "Examine the cluster, its agents and their machines; say what is wrong, and what to do about it.",
-            "The nodes' history tells since when, what is not as on other days, and when a disk will be full.",
-            "It also works with nodes that are down. With ssh access to the machines (runbook page hosts) it sees more.",
-            "Exit 10 if something is wrong."
+            "Diagnose problems in the cluster and its hosts, and suggest remedies.",
+            "The command uses node history to show when a problem began, detect anomalies and forecast"
+                    + " when a disk will be full.",
+            "It works even if nodes are down. With SSH access, it also checks the hosts (see raftkvctl"
+                    + " runbook show hosts).",
+            "Exits with 10 if a problem is found."
+        },
+        footer = {
+            "raftkvctl doctor",
+            "raftkvctl doctor --node node2",
+            "raftkvctl doctor --fix"
         })
 public final class DoctorCommand extends CtlCommand {
     private static final Duration INTERVAL = Duration.ofSeconds(3);
@@ -60,17 +67,17 @@ public final class DoctorCommand extends CtlCommand {
             "WRITES_FAIL",
             "CACHE_HIT_RATE");
 
-    @Option(names = "--node", paramLabel = "ID", description = "Examine only this node.")
+    @Option(names = "--node", paramLabel = "ID", description = "Check only this node.")
     private String node;
 
-    @Option(names = "--no-hosts", description = "Ask only the agents, not their machines.")
+    @Option(names = "--no-hosts", description = "Query only the agents and skip the host checks.")
     private boolean noHosts;
 
     @Option(
             names = "--fix",
             description = {
-                "Repair what can be repaired safely: start services, take snapshots, let drained nodes serve, correct the"
-                        + " owner of data. Shows the plan first."
+                "Apply safe repairs: start services, take snapshots, undrain nodes and correct the"
+                        + " ownership of data files. The plan is shown first."
             })
     private boolean fix;
 
@@ -109,7 +116,7 @@ public final class DoctorCommand extends CtlCommand {
         if (fix && !complaints.isEmpty()) {
             cure(invocation, complaints);
         } else if (!cures(complaints).isEmpty()) {
-            invocation.say("raftkvctl doctor --fix can repair some of this; it shows its plan first");
+            invocation.say("raftkvctl doctor --fix can repair some of these problems; it shows its plan first");
         }
         return complaints.isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY;
     }
@@ -211,8 +218,8 @@ public final class DoctorCommand extends CtlCommand {
 
     private static Cell health(Examination examination) {
         return examination.silences().isEmpty()
-                ? Cell.of("nothing is wrong", Style.GOOD)
-                : Cell.of("nothing is wrong with what could be examined", Style.WARNING);
+                ? Cell.of("no problems found", Style.GOOD)
+                : Cell.of("no problems found, but some checks were skipped", Style.WARNING);
     }
 
     /** Whoever drained a node that something else is wrong with had a reason. */
@@ -229,7 +236,7 @@ public final class DoctorCommand extends CtlCommand {
     private void cure(Invocation invocation, List<Complaint> complaints) throws IOException {
         List<Cure> cures = cures(complaints);
         if (cures.isEmpty()) {
-            invocation.say("nothing of this can be repaired without you");
+            invocation.say("none of these problems can be repaired automatically");
             return;
         }
         requireNobodyAtWork(invocation);
@@ -250,7 +257,7 @@ public final class DoctorCommand extends CtlCommand {
                 invocation.output().failed(step + ": " + e.getMessage());
             }
         }
-        invocation.say("look again: raftkvctl doctor");
+        invocation.say("to check again: raftkvctl doctor");
     }
 
     /** A service that is down may be so because somebody is restoring or restarting the nodes. */
@@ -265,7 +272,7 @@ public final class DoctorCommand extends CtlCommand {
             throw new CtlException(
                     ExitCode.LOCKED,
                     lease.holder() + " is changing the cluster: " + lease.operation() + "; nothing was changed",
-                    "look again when that is over: raftkvctl lease show");
+                    "retry when that operation has finished: raftkvctl lease show");
         }
     }
 }

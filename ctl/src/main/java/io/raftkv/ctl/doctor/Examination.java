@@ -54,14 +54,14 @@ record Examination(ClusterStatus status, List<NodeFacts> nodes, Optional<LeaseRe
         /** As a remedy, like {@link #whatTakesTheSpace}. */
         String whoUsesTheDisk() {
             return host.map(look -> look.byHand().apply("iostat -x 1 10")
-                            + "   # shows who else uses the disk; package sysstat")
-                    .orElse("see who else uses the disk of " + id());
+                    + "   # shows the disk load; requires the sysstat package")
+                    .orElse("check which other processes use the disk of " + id());
         }
 
         String whatTakesTheSpace() {
             return host.map(look ->
                             look.byHand().apply("du -axh " + look.fact("mount").orElse("/") + " | sort -h | tail")
-                                    + "   # shows what takes the space")
+                                    + "   # shows the largest files and directories")
                     .orElse("free disk space on " + id());
         }
 
@@ -97,7 +97,7 @@ record Examination(ClusterStatus status, List<NodeFacts> nodes, Optional<LeaseRe
                 .toList();
         if (!overloaded.isEmpty()) {
             remarks.add(String.join(", ", overloaded)
-                    + ": the machine has far more to do than its processors can, so everything there is slow");
+                    + ": the host's CPUs are heavily overloaded, which slows down all of its processes");
         }
         return remarks;
     }
@@ -141,7 +141,7 @@ record Examination(ClusterStatus status, List<NodeFacts> nodes, Optional<LeaseRe
             } catch (CtlException e) {
                 synchronized (silences) {
                     String why = e.getMessage().replace(node.id() + ": ", "");
-                    silences.add(node.id() + ": its host was not looked at: " + why);
+                    silences.add(node.id() + ": host checks were skipped: " + why);
                 }
             }
         }

@@ -128,7 +128,7 @@ final class HistoryChecks {
         }
         if (rise.standing() == Standing.NEW) {
             remarks.add((rise.node() == null ? "" : rise.node() + ": ") + story(rise)
-                    + "; there are too few earlier days to say whether that is usual");
+                    + "; there is not enough history to determine whether this is normal");
         } else {
             complaints.add(complaint(rise).since(rise.spell().since()));
         }
@@ -136,12 +136,12 @@ final class HistoryChecks {
 
     private Complaint complaint(Rise rise) {
         return switch (rise.vital()) {
-            case PUTS -> unusual("PUTS_SLOWER", rise, "clients wait far longer than on other days at this time");
-            case GETS -> unusual("GETS_SLOWER", rise, "clients wait far longer than on other days at this time");
+            case PUTS -> unusual("PUTS_SLOWER", rise, "latency is much higher than usual for this time of day");
+            case GETS -> unusual("GETS_SLOWER", rise, "latency is much higher than usual for this time of day");
             case DISK ->
-                unusual("DISK_SLOWER", rise, "writes wait for it whenever this node leads, or a majority needs it");
-            case NETWORK -> unusual("NETWORK_SLOWER", rise, "writes wait for it whenever a majority needs that node");
-            case FAILURES -> unusual("MORE_FAILURES", rise, "that is far more than on other days at this time");
+                unusual("DISK_SLOWER", rise, "writes are delayed whenever this node is the leader or is needed for quorum");
+            case NETWORK -> unusual("NETWORK_SLOWER", rise, "writes are delayed whenever that member is needed for quorum");
+            case FAILURES -> unusual("MORE_FAILURES", rise, "the failure rate is much higher than usual for this time of day");
         };
     }
 
@@ -160,7 +160,7 @@ final class HistoryChecks {
                 rise.node().equals(status.leader()) && status.voters() > 1
                         ? "raftkvctl leader transfer"
                         : examination.node(rise.node()).orElseThrow().whoUsesTheDisk();
-            case NETWORK -> "look at the network between " + leader() + " and the other nodes: ping, or mtr";
+            case NETWORK -> "check the network between " + leader() + " and the other nodes with ping or mtr";
             case PUTS, GETS, FAILURES -> timeline(rise);
         };
     }
@@ -173,7 +173,7 @@ final class HistoryChecks {
         long minutes =
                 Duration.between(rise.spell().since(), now).plus(TOGETHER).toMinutes() + 1;
         return "raftkvctl timeline --since " + (minutes < 120 ? minutes + "m" : (minutes + 59) / 60 + "h")
-                + "   # shows what else happened then";
+                + "   # shows other events at that time";
     }
 
     /** The disks, and the network, that became slow when puts did. */
@@ -193,13 +193,13 @@ final class HistoryChecks {
         Spell spell = rise.spell();
         String level = spell.vital().inWords(spell.level());
         String present = switch (spell.vital()) {
-            case PUTS -> "puts take " + level + " at p99";
-            case GETS -> "gets take " + level + " at p99";
-            case DISK -> "writes to its disk take " + level + " at p99";
-            case NETWORK -> "the round trip from the leader to its slowest member takes " + level;
-            case FAILURES -> level + " of the requests are refused or fail";
+            case PUTS -> "p99 put latency is " + level;
+            case GETS -> "p99 get latency is " + level;
+            case DISK -> "p99 fsync latency is " + level;
+            case NETWORK -> "the round-trip time from the leader to the slowest member is " + level;
+            case FAILURES -> level + " of requests are rejected or fail";
         };
-        return present + ", " + spell.vital().inWords(spell.before()) + " until " + when(spell)
+        return present + ", up from " + spell.vital().inWords(spell.before()) + " before " + when(spell)
                 + causes(rise).stream().map(cause -> "; " + aside(cause, rise)).collect(Collectors.joining());
     }
 
@@ -226,8 +226,8 @@ final class HistoryChecks {
                 complaints.add(Complaint.warning(
                         "DISK_FILLS",
                         node.id(),
-                        "its disk " + full.inWords(zone),
-                        "from then on it cannot take writes",
+                        "the disk " + full.inWords(zone),
+                        "the node cannot accept writes once the disk is full",
                         node.whatTakesTheSpace(),
                         "DataDiskFillsIn14Days"));
             } else {
@@ -252,10 +252,10 @@ final class HistoryChecks {
                 complaints.add(Complaint.warning(
                         "MEMORY_FILLS",
                         node.id(),
-                        "its heap " + full.inWords(zone),
-                        "the agent then ends, and its service starts it again",
-                        "raftkvctl config apply --set limits.memory=" + (4 * heapMax >> 20) + "MiB --node " + node.id()
-                                + "   # if its machine has that much",
+                        "the heap " + full.inWords(zone),
+                        "when the heap is full, the agent exits and its service restarts it",
+                        "raftkvctl config apply --set limits.memory=" + (4 * heapMax >> 20) + "MiB --node "
+                                + node.id() + "   # if the host has enough memory",
                         "anomalies"));
             } else {
                 later.add(new Filling(node, full));
@@ -269,7 +269,7 @@ final class HistoryChecks {
         later.stream()
                 .min(Comparator.comparing(filling -> filling.full().likely()))
                 .ifPresent(first -> remarks.add(
-                        first.node().id() + ": its " + what + " " + first.full().inWords(zone)));
+                        first.node().id() + ": the " + what + " " + first.full().inWords(zone)));
     }
 
     /** A node that is down has a finding of its own. */
@@ -282,7 +282,7 @@ final class HistoryChecks {
                     .filter(NodeStatus::isUp)
                     .isPresent()) {
                 past.missing()
-                        .map(why -> why.equals(NodePast.TOO_OLD) ? why : "the history was not read: " + why)
+                        .map(why -> why.equals(NodePast.TOO_OLD) ? why : "node history could not be read: " + why)
                         .ifPresent(why -> byReason.computeIfAbsent(why, none -> new ArrayList<>())
                                 .add(past.id()));
             }

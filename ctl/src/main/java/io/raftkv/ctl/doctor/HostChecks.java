@@ -74,7 +74,7 @@ final class HostChecks {
             complaints.add(Complaint.failure(
                     "PORT_TAKEN",
                     id,
-                    "its port " + other.group(1) + " is used by another program: " + other.group(3) + ", process "
+                    "port " + other.group(1) + " is used by another program: " + other.group(3) + ", process "
                             + other.group(2),
                     "the agent cannot start",
                     "stop that program: " + kill + "; then: raftkvctl node start " + id,
@@ -82,15 +82,16 @@ final class HostChecks {
             return;
         }
         String evidence =
-                (node.endsAtEachStart() ? "its service ends at each start" : "its service is down: " + status.detail())
+                (node.endsAtEachStart() ? "the service is in a crash loop" : "the service is down: "
+                        + status.detail())
                         + node.lastWords()
-                                .map(words -> "; the agent's last words: " + words.cause())
+                                .map(words -> "; the agent's last error: " + words.cause())
                                 .orElse("");
         Optional<String> remedy = node.lastWords().flatMap(ExitReason::remedy);
         String replacement = "raftkvctl replace " + id;
         if (remedy.filter(text -> text.contains(replacement)).isPresent() && !isAlone()) {
             complaints.add(Complaint.failure(
-                    "SERVICE_DOWN", id, evidence, "no start will help: it needs new data", replacement, "replace"));
+                    "SERVICE_DOWN", id, evidence, "restarting will not help: the node's data must be replaced", replacement, "replace"));
             return;
         }
         NodeEntry entry = entry();
@@ -100,7 +101,7 @@ final class HostChecks {
                     "SERVICE_DOWN",
                     id,
                     evidence,
-                    "a start alone will not help",
+                    "the cause must be fixed before the node can start",
                     first.get() + "; then: raftkvctl node start " + id,
                     "ServiceDown"));
             return;
@@ -109,7 +110,7 @@ final class HostChecks {
                         "SERVICE_DOWN",
                         id,
                         evidence,
-                        node.lastWords().isPresent() ? null : "the last lines of its log may say why it ended",
+                        node.lastWords().isPresent() ? null : "the end of the agent's log may show why it exited",
                         remedy.orElse("raftkvctl node logs " + id) + "; then: raftkvctl node start " + id,
                         "ServiceDown")
                 .curedBy(
@@ -122,12 +123,12 @@ final class HostChecks {
         return node.host()
                 .filter(host -> host.fact("LoadState").filter("masked"::equals).isPresent())
                 .map(host ->
-                        "somebody has masked it: " + host.byHand().apply("systemctl unmask " + entry.serviceName()))
+                        "unmask the service: " + host.byHand().apply("systemctl unmask " + entry.serviceName()))
                 .or(() -> node.lastWords()
                         .filter(words -> words.remedy().isEmpty())
                         .map(words -> OF_CONFIGURATION.matcher(words.cause()))
                         .filter(Matcher::matches)
-                        .map(wrong -> "correct " + wrong.group(1) + " on its machine"));
+                        .map(wrong -> "correct " + wrong.group(1) + " on the node's host"));
     }
 
     /** Whether no other member has its data. */
@@ -151,11 +152,11 @@ final class HostChecks {
                 .ifPresent(restarts -> uptime.ifPresent(time -> complaints.add(Complaint.warning(
                         "RESTARTS",
                         id,
-                        "systemd has started it again " + restarts + " times after failures, the last time "
+                        "systemd has restarted the agent " + restarts + " times after failures, most recently "
                                 + HumanDuration.of(time) + " ago",
                         null,
                         "raftkvctl node logs " + id
-                                + " --since 1h   # what stands around each 'Main process exited' says why",
+                                + " --since 1h   # the lines around each 'Main process exited' show the cause",
                         "InstanceRestarting"))));
         owner(host);
         memory(host);
@@ -177,21 +178,22 @@ final class HostChecks {
         complaints.add(Complaint.warning(
                 "OLD_DATA",
                 id,
-                "its disk fills up, and has data that was set aside: " + each,
-                "procedures keep what a node had before, and nobody deletes it",
+                "the disk is filling up and contains data that was set aside: " + each,
+                "operations keep a node's previous data, and it is not deleted automatically",
                 host.byHand()
                                 .apply("rm -r "
                                         + (oldest.matches("[\\w./:-]+")
                                                 ? oldest
                                                 : "'" + oldest.replace("'", "'\\''") + "'"))
-                        + "   # the oldest, if nobody needs it any more",
+                        + "   # deletes the oldest copy; first make sure that it is no longer needed",
                 "DataDiskFillsIn4Hours"));
     }
 
     private void diskError(HostFacts host, String line) {
         Matcher device = DEVICE.matcher(line);
         String remedy = device.find()
-                ? host.byHand().apply("smartctl -a /dev/" + device.group(1)) + "   # package smartmontools"
+                ? host.byHand().apply("smartctl -a /dev/" + device.group(1))
+                        + "   # requires the smartmontools package"
                 : host.byHand().apply("dmesg");
         String age = host.number("disk_error_age")
                 .map(seconds -> HumanDuration.of(Duration.ofSeconds(seconds)) + " ago ")
@@ -199,8 +201,8 @@ final class HostChecks {
         complaints.add(Complaint.failure(
                 "DISK_ERRORS",
                 id,
-                age + "the kernel of its machine reported: " + line,
-                "a disk of this machine is failing",
+                age + "the host's kernel reported: " + line,
+                "a disk on this host is failing",
                 remedy,
                 "WalErrors"));
     }
@@ -208,20 +210,20 @@ final class HostChecks {
     private Complaint inodes(HostFacts host, long percent) {
         String remedy =
                 host.byHand().apply("du -x --inodes " + host.fact("mount").orElse("/") + " | sort -n | tail")
-                        + "   # shows where so many files are";
+                        + "   # shows the directories with the most files";
         return percent < 100
                 ? Complaint.warning(
                         "INODES",
                         id,
-                        percent + "% of the inodes of its disk are used",
-                        "no file can be created without one, however much space is free",
+                        percent + "% of the disk's inodes are in use",
+                        "when inodes run out, no files can be created, even if disk space is free",
                         remedy,
                         "DataDiskFillsIn4Hours")
                 : Complaint.failure(
                         "INODES",
                         id,
-                        "its disk has no inode left",
-                        "the agent ends as soon as it needs another file, however much space is free",
+                        "the disk has no free inodes",
+                        "the agent exits as soon as it needs to create a file, even if disk space is free",
                         remedy,
                         "DataDiskFillsIn4Hours");
     }
@@ -237,14 +239,14 @@ final class HostChecks {
         complaints.add(Complaint.failure(
                         "DATA_OWNER",
                         id,
-                        foreign.get() + " belongs to " + host.fact("owner").orElse("somebody else")
-                                + ", and the service runs as " + user,
+                        foreign.get() + " is owned by " + host.fact("owner").orElse("another user")
+                                + ", but the service runs as " + user,
                         node.status().isUp()
                                 ? "the agent may not be able to start again"
                                 : "the agent cannot use its data",
                         host.byHand().apply("chown -R " + user + ": " + directory),
                         "ServiceDown")
-                .curedBy("give " + directory + " on the host of " + id + " to " + user, () -> {
+                .curedBy("change the owner of " + directory + " on the host of " + id + " to " + user, () -> {
                     Host machine = invocation.hosts().host(entry);
                     machine.require(HostCommand.of("chown", "-R", user + ":", "--", directory)
                             .asRoot(machine.usesSudo())
@@ -262,9 +264,9 @@ final class HostChecks {
             complaints.add(Complaint.failure(
                     "MEMORY_LIMIT",
                     id,
-                    "its heap may grow to " + HumanSize.of(heap.get()) + ", and its service may use "
-                            + HumanSize.of(limit.get()) + " in all",
-                    "the kernel will kill it",
+                    "the heap can grow to " + HumanSize.of(heap.get()) + ", but the service's total memory limit is "
+                            + HumanSize.of(limit.get()),
+                    "the kernel's OOM killer will terminate the agent",
                     "raftkvctl config apply --set limits.memory=" + Math.max(MEMORY_MIN_MIB, limit.get() >> 21)
                             + "MiB --node " + id,
                     "InstanceRestarting"));
@@ -296,9 +298,9 @@ final class HostChecks {
         return List.of(Complaint.warning(
                 "CLOCKS",
                 null,
-                "the clock of " + fast.id() + " is " + HumanDuration.of(Duration.ofMillis(Math.round(apart * 1000)))
-                        + " ahead of that of " + slow.id(),
-                "tokens expire too early, and logs cannot be compared",
+                "the clock on " + fast.id() + " is " + HumanDuration.of(Duration.ofMillis(Math.round(apart * 1000)))
+                        + " ahead of the clock on " + slow.id(),
+                "tokens expire too early, and log timestamps cannot be compared",
                 odd.host().orElseThrow().byHand().apply("timedatectl set-ntp true"),
                 "health"));
     }

@@ -72,7 +72,7 @@ record HostFacts(
         Host host = hosts.host(node);
         ClockOffset clock = host.clock();
         List<String> arguments =
-                new ArrayList<>(List.of("look at the host", node.dataDirectory().toString(), node.serviceName()));
+                new ArrayList<>(List.of("inspect the host", node.dataDirectory().toString(), node.serviceName()));
         ports.forEach(port -> arguments.add(port.toString()));
         Map<String, String> facts = new HashMap<>();
         for (String line : run(host, FACTS, arguments).lines().toList()) {

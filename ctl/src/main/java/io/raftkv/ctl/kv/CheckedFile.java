@@ -148,14 +148,14 @@ final class CheckedFile implements RecordSource {
             if (before == null) {
                 bytes += record.key().length + EACH_BYTES;
             } else if (++count <= SHOWN_MAX) {
-                found.add("the key " + new String(record.key(), StandardCharsets.UTF_8) + " is there twice: " + before
+                found.add("duplicate key " + new String(record.key(), StandardCharsets.UTF_8) + ": " + before
                         + " and " + record.origin());
             }
         }
 
         List<String> words() {
             if (count > SHOWN_MAX) {
-                found.add((count - SHOWN_MAX) + " more keys are there twice");
+                found.add((count - SHOWN_MAX) + " more duplicate keys");
             }
             return found;
         }

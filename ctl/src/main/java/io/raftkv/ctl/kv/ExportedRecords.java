@@ -38,11 +38,11 @@ public final class ExportedRecords {
             return switch (this) {
                 case RAFTKV -> KeyRecord.parse(record);
                 case ETCD -> {
-                    Check.argument(record.has("mod_revision"), "not a record of etcd: it has no mod_revision");
+                    Check.argument(record.has("mod_revision"), "not an etcd record: it has no mod_revision");
                     yield new KeyRecord(base64(record, "key"), base64(record, "value"), 0, KeyLife.PERMANENT);
                 }
                 case CONSUL -> {
-                    Check.argument(record.has("flags"), "not a record of Consul: it has no flags");
+                    Check.argument(record.has("flags"), "not a Consul record: it has no flags");
                     byte[] key = KeyRecord.Utf8.encode(record.path("key").asText(""));
                     yield new KeyRecord(key, base64(record, "value"), 0, KeyLife.PERMANENT);
                 }
@@ -63,7 +63,8 @@ public final class ExportedRecords {
             try {
                 return KeyRecord.base64(record.path(field).asText(""));
             } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException("its " + field + " is not base64, as exports of this store are", e);
+                throw new IllegalArgumentException("the " + field
+                        + " is not base64, which this export format requires", e);
             }
         }
 
@@ -199,14 +200,15 @@ public final class ExportedRecords {
         if (withValue == 0) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    name + ": no key has a value, as after etcdctl get --keys-only",
+                    name + ": no key has a value; the export may have been created with etcdctl get --keys-only",
                     "export the keys with their values; if all of them are empty, add --from=etcd");
         }
         for (Store other : doubts) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    name + ": this may be an export of " + other + ", whose values are in base64, or plain text",
-                    "--from=" + other + " to decode it, or --from=raftkv to import the text as it is");
+                    name + ": the format is ambiguous: the values may be plain text, or base64 as exported by "
+                            + other,
+                    "--from=" + other + " to decode the values, or --from=raftkv to import them unchanged");
         }
     }
 
@@ -214,21 +216,21 @@ public final class ExportedRecords {
     List<String> losses() {
         List<String> losses = new ArrayList<>();
         if (told.leased().equals(KeyLife.PERMANENT)) {
-            String remedy = " are not imported, so nothing will expire; --lease-ttl TIME gives such keys a ttl";
+            String remedy = " are not imported, so nothing will expire; use --lease-ttl TIME to give these keys a TTL";
             if (withLease > 0) {
                 losses.add(keys(withLease, "has", "have") + " a lease: leases" + remedy);
             }
             if (withForeignSession > 0) {
-                losses.add(keys(withForeignSession, "has", "have") + " a session of Consul: sessions" + remedy);
+                losses.add(keys(withForeignSession, "has", "have") + " a Consul session: sessions" + remedy);
             }
         } else if (withLease + withForeignSession == 0) {
-            losses.add("--lease-ttl changes nothing: no key in " + name + " has a lease or a session of Consul"
+            losses.add("--lease-ttl has no effect: no key in " + name + " has an etcd lease or a Consul session"
                     + (told.store().equals(Optional.of(Store.CONSUL))
-                            ? "; consul kv export does not tell them, GET /v1/kv/?recurse does"
+                            ? "; consul kv export omits sessions, but GET /v1/kv/?recurse includes them"
                             : ""));
         }
         if (ofSessions > 0) {
-            losses.add(keys(ofSessions, "belongs to a session, and is", "belong to sessions, and are") + " left out");
+            losses.add(keys(ofSessions, "belongs to a session and is", "belong to sessions and are") + " skipped");
         }
         if (!ignoredFields.isEmpty()) {
             losses.add("these fields are not imported: " + String.join(", ", ignoredFields) + "; to set a TTL, write "
@@ -243,7 +245,7 @@ public final class ExportedRecords {
                             + " place of bytes that are not text");
         }
         if (elsewhere > 0) {
-            losses.add(keys(elsewhere, "is", "are") + " not in the export, which was made with --limit");
+            losses.add(keys(elsewhere, "is", "are") + " missing from the export, which was created with --limit");
         }
         return losses;
     }

@@ -28,7 +28,7 @@ final class FileName {
                 .orElseThrow(() -> new CtlException(
                         ExitCode.USAGE,
                         "the file name " + escaped(name) + " is not UTF-8, so it cannot be a key",
-                        "nothing was written; rename the file, or choose others with --include"));
+                        "nothing was written; rename the file, or select other files with --include"));
     }
 
     private static int rootLength(Path root) {

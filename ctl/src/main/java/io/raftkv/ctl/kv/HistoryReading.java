@@ -101,7 +101,7 @@ final class HistoryReading {
         try (Closeable kept = kept(sources, output);
                 TemporaryPlace place = TemporaryPlace.claim(
                         directory,
-                        left -> output.remark("removed the files of an earlier command that was killed: " + left));
+                        left -> output.remark("removed temporary files left by a killed command: " + left));
                 StepProgress progress = new StepProgress(output)) {
             OfflineAgent agent = new OfflineAgent(invocation.hosts().thisMachine(), program.toString(), false);
             reading.run(agent.throwaway(), place, progress);
@@ -145,7 +145,7 @@ final class HistoryReading {
 
     private CtlException nothing() {
         String backups = flaw(entry -> true)
-                .orElse(sources.archives().isEmpty() ? "there is no repository" : "no backup covers that time");
+                .orElse(sources.archives().isEmpty() ? "no repository is configured" : "no backup covers that time");
         return nobody.map(node -> new CtlException(
                         node.exitCode(),
                         node.getMessage() + "; " + backups,
@@ -179,7 +179,8 @@ final class HistoryReading {
         } catch (BackupInvalidException e) {
             CatalogueEntry entry = entries.get(e.archive());
             if (entry == null) {
-                return withoutLiving(new CtlException(ExitCode.DAMAGED, "the log from a node: " + e.reason(), null, e));
+                return withoutLiving(new CtlException(ExitCode.DAMAGED, "cannot read the WAL fetched from a node: "
+                        + e.reason(), null, e));
             }
             damaged.put(entry.id(), entry.id() + " cannot be read: " + e.reason());
             output.remark(damaged.get(entry.id()));
@@ -215,7 +216,7 @@ final class HistoryReading {
                             : Optional.of(archives.get(archives.size() - 1).continuation()),
                     past,
                     log,
-                    place.watched(progress.step("log of " + node.id())));
+                    place.watched(progress.step("WAL of " + node.id())));
             return true;
         } catch (CtlException e) {
             place.requireUninterrupted();
@@ -227,7 +228,7 @@ final class HistoryReading {
             return withoutLiving(e);
         } catch (BackupCutException e) {
             place.requireUninterrupted();
-            return withoutLiving(new CtlException(ExitCode.FAILURE, e.getMessage(), "run it again", e));
+            return withoutLiving(new CtlException(ExitCode.FAILURE, e.getMessage(), "run the command again", e));
         }
     }
 
@@ -264,8 +265,8 @@ final class HistoryReading {
                     ? e
                     : new CtlException(
                             ExitCode.REFUSED,
-                            "the raftkv-agent on this machine is too old to replay a history",
-                            "install the version that raftkvctl has: raftkvctl version",
+                            "the raftkv-agent on this machine is too old to read key history",
+                            "install the agent version that matches this CLI: raftkvctl version",
                             e);
         }
         if (result.exitCode() != ExitCode.OK) {
@@ -288,7 +289,7 @@ final class HistoryReading {
         } catch (JsonProcessingException e) {
             throw new CtlException(
                     ExitCode.FAILURE,
-                    "raftkv-agent did not answer with JSON",
+                    "raftkv-agent did not return JSON",
                     "check that both programs have the same version: raftkv-agent --version",
                     e);
         }

@@ -116,8 +116,8 @@ record HistorySources(
                 throw new CtlException(
                         ExitCode.USAGE,
                         repository.location() + " has backups of " + clusters.size()
-                                + " clusters, and no node answers to tell which one this is",
-                        "name it in a context: raftkvctl context add NAME --cluster-id " + clusters.get(0)
+                                + " clusters, and no node is reachable to identify this cluster",
+                        "set the cluster ID in a context: raftkvctl context add NAME --cluster-id " + clusters.get(0)
                                 + " --endpoints URL");
             }
             String cluster = known.or(() -> clusters.stream().findFirst()).orElse("");
@@ -175,7 +175,7 @@ record HistorySources(
         private static LivingNode choose(Invocation invocation, ClusterStatus status) {
             if (status.clusterId() == null || status.epoch() == null) {
                 throw new CtlException(
-                        ExitCode.FAILURE, "no node answers", "raftkvctl status --context " + status.name());
+                        ExitCode.FAILURE, "no node is reachable", "raftkvctl status --context " + status.name());
             }
             boolean led = status.hasLeader();
             List<SourceNode> nodes = led ? SourceNode.inOrder(status) : SourceNode.furthestFirst(status);
@@ -203,7 +203,8 @@ record HistorySources(
             return led
                     ? Optional.empty()
                     : Optional.of(new CtlException(
-                            ExitCode.NO_LEADER, "no node leads, so others may have written more than " + id));
+                            ExitCode.NO_LEADER, "the cluster has no leader, so other nodes may have newer writes than "
+                                    + id));
         }
 
         /**

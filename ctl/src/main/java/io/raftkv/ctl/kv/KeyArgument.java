@@ -12,7 +12,7 @@ final class KeyArgument {
     @Parameters(index = "0", paramLabel = "KEY", description = "The key. If it begins with -, put -- before it.")
     private String key;
 
-    @Option(names = "--key-base64", description = "KEY is base64, for keys that are not text.")
+    @Option(names = "--key-base64", description = "Decode KEY from base64, for binary keys.")
     private boolean base64;
 
     String text() {

@@ -39,11 +39,11 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyLife life) {
     public static KeyRecord parse(JsonNode node) {
         JsonNode value = node.path("value");
         Check.argument(
-                !value.isNumber() && !value.isBoolean(), "the value %s is no string: put it in quotation marks", value);
+                !value.isNumber() && !value.isBoolean(), "the value %s is not a string: put it in quotation marks", value);
         if (!node.isObject()
                 || !node.path("key").isTextual()
                 || !node.path("value").isTextual()) {
-            throw new IllegalArgumentException("not an object with the strings key and value");
+            throw new IllegalArgumentException("expected an object with the string fields key and value");
         }
         return new KeyRecord(
                 decode(node.path("key").textValue(), node.path("key_encoding").asText("utf8")),
@@ -65,7 +65,7 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyLife life) {
         if (NUMBER.matcher(session).matches()) {
             lives.add(new KeyLife.OfSession(session));
         }
-        Check.argument(lives.size() < 2, "a key has only one of %s, %s and %s", TTL, EXPIRES_IN, SESSION);
+        Check.argument(lives.size() < 2, "a key can have only one of %s, %s and %s", TTL, EXPIRES_IN, SESSION);
         return lives.isEmpty() ? KeyLife.PERMANENT : lives.get(0);
     }
 
@@ -73,7 +73,8 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyLife life) {
         double number = DECIMAL.matcher(millis).matches() ? Double.parseDouble(millis) : -1;
         Check.argument(
                 number >= 0 && number == Math.rint(number) && (long) number <= LEFT_MILLIS_MAX,
-                "%s is %s, but must be a whole number of milliseconds, at most 366 days; leave it out for a key that stays",
+                "%s is %s, but must be a whole number of milliseconds, at most 366 days; omit it for a"
+                        + " key that does not expire",
                 field,
                 millis);
         return new KeyLife.Timed((long) number);
@@ -143,7 +144,7 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyLife life) {
             byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
             boolean isWhole = text.chars().noneMatch(each -> Character.isSurrogate((char) each))
                     || new String(bytes, StandardCharsets.UTF_8).equals(text);
-            Check.argument(isWhole, "a text has half a character (an unpaired surrogate); write such bytes as base64");
+            Check.argument(isWhole, "a string contains an unpaired surrogate; encode binary data as base64");
             return bytes;
         }
 

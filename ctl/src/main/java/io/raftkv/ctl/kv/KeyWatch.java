@@ -49,7 +49,7 @@ final class KeyWatch implements Closeable {
         private static final long serialVersionUID = 1L;
 
         GapException(long after) {
-            super("the changes after revision " + after + " are no longer known");
+            super("the changes after revision " + after + " are no longer in the watch buffer");
         }
     }
 
@@ -93,13 +93,13 @@ final class KeyWatch implements Closeable {
             }
             Bookmark bookmark = stream.next();
             if (round > 1 && begun) {
-                invocation.say("watching again, at " + endpoint);
+                invocation.say("watch resumed on " + endpoint);
             }
             begun = true;
             query = query.from(OptionalLong.of(bookmark.revision()));
             return bookmark;
         } catch (SocketTimeoutException e) {
-            throw new CtlException(ExitCode.TIMEOUT, endpoint + " has fallen silent", null, e);
+            throw new CtlException(ExitCode.TIMEOUT, endpoint + " stopped responding", null, e);
         } catch (IOException e) {
             throw new CtlException(ExitCode.FAILURE, "connection to " + endpoint + " lost", null, e);
         }
@@ -115,7 +115,7 @@ final class KeyWatch implements Closeable {
             throw obstacle == Obstacle.NO_ROUTE ? withoutWatches(best) : best;
         }
         if (round == 1 && begun && obstacle != Obstacle.GAP) { // the first round includes the node that has just gone
-            invocation.warn("no node serves the watch (" + best.getMessage() + "); it goes on when one does");
+            invocation.warn("no node can serve the watch (" + best.getMessage() + "); retrying");
         }
         Deadline.in(BETWEEN_ROUNDS).pause(BETWEEN_ROUNDS);
     }
@@ -123,7 +123,8 @@ final class KeyWatch implements Closeable {
     private static CtlException withoutWatches(CtlException answer) {
         return new CtlException(
                 answer.exitCode(),
-                "no node that answers can watch keys: they run version 1.1 or older, or have watch.history: 0",
+                "no reachable node supports watches: the nodes run version 1.1 or older, or have"
+                        + " watch.history: 0",
                 "raftkvctl version; raftkvctl runbook show upgrade",
                 answer);
     }

@@ -60,9 +60,15 @@ public final class KvCommand extends GroupCommand {
     @Command(
             name = "get",
             description = {
-                "Write a key's value to stdout, byte for byte.",
-                "With -o wide, show its revision, its size, and its time left or its session instead. With -o json or yaml, the"
-                        + " value is base64. Exit 4 if the key does not exist."
+                "Print a key's value to stdout, byte for byte.",
+                "With -o wide, the command shows the key's revision, size, and remaining TTL or session"
+                        + " instead. With -o json or -o yaml, the value is base64-encoded.",
+                "Exits with 4 if the key does not exist."
+            },
+            footer = {
+                "raftkvctl kv get config/color",
+                "raftkvctl kv get config/color -o wide",
+                "raftkvctl kv get images/logo --to logo.png"
             })
     static final class KvGetCommand extends CtlCommand {
         @Mixin
@@ -70,10 +76,10 @@ public final class KvCommand extends GroupCommand {
 
         @Option(
                 names = "--stale",
-                description = "Read what one agent has, even without a leader. It may be out of date.")
+                description = "Read from one node's local state. Works without a leader, but may return outdated data.")
         private boolean stale;
 
-        @Option(names = "--to", paramLabel = "FILE", description = "Write the value into this file.")
+        @Option(names = "--to", paramLabel = "FILE", description = "Write the value to this file.")
         private Path file;
 
         /** @param expiresInMs rounded up to a second */
@@ -127,9 +133,15 @@ public final class KvCommand extends GroupCommand {
     @Command(
             name = "put",
             description = {
-                "Set a key to a value: from an argument, a file or stdin.",
-                "Without --ttl the key stays, also if it had a ttl or a session before.",
-                "Exit 6 if a condition does not hold or an agent is too old for --ttl, 8 if it is not known whether the write happened."
+                "Set a key's value from an argument, a file or stdin.",
+                "Without --ttl, the key does not expire, even if it previously had a TTL or a session.",
+                "Exits with 6 if a condition is not met or an agent is too old for --ttl, and with 8 if"
+                        + " the outcome of the write is unknown."
+            },
+            footer = {
+                "raftkvctl kv put config/color blue",
+                "raftkvctl kv put config/app --file app.json --if-absent",
+                "raftkvctl kv put flags/maintenance on --ttl 30m"
             })
     static final class KvPutCommand extends CtlCommand {
         @Mixin
@@ -143,15 +155,15 @@ public final class KvCommand extends GroupCommand {
                 description = "The value (default: -, to read it from stdin).")
         private String value;
 
-        @Option(names = "--file", paramLabel = "FILE", description = "Take the value from this file.")
+        @Option(names = "--file", paramLabel = "FILE", description = "Read the value from this file.")
         private Path file;
 
         @Option(
                 names = "--ttl",
                 paramLabel = "TIME",
                 description =
-                        "Let the key expire after this time, from 1s to 366d. The first use in a cluster closes the"
-                                + " way back to version 1.1.")
+                        "Expire the key after this time, from 1s to 366d. Once a cluster has used a TTL,"
+                                + " it cannot be downgraded to version 1.1.")
         private String ttl;
 
         @ArgGroup
@@ -189,7 +201,7 @@ public final class KvCommand extends GroupCommand {
         private byte[] content(Invocation invocation) throws IOException {
             if (file != null) {
                 if (value != null) {
-                    throw new CtlException(ExitCode.USAGE, "give a value or --file, not both");
+                    throw new CtlException(ExitCode.USAGE, "specify a value or --file, not both");
                 }
                 return TextFile.bytes(file, SizeLimits.VALUE_BYTES_MAX);
             }
@@ -208,8 +220,8 @@ public final class KvCommand extends GroupCommand {
                 throw new CtlException(
                         ExitCode.USAGE,
                         "standard input is empty, so there is no value to write",
-                        "to write an empty value: raftkvctl kv put KEY ''; one that begins with -: raftkvctl kv put KEY"
-                                + " -- VALUE");
+                        "to write an empty value: raftkvctl kv put KEY ''; to write a value that begins"
+                                + " with -: raftkvctl kv put KEY -- VALUE");
             }
             return content;
         }
@@ -219,11 +231,15 @@ public final class KvCommand extends GroupCommand {
     @Command(
             name = "list",
             description = {
-                "List keys in order.",
+                "List keys in sorted order.",
                 "Keys are read in pages. Each page is consistent, but the list as a whole is not."
+            },
+            footer = {
+                "raftkvctl kv list config/",
+                "raftkvctl kv list jobs/ --reverse --limit 10 --values"
             })
     static final class KvListCommand extends CtlCommand {
-        @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "Only keys with this prefix.")
+        @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "List only keys with this prefix.")
         private String prefix;
 
         @Option(
@@ -242,17 +258,18 @@ public final class KvCommand extends GroupCommand {
         @Option(names = "--limit", paramLabel = "N", description = "Show at most N keys (default: all).")
         private long limit;
 
-        @Option(names = "--reverse", description = "From the last key to the first.")
+        @Option(names = "--reverse", description = "List keys in descending order.")
         private boolean reverse;
 
         @Option(
                 names = "--values",
-                description = "Also show revision, size, and time left or session; in JSON and YAML, also the value.")
+                description = "Also show each key's revision, size, and remaining TTL or session. JSON and YAML output"
+                        + " also includes the value.")
         private boolean values;
 
         @Option(
                 names = "--stale",
-                description = "Read what one agent has, even without a leader. It may be out of date.")
+                description = "Read from one node's local state. Works without a leader, but may return outdated data.")
         private boolean stale;
 
         private record Keys(List<JsonNode> keys, int count) {}
@@ -315,10 +332,10 @@ public final class KvCommand extends GroupCommand {
 
     /** One of the conditions under which a key may be written. */
     static final class ConditionOptions {
-        @Option(names = "--if-revision", paramLabel = "N", description = "Only if the key has this revision.")
+        @Option(names = "--if-revision", paramLabel = "N", description = "Write only if the key has this revision.")
         private Long revision;
 
-        @Option(names = "--if-absent", description = "Only if the key does not exist.")
+        @Option(names = "--if-absent", description = "Write only if the key does not exist.")
         private boolean absent;
 
         WriteCondition toCondition() {

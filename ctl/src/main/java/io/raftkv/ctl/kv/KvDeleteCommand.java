@@ -25,9 +25,14 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "delete",
         description = {
-            "Delete a key, or all keys with a prefix. This also succeeds if no such key exists.",
-            "With --prefix, the keys are counted, and deleted in batches after confirmation. Exit 3 if only some of them were"
-                    + " deleted; repeat the command to delete the rest."
+            "Delete a key, or all keys with a prefix.",
+            "The command succeeds even if no such key exists.",
+            "With --prefix, the command counts the keys, asks for confirmation and deletes them in"
+                    + " batches. It exits with 3 if only some keys were deleted; run it again to delete the rest."
+        },
+        footer = {
+            "raftkvctl kv delete config/color",
+            "raftkvctl kv delete --prefix cache/ --dry-run"
         })
 final class KvDeleteCommand extends CtlCommand {
     private static final WriteCondition IF_PRESENT = new WriteCondition(Map.of("If-Match", "*"));
@@ -35,17 +40,17 @@ final class KvDeleteCommand extends CtlCommand {
     @Parameters(arity = "0..1", paramLabel = "KEY", description = "The key. If it begins with -, put -- before it.")
     private String key;
 
-    @Option(names = "--key-base64", description = "KEY is base64, for keys that are not text.")
+    @Option(names = "--key-base64", description = "Decode KEY from base64, for binary keys.")
     private boolean base64;
 
     @Option(
             names = "--prefix",
             arity = "0..1",
             paramLabel = "PREFIX",
-            description = "Delete all keys that begin with PREFIX (default: KEY).")
+            description = "Delete all keys that begin with PREFIX. If PREFIX is omitted, KEY is used as the prefix.")
     private String prefixOption;
 
-    @Option(names = "--if-revision", paramLabel = "N", description = "Only if the key has this revision.")
+    @Option(names = "--if-revision", paramLabel = "N", description = "Delete only if the key has this revision.")
     private Long revision;
 
     @Mixin
@@ -63,7 +68,7 @@ final class KvDeleteCommand extends CtlCommand {
         } else if (key != null) {
             deleteKey(invocation);
         } else {
-            throw new CtlException(ExitCode.USAGE, "no key was given", "give a KEY or --prefix PREFIX");
+            throw new CtlException(ExitCode.USAGE, "no key was given", "specify a KEY or --prefix PREFIX");
         }
         return ExitCode.OK;
     }

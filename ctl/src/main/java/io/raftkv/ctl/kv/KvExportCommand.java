@@ -41,25 +41,32 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "export",
         description = {
-            "Export many keys: as NDJSON lines, or as files in a new directory tree.",
-            "A line has the time that its key has left as ttl_ms; a file cannot. Keys of sessions, such as locks, are left out.",
-            "Keys are read in pages. Each page is consistent, but the export as a whole is not: for one consistent point in"
-                    + " time, use raftkvctl backup. Exit 3 if a key cannot be written as a file."
+            "Export keys as NDJSON, or as files in a directory tree.",
+            "NDJSON records include a key's remaining TTL as ttl_ms; a directory export does not"
+                    + " preserve TTLs. Keys that are attached to sessions, such as locks, are skipped.",
+            "Keys are read in pages. Each page is consistent, but the export as a whole is not. For a"
+                    + " point-in-time copy, use raftkvctl backup.",
+            "Exits with 3 if a key cannot be written as a file."
+        },
+        footer = {
+            "raftkvctl kv export keys.ndjson",
+            "raftkvctl kv export --prefix config/ --dir exported-config"
         })
 final class KvExportCommand extends CtlCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "FILE",
-            description = "NDJSON file to write (default: -, for stdout). An argument that ends with / is a prefix.")
+            description = "NDJSON file to write (default: -, for stdout). An argument that ends with / is treated as a"
+                    + " key prefix.")
     private String file;
 
-    @Option(names = "--dir", paramLabel = "DIR", description = "Empty directory to fill: key = path, value = content.")
+    @Option(names = "--dir", paramLabel = "DIR", description = "Write one file per key into this empty directory, using the key as the path.")
     private Path directory;
 
     @Option(
             names = "--prefix",
             paramLabel = "TEXT",
-            description = "Only keys with this prefix. With --dir, file names do not include it.")
+            description = "Export only keys with this prefix. With --dir, the prefix is removed from the file names.")
     private String prefix;
 
     private record Refused(String key, String reason) {}
@@ -95,11 +102,12 @@ final class KvExportCommand extends CtlCommand {
         }
         if (directory != null && summary.withTtl() > 0) {
             invocation.warn(
-                    LifeWords.keys(summary.withTtl(), "has", "have") + " a ttl, which files do not keep: imported"
-                            + " from there, nothing expires. An export without --dir keeps the times");
+                    LifeWords.keys(summary.withTtl(), "has", "have")
+                            + " a TTL, which a directory export does not preserve; to keep TTLs, export without"
+                            + " --dir");
         }
         String words = "exported " + summary.exported() + " keys"
-                + (summary.ofSessions() > 0 ? ", " + summary.ofSessions() + " of sessions left out" : "")
+                + (summary.ofSessions() > 0 ? ", " + summary.ofSessions() + " skipped (attached to sessions)" : "")
                 + "  " + HumanSize.of(summary.bytes());
         if (toStdout) {
             invocation.say(words);
@@ -113,7 +121,7 @@ final class KvExportCommand extends CtlCommand {
         try (NdjsonTarget target = NdjsonTarget.file(HomePath.of(file));
                 Interruption ignored = Interruption.tell(invocation.output(), () -> {
                     target.discard();
-                    return "interrupted: " + file + " was not written, run the command again";
+                    return "interrupted: " + file + " was not written; run the command again";
                 })) {
             Summary summary = toLines(pages, target, progress);
             target.publish();
@@ -183,7 +191,7 @@ final class KvExportCommand extends CtlCommand {
             Files.createDirectories(root);
             try (Stream<Path> content = Files.list(root)) {
                 if (content.findAny().isPresent()) {
-                    throw new CtlException(ExitCode.REFUSED, root + " is not empty", "give a new directory");
+                    throw new CtlException(ExitCode.REFUSED, root + " is not empty", "specify a new or empty directory");
                 }
             }
         }
@@ -201,19 +209,19 @@ final class KvExportCommand extends CtlCommand {
                     return Optional.of("the key is not a relative path");
                 }
                 if (segment.getBytes(java.nio.charset.StandardCharsets.UTF_8).length > NAME_BYTES_MAX) {
-                    return Optional.of("a part of the key is longer than a file name can be");
+                    return Optional.of("a path segment of the key is too long for a file name");
                 }
             }
             try {
                 return writeBelow(root.resolve(name), value);
             } catch (InvalidPathException e) {
-                return Optional.of("the key is not a valid path here: " + e.getReason());
+                return Optional.of("the key is not a valid path on this system: " + e.getReason());
             }
         }
 
         private Optional<String> writeBelow(Path file, byte[] value) throws IOException {
             if (!file.normalize().startsWith(root.normalize())) {
-                return Optional.of("the key would leave the directory");
+                return Optional.of("the key resolves to a path outside the directory");
             }
             for (Path parent = file.getParent(); !parent.equals(root); parent = parent.getParent()) {
                 if (Files.isRegularFile(parent)) {

@@ -43,11 +43,18 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "history",
         description = {
-            "Show when keys were put and deleted, newest last: to find the time to which restore keys should bring them back.",
-            "This reads the backups of the repository, and the log that the nodes still have. Times of which neither tells are"
-                    + " shown as not known. It needs raftkv-agent on this machine, and room for all the data.",
-            "A key that expired or went with its session is marked so. Who made a change is not recorded.",
-            "Exit 3 if an archive could not be read, or no node answered."
+            "Show when keys were written and deleted, oldest change first.",
+            "Use this command to find the point in time to pass to raftkvctl restore keys.",
+            "The history is read from the repository's backups and the nodes' WALs. Periods that neither"
+                    + " source covers are shown as gaps. This machine needs raftkv-agent and enough disk space for"
+                    + " all of the cluster's data.",
+            "Deletions caused by an expired TTL or the end of a session are marked. The history does not"
+                    + " record who made a change.",
+            "Exits with 3 if a backup could not be read or no node was reachable."
+        },
+        footer = {
+            "raftkvctl kv history config/color --values",
+            "raftkvctl kv history --prefix config/ --since 7d --repo /var/backups/raftkv"
         })
 final class KvHistoryCommand extends CtlCommand {
     private static final int LIMIT_MAX = 1_000_000;
@@ -62,10 +69,10 @@ final class KvHistoryCommand extends CtlCommand {
     @Option(
             names = "--prefix",
             paramLabel = "PREFIX",
-            description = "Show the keys that begin with PREFIX. May be given several times.")
+            description = "Show the keys that begin with PREFIX. Can be repeated.")
     private List<String> prefixes = List.of();
 
-    @Option(names = "--key-base64", description = "KEY is base64, for keys that are not text.")
+    @Option(names = "--key-base64", description = "Decode KEY from base64, for binary keys.")
     private boolean base64;
 
     @Option(
@@ -73,8 +80,8 @@ final class KvHistoryCommand extends CtlCommand {
             paramLabel = "TIME",
             defaultValue = "1d",
             description =
-                    "Show changes since this time: an age such as 12h or 30d, or \"2026-01-02 03:04\" (default: 1d). The"
-                            + " further back, the more backups are read.")
+                    "Show changes since this time: an age such as 12h or 30d, or \"2026-01-02 03:04\""
+                            + " (default: 1d). A longer period requires reading more backups.")
     private String since;
 
     @Option(names = "--until", paramLabel = "TIME", description = "Show changes up to this time (default: now).")
@@ -84,12 +91,12 @@ final class KvHistoryCommand extends CtlCommand {
             names = "--limit",
             paramLabel = "N",
             defaultValue = "1000",
-            description = "Show at most N changes, the newest ones (default: 1000).")
+            description = "Show only the N most recent changes (default: 1000).")
     private int limit;
 
     @Option(
             names = "--values",
-            description = "Also show the beginning of each value; in JSON and YAML, the whole value.")
+            description = "Also show the beginning of each value. JSON and YAML output includes the whole value.")
     private boolean values;
 
     @Mixin
@@ -113,7 +120,7 @@ final class KvHistoryCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         if (keys.isEmpty() && prefixes.isEmpty()) {
-            throw new CtlException(ExitCode.USAGE, "no keys were given", "give KEYs or --prefix PREFIX");
+            throw new CtlException(ExitCode.USAGE, "no keys were given", "specify one or more keys, or --prefix PREFIX");
         }
         prefixes.forEach(prefix -> KeyPrefix.warnIfPattern(invocation, prefix));
         if (!base64) {
@@ -136,7 +143,8 @@ final class KvHistoryCommand extends CtlCommand {
         List<Item> items = found.items();
         invocation.print(report(query, found, items));
         if (found.leftOut() > 0) {
-            invocation.say(found.leftOut() + " older changes are not shown: --limit, or --until an earlier time");
+            invocation.say(found.leftOut()
+                    + " older changes are not shown; raise --limit, or set --until to an earlier time");
         }
         wayBack(invocation, items, sources).ifPresent(invocation::say);
         return whole ? ExitCode.OK : ExitCode.PARTIAL;
@@ -185,7 +193,7 @@ final class KvHistoryCommand extends CtlCommand {
                 table.row(cells(event));
             } else if (item instanceof Gap gap) {
                 table.remark(Cell.of(
-                        "not known: from " + toTheSecond(gap.from()) + " to " + toTheSecond(gap.to()), Style.WARNING));
+                        "gap: no history from " + toTheSecond(gap.from()) + " to " + toTheSecond(gap.to()), Style.WARNING));
                 if (gap.reason() != null) {
                     table.remark(Cell.of("  " + gap.reason(), Style.WARNING));
                 }
@@ -203,7 +211,8 @@ final class KvHistoryCommand extends CtlCommand {
         }
         if (changes.stream().allMatch(KeyEvent::isEarlier)) {
             report.line("no change since " + toTheSecond(query.since())
-                    + (found.gaps().isEmpty() ? "" : " is known") + "; --since looks further back");
+                    + (found.gaps().isEmpty() ? "" : " in the available history")
+                    + "; use --since to search further back");
         }
         changes.stream().map(KeyEvent::key).distinct().forEach(report::name);
         return report;
@@ -241,17 +250,17 @@ final class KvHistoryCommand extends CtlCommand {
     /** How to bring back what the last change took away; empty if none did. A key that came to its end was not taken away. */
     private Optional<String> wayBack(Invocation invocation, List<Item> items, HistorySources sources) {
         boolean anyEnded = items.stream().anyMatch(item -> item instanceof KeyEvent event && event.cause() != null);
-        String lost = "what the last change " + (anyEnded ? "by a client " : "") + "took away";
+        String lost = "the last change" + (anyEnded ? " by a client" : "");
         for (int i = items.size() - 1; i >= 0; i--) {
             if (items.get(i) instanceof KeyEvent event && event.replaced() && event.isText() && event.cause() == null) {
                 Instant before = event.time() == null
                         ? Instant.parse(event.notBefore())
                         : Instant.parse(event.time()).minusMillis(1);
                 return Optional.of(notCovered(before, sources)
-                        .map(reason -> "restore keys cannot bring back " + lost + ": " + reason
-                                + "\n  to write it again, see whole values with --values -o json")
+                        .map(reason -> "restore keys cannot undo " + lost + ": " + reason
+                                + "\n  to rewrite the keys manually, get their full values with --values -o json")
                         .orElseGet(() ->
-                                "to bring back " + lost + ":\n  " + restoreLine(invocation, event, before, sources)));
+                                "to undo " + lost + ":\n  " + restoreLine(invocation, event, before, sources)));
             }
         }
         return Optional.empty();
@@ -260,7 +269,7 @@ final class KvHistoryCommand extends CtlCommand {
     /** Decided as {@code restore keys} does: what no backup has yet is backed up first. */
     private static Optional<String> notCovered(Instant time, HistorySources sources) {
         if (sources.archives().isEmpty()) {
-            return sources.unreachable().map(CtlException::getMessage).or(() -> Optional.of("there is no repository"));
+            return sources.unreachable().map(CtlException::getMessage).or(() -> Optional.of("no repository is configured"));
         }
         try {
             BackupChains.of(sources.archives().get().present()).choose(new RestoreTarget.AtTime(time), "");

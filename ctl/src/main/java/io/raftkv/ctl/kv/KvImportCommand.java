@@ -35,15 +35,23 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "import",
         description = {
-            "Import many keys: from JSON objects {\"key\",\"value\",\"encoding\"}, from CSV with the heading key,value,"
-                    + " from a directory tree, or from what etcdctl get \"\" --prefix --write-out=json or, with"
-                    + " --from=consul, consul kv export printed.",
-            "A key with ttl_ms or expires_in_ms (in CSV: a column ttl_ms) expires that long after its import, after a second at"
-                    + " the earliest. Keys that belong to a session of RaftKV are left out.",
-            "The format of the whole input is checked before anything is written. --dry-run also names the keys that exceed"
-                    + " the cluster's size limits, and then exits 3.",
-            "An import is safe to repeat: it sets each key to the same value again. Exit 3 if only part of it was done, 6"
-                    + " if keys have a ttl and an agent is too old for that."
+            "Import keys from JSON, CSV, a directory tree, or an etcd or Consul export.",
+            "JSON input consists of objects with the fields key, value and, optionally, encoding. CSV"
+                    + " input needs the header key,value. For etcd, import the output of etcdctl get \"\" --prefix"
+                    + " --write-out=json. For Consul, import the output of consul kv export with --from=consul.",
+            "The field ttl_ms or expires_in_ms (in CSV, the column ttl_ms) sets a key's TTL. The TTL"
+                    + " starts when the key is imported and is at least one second. Keys that are attached to a"
+                    + " RaftKV session are skipped.",
+            "The format of the whole input is validated before anything is written. --dry-run also lists"
+                    + " keys that exceed the cluster's size limits, and exits with 3 if there are any.",
+            "An import is safe to repeat, because it sets each key to the same value again.",
+            "Exits with 3 if only some keys were imported, and with 6 if keys have a TTL and an agent is"
+                    + " too old to support TTLs."
+        },
+        footer = {
+            "raftkvctl kv import keys.ndjson",
+            "raftkvctl kv import --dir ./config --prefix config/ --dry-run",
+            "raftkvctl kv import etcd-export.json --from etcd --lease-ttl 5m"
         })
 final class KvImportCommand extends CtlCommand {
     private static final int FAILURES_SHOWN_MAX = 10;
@@ -51,27 +59,28 @@ final class KvImportCommand extends CtlCommand {
     @Parameters(arity = "0..1", paramLabel = "FILE", description = "JSON or CSV file to read (default: -, for stdin).")
     private String file;
 
-    @Option(names = "--dir", paramLabel = "DIR", description = "Directory tree: key = relative path, value = content.")
+    @Option(names = "--dir", paramLabel = "DIR", description = "Import each file under this directory, using its relative path as the key.")
     private Path directory;
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "With --dir: put this before each key.")
+    @Option(names = "--prefix", paramLabel = "TEXT", description = "With --dir, add this prefix to each key.")
     private String prefix = "";
 
-    @Option(names = "--include", paramLabel = "GLOB", description = "With --dir: only files that match, e.g. '*.pom'.")
+    @Option(names = "--include", paramLabel = "GLOB", description = "With --dir, import only matching files, such as '*.pom'.")
     private String include;
 
     @Option(
             names = "--from",
             paramLabel = "STORE",
-            description = "Whose export the file is: raftkv, etcd or consul. Only needed where the file does not tell.")
+            description = "Store that the file was exported from: raftkv, etcd or consul. Needed only if the format"
+                    + " cannot be detected.")
     private Store from;
 
     @Option(
             names = "--lease-ttl",
             paramLabel = "TIME",
             description =
-                    "Give this ttl to keys that have a lease of etcd or a session of Consul: long enough for their owners"
-                            + " to write them again, after which the others go away (default: they stay).")
+                    "TTL for keys that have an etcd lease or a Consul session (default: no expiry)."
+                            + " Allow enough time for the applications to rewrite the keys that they still use.")
     private String leaseTtl;
 
     @Option(names = "--skip-existing", description = "Skip keys that already exist, e.g. after an interruption.")
@@ -96,14 +105,14 @@ final class KvImportCommand extends CtlCommand {
             TimedKeys expiring = source instanceof CheckedFile checked ? checked.timed() : TimedKeys.NONE;
             TimedWrites timed = new TimedWrites(invocation, expiring.first());
             List<String> consequences = new ArrayList<>();
-            consequences.add("existing keys are " + (skipExisting ? "left alone" : "overwritten"));
+            consequences.add("existing keys are " + (skipExisting ? "skipped" : "overwritten"));
             if (expiring.count() > 0) {
-                consequences.add(LifeWords.keys(expiring.count(), "gets", "get") + " a ttl, counted from the import");
+                consequences.add(LifeWords.keys(expiring.count(), "gets", "get") + " a TTL, counted from the import");
             }
             consequences.addAll(timed.consequences());
             Plan plan = new Plan(
                     "Import into " + invocation.context().name(),
-                    List.of("write what is in " + name() + contents(source)),
+                    List.of("write the contents of " + name() + contents(source)),
                     consequences);
             if (!new Confirmation(invocation, change).permitsEveryday(plan)) {
                 checkSizes(invocation, source);
@@ -147,11 +156,11 @@ final class KvImportCommand extends CtlCommand {
     private RecordSource source(Invocation invocation) throws IOException {
         if (directory != null) {
             if (file != null) {
-                throw new CtlException(ExitCode.USAGE, "give a file or --dir, not both");
+                throw new CtlException(ExitCode.USAGE, "specify a file or --dir, not both");
             }
             if (from != null || leaseTtl != null) {
                 String option = from != null ? "--from" : "--lease-ttl";
-                throw new CtlException(ExitCode.USAGE, option + " is for a file, not for --dir");
+                throw new CtlException(ExitCode.USAGE, option + " cannot be combined with --dir");
             }
             return new DirectorySource(directory, prefix, Optional.ofNullable(include));
         }
@@ -161,7 +170,7 @@ final class KvImportCommand extends CtlCommand {
         Told told = new Told(Optional.ofNullable(from), TimedWrites.option("--lease-ttl", leaseTtl));
         if (file == null || file.equals("-")) {
             if (file == null && invocation.output().console().inTerminal()) {
-                throw new CtlException(ExitCode.USAGE, "nothing to import", "name a file, --dir DIR, or - for stdin");
+                throw new CtlException(ExitCode.USAGE, "nothing to import", "specify a file, --dir DIR, or - for stdin");
             }
             return CheckedFile.keep("stdin", invocation.output().console().in(), told);
         }
@@ -209,7 +218,7 @@ final class KvImportCommand extends CtlCommand {
         return Report.of("ImportSummary", summary)
                 .line(
                         "imported " + summary.written() + " keys",
-                        summary.existing() > 0 ? ", " + summary.existing() + " left alone" : "",
+                        summary.existing() > 0 ? ", " + summary.existing() + " already existed" : "",
                         summary.failed().isEmpty()
                                 ? ""
                                 : ", " + summary.failed().size() + " failed",

@@ -26,17 +26,25 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "watch",
         description = {
-            "Show the changes to keys as they happen, or run a command after them.",
-            "It goes on at another node when one fails, and waits while none serves. Each change is shown once, in order."
-                    + " Exit 6 if changes were missed that no node knows any more, unless there is --initial or a command.",
-            "The command runs once at the start, and then after each change; changes that come while it runs are covered by"
-                    + " one more run, and a run that fails is repeated. It reads the keys itself, for example with kv get."
+            "Stream changes to keys, or run a command when keys change.",
+            "Each change is shown once, in order. If a node fails, the watch resumes on another node, or"
+                    + " waits until one is available.",
+            "COMMAND runs once at startup and again after each change. Changes that arrive during a run"
+                    + " trigger one more run, and a failed run is retried. COMMAND does not receive the changes,"
+                    + " so it must read the keys, for example with kv get.",
+            "Exits with 6 if missed changes are no longer in any node's watch buffer, unless you specify"
+                    + " --initial or a command."
+        },
+        footer = {
+            "raftkvctl kv watch config/",
+            "raftkvctl kv watch config/ --initial -o json",
+            "raftkvctl kv watch nginx/ -- /usr/local/bin/update-nginx-config"
         })
 final class KvWatchCommand extends CtlCommand {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Keys with this prefix; '' for all.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Watch keys with this prefix. Use '' for all keys.")
     private String prefix;
 
     @Option(names = "--prefix", arity = "0..1", paramLabel = "PREFIX", description = "The same as the PREFIX argument.")
@@ -45,18 +53,19 @@ final class KvWatchCommand extends CtlCommand {
     @Parameters(
             index = "1..*",
             paramLabel = "COMMAND",
-            description = "After --: a program and its arguments. It gets " + Reaction.REVISION + ".")
+            description = "Command and arguments to run, after --. " + Reaction.REVISION
+                    + " is set in its environment.")
     private List<String> command = List.of();
 
-    @Option(names = "--after", paramLabel = "REVISION", description = "Begin after this revision (default: now).")
+    @Option(names = "--after", paramLabel = "REVISION", description = "Start after this revision (default: the current revision).")
     private Long after;
 
     @Option(
             names = "--initial",
-            description = "Begin with all keys that exist, and show them again if changes were missed.")
+            description = "Show all existing keys first, and show them again if changes were missed.")
     private boolean initial;
 
-    @Option(names = "--once", description = "End after the first change; the changes of a batch count as one.")
+    @Option(names = "--once", description = "Exit after the first change. A batch counts as one change.")
     private boolean once;
 
     @Override
@@ -103,7 +112,7 @@ final class KvWatchCommand extends CtlCommand {
             throw new CtlException(
                     ExitCode.REFUSED,
                     gap.getMessage(),
-                    "add --initial, to begin with the keys as they are; for older changes: raftkvctl kv history KEY",
+                    "add --initial to start from the current keys; for older changes: raftkvctl kv" + " history KEY",
                     gap);
         }
     }
@@ -125,17 +134,17 @@ final class KvWatchCommand extends CtlCommand {
 
     /** From this line on, a script can be sure that no change escapes. */
     private void announce(Invocation invocation) {
-        invocation.say("watching " + (prefix.isEmpty() ? "all keys" : prefix) + "; Ctrl-C ends it");
+        invocation.say("watching " + (prefix.isEmpty() ? "all keys" : prefix) + "; press Ctrl-C to stop");
     }
 
     private List<String> program() {
         if (after != null || initial || once) {
-            throw new CtlException(ExitCode.USAGE, "--after, --initial and --once do not go with a command");
+            throw new CtlException(ExitCode.USAGE, "--after, --initial and --once cannot be combined with a command");
         }
         return ChildCommand.behindDelimiter(spec, command)
                 .orElseThrow(() -> new CtlException(
                         ExitCode.USAGE,
-                        "kv watch takes one prefix, and a command only after --",
+                        "kv watch accepts one prefix; a command must follow --",
                         "raftkvctl kv watch PREFIX -- COMMAND"));
     }
 
@@ -144,7 +153,7 @@ final class KvWatchCommand extends CtlCommand {
         if (bookmark.reset()) {
             report.line(
                     bookmark.revision(),
-                    "  reset   all keys as they are: ",
+                    "  reset   current keys: ",
                     bookmark.changes().size());
         }
         for (Change change : bookmark.changes()) {

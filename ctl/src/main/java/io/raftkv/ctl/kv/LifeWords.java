@@ -7,7 +7,7 @@ import java.time.Duration;
 /** How keys end, for people. */
 final class LifeWords {
     /** Of the column that {@link #of} fills. */
-    static final String HEADING = "ENDS";
+    static final String HEADING = "EXPIRES";
 
     private LifeWords() {}
 

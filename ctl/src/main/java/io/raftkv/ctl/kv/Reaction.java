@@ -62,7 +62,7 @@ final class Reaction implements AutoCloseable {
                     pause = FIRST_PAUSE;
                     revision = due.take();
                 } else {
-                    warn(problem.get() + "; it runs again in " + HumanDuration.of(pause));
+                    warn(problem.get() + "; retrying in " + HumanDuration.of(pause));
                     revision = Objects.requireNonNullElse(due.poll(pause.toMillis(), TimeUnit.MILLISECONDS), revision);
                     pause = Collections.min(List.of(pause.multipliedBy(2), LONGEST_PAUSE));
                 }
@@ -91,7 +91,7 @@ final class Reaction implements AutoCloseable {
 
     private Optional<String> awaitEnd() throws InterruptedException {
         int code = running.waitFor();
-        return code == 0 ? Optional.empty() : Optional.of(command.name() + " ended with exit code " + code);
+        return code == 0 ? Optional.empty() : Optional.of(command.name() + " exited with code " + code);
     }
 
     private synchronized void warn(String line) {

@@ -66,14 +66,14 @@ interface RecordReader {
         if (from.isPresent() && from.get() != Store.RAFTKV) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    name + " is not JSON, so it is no export of " + from.get(),
+                    name + " is not JSON, so it cannot be an export from " + from.get(),
                     "etcdctl get \"\" --prefix --write-out=json, or consul kv export");
         }
         if (!told.leased().equals(KeyLife.PERMANENT)) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    "--lease-ttl is for an export of etcd or Consul, and " + name + " is not JSON",
-                    "in CSV, a column " + KeyRecord.TTL + " gives keys a ttl");
+                    "--lease-ttl applies only to etcd and Consul exports, and " + name + " is not JSON",
+                    "in CSV, set TTLs with a " + KeyRecord.TTL + " column");
         }
         return new CsvRecords(name, text, linesBefore);
     }
@@ -148,7 +148,7 @@ interface RecordReader {
                 throw new CtlException(
                         ExitCode.USAGE,
                         name + ":" + (linesBefore + json.currentLocation().getLineNr())
-                                + ": the record is too large or too deeply nested; a JSON string may have "
+                                + ": the record is too large or too deeply nested; a JSON string is limited to "
                                 + json.streamReadConstraints().getMaxStringLength() + " characters",
                         "write a larger value with raftkvctl kv put KEY --file FILE",
                         e);
@@ -207,10 +207,10 @@ interface RecordReader {
                 return new CtlException(
                         ExitCode.USAGE,
                         name + ":" + (begin == 0 ? line : begin) + ": not JSON: " + missing,
-                        "the file may be incomplete: make it again, or correct it, and repeat the command",
+                        "the file may be incomplete; recreate or correct it, and repeat the command",
                         problem);
             }
-            String where = begin > 0 && begin < line ? ", in the record that begins in line " + begin : "";
+            String where = begin > 0 && begin < line ? ", in the record that begins on line " + begin : "";
             return fault(name + ":" + line, "not JSON: " + problem.getOriginalMessage() + where, problem);
         }
     }
@@ -236,14 +236,14 @@ interface RecordReader {
             if (unknown.isPresent() && heading.containsAll(List.of("key", "value"))) {
                 throw fault(
                         name + ":" + rows.line(),
-                        "the column '" + unknown.get() + "' is none of " + String.join(", ", new TreeSet<>(COLUMNS))
-                                + "; delete it",
+                        "unknown column '" + unknown.get() + "'; remove it (supported columns: "
+                                + String.join(", ", new TreeSet<>(COLUMNS)) + ")",
                         null);
             }
             if (new HashSet<>(heading).size() < heading.size() || !heading.containsAll(List.of("key", "value"))) {
                 throw new CtlException(
                         ExitCode.USAGE,
-                        name + ":" + rows.line() + ": neither a JSON object nor the heading of a CSV file",
+                        name + ":" + rows.line() + ": expected a JSON object or a CSV header",
                         "write {\"key\":\"a\",\"value\":\"1\"} for each key, or begin a CSV file with key,value");
             }
         }
@@ -270,7 +270,7 @@ interface RecordReader {
             try {
                 Check.argument(
                         row.size() == heading.size(),
-                        "%s cells, but the heading has %s; put a text that contains a separator in quotation marks",
+                        "%s cells, but the header has %s; quote any cell that contains a separator",
                         row.size(),
                         heading.size());
                 KeyRecord item = KeyRecord.of(
@@ -290,8 +290,8 @@ interface RecordReader {
             return rows.paddedLine() == 0
                     ? List.of()
                     : List.of(
-                            "blanks around a key or a value are part of it, first in " + name + ":" + rows.paddedLine()
-                                    + "; remove them, or put the cell in quotation marks if they are meant");
+                            "spaces around a key or value are imported as part of it (first at " + name + ":"
+                                    + rows.paddedLine() + "); remove them, or quote the cell if they are intended");
         }
 
         private List<String> row() throws IOException {

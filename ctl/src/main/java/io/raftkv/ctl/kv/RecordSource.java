@@ -73,7 +73,7 @@ interface RecordSource extends Closeable {
                             && LEFT_BEHIND
                                     .matcher(file.getFileName().toString())
                                     .matches()) {
-                        skipped.add(relative + ": left there by a file manager or an editor; --include takes it");
+                        skipped.add(relative + ": created by a file manager or an editor; use --include to import it");
                         return FileVisitResult.CONTINUE;
                     }
                     if (!attributes.isRegularFile()) {
@@ -93,15 +93,15 @@ interface RecordSource extends Closeable {
             if (bytes > SizeLimits.VALUE_BYTES_MAX) {
                 throw new CtlException(
                         ExitCode.USAGE,
-                        file + " has " + HumanSize.of(bytes) + ", but a value has at most "
+                        file + " is " + HumanSize.of(bytes) + ", but the maximum value size is "
                                 + HumanSize.of(SizeLimits.VALUE_BYTES_MAX),
-                        "nothing was written; move the file away, or choose others with --include");
+                        "nothing was written; move the file elsewhere, or select other files with" + " --include");
             }
             if (!Files.isReadable(file)) {
                 throw new CtlException(
                         ExitCode.USAGE,
                         "cannot read " + file + ": permission denied",
-                        "nothing was written; make the file readable, or choose others with --include");
+                        "nothing was written; make the file readable, or select other files with" + " --include");
             }
         }
 

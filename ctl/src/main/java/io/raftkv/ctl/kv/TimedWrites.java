@@ -54,7 +54,7 @@ public final class TimedWrites {
     /** For the plan. */
     public List<String> consequences() {
         return isFirstUse
-                ? List.of("this is the cluster's first use of a ttl: it closes the way back to version 1.1")
+                ? List.of("this is the cluster's first use of a TTL, which prevents a downgrade to version 1.1")
                 : List.of();
     }
 
@@ -83,6 +83,6 @@ public final class TimedWrites {
                 throw e;
             }
         }
-        invocation.say("first use of a ttl in this cluster: the way back to version 1.1 is closed now");
+        invocation.say("first use of a TTL in this cluster: a downgrade to version 1.1 is no longer possible");
     }
 }

@@ -77,7 +77,7 @@ final class Acquisition {
             // The usual advice, to look what has happened, would mislead: whatever it was ends with the session.
             throw new CtlException(
                     ExitCode.TIMEOUT,
-                    "no agent confirmed " + claim.key() + " in time; nothing was run",
+                    "timed out acquiring " + claim.key() + "; the command was not run",
                     "raftkvctl status",
                     e);
         } finally {
@@ -108,7 +108,7 @@ final class Acquisition {
                 outlast(problem, deadline);
             }
         }
-        throw new ConflictException(claim.key() + " goes from one holder to the next");
+        throw new ConflictException(claim.key() + " is being handed off between other holders");
     }
 
     private Session open() throws InterruptedException {
@@ -169,7 +169,7 @@ final class Acquisition {
         if (session.unconfirmed().compareTo(timing.freshFor()) > 0) {
             session.renew(timeout);
         }
-        output.detail("holding " + claim.key() + " with fencing number " + fence + ", in session " + session.id());
+        output.detail("holding " + claim.key() + " with fencing token " + fence + ", in session " + session.id());
         return new HeldLock(claim.key(), fence, session, nodes, timing);
     }
 
@@ -181,7 +181,7 @@ final class Acquisition {
                 try {
                     waitAt(node, id, deadline).ifPresent(revision -> served.release());
                 } catch (CtlException e) {
-                    output.detail("waiting in line: " + e.getMessage());
+                    output.detail("while queued for the lock: " + e.getMessage());
                 } finally {
                     lines.remove(node);
                 }
@@ -250,7 +250,7 @@ final class Acquisition {
             Duration left = Collections.max(List.of(BRIEFLY, timing.ttl().minus(session.unconfirmed())));
             session.close(Collections.min(List.of(timeout, left)))
                     .ifPresent(problem -> output.remark("session " + session.id() + " of " + claim.key()
-                            + " could not be closed (" + problem + "); it ends by itself"));
+                            + " could not be closed (" + problem + "); it will expire automatically"));
         }
     }
 }

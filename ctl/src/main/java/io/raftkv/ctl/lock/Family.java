@@ -66,7 +66,7 @@ record Family(Shell shell, long leader, String mark) {
             String words = new String(out.readAllBytes(), StandardCharsets.US_ASCII).strip();
             if (process.waitFor() != 0) {
                 throw new IOException(
-                        "the processes of the command cannot be found: sh ended with " + process.exitValue());
+                        "cannot find the command's processes: sh exited with code " + process.exitValue());
             }
             return words.isEmpty() ? List.of() : List.of(words.split(" "));
         }

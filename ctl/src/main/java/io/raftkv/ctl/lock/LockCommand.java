@@ -27,11 +27,17 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "lock",
         description = {
-            "Run a command while holding a lock of the cluster.",
-            "It waits for the lock as long as it takes, unless --wait or --no-wait is given. It exits with the command's code;"
-                    + " with 9 if somebody else has the lock, or if the lock was lost.",
-            "The command and all that it starts are stopped before the lock can end, also when this process is killed. It can"
-                    + " read a terminal on stdin, but cannot open /dev/tty: sudo and ssh cannot ask for a password."
+            "Run a command while holding a distributed lock.",
+            "Waits indefinitely for the lock unless you specify --wait or --no-wait. Exits with the"
+                    + " command's exit code, or with 9 if another client holds the lock or the lock was lost.",
+            "The command and its child processes are stopped before the lock can expire, even if this"
+                    + " process is killed. The command can read from a terminal on stdin but cannot open /dev/tty,"
+                    + " so sudo and ssh cannot prompt for a password."
+        },
+        footer = {
+            "raftkvctl lock migrate --wait 10m -- ./migrate-database.sh",
+            "# Skip the job if another host is already running it",
+            "raftkvctl lock nightly --no-wait --conflict-exit-code 0 -- ./nightly-job.sh"
         })
 public final class LockCommand extends LeafCommand {
     private static final String PREFIX = "locks/";
@@ -41,40 +47,42 @@ public final class LockCommand extends LeafCommand {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "Of the lock; its key is " + PREFIX + "NAME.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the lock. The lock's key is " + PREFIX
+            + "NAME.")
     private String name;
 
     @Parameters(
             index = "1..*",
             paramLabel = "COMMAND",
-            description = "After --: a program and its arguments. It gets " + Supervision.KEY + " and "
-                    + Supervision.FENCE + ".")
+            description = "Command and arguments to run, after --. Its environment contains the lock's key in "
+                    + Supervision.KEY + " and the fencing token in " + Supervision.FENCE + ".")
     private List<String> words = List.of();
 
     @Option(
             names = "--ttl",
             paramLabel = "TIME",
             description =
-                    "How long the lock outlasts a holder that has died, from 1s to 10m (default: 30s). The command"
-                            + " outlasts an outage of a third of it.")
+                    "Time after which the lock expires if its holder dies, from 1s to 10m (default:"
+                            + " 30s). The command keeps running through a cluster outage of up to a third of the"
+                            + " TTL.")
     private String ttl;
 
     @Option(names = "--wait", paramLabel = "TIME", description = "Give up if the lock is not free within this time.")
     private String wait;
 
-    @Option(names = "--no-wait", description = "Give up if the lock is not free now.")
+    @Option(names = "--no-wait", description = "Give up immediately if the lock is held.")
     private boolean noWait;
 
     @Option(
             names = "--value",
             paramLabel = "TEXT",
-            description = "Value of the key (default: user, host, pid, program and time).")
+            description = "Value of the lock's key (default: user, host, PID, command and time).")
     private String value;
 
     @Option(
             names = "--conflict-exit-code",
             paramLabel = "CODE",
-            description = "Exit code for giving up (default: 9). With 0, nothing is printed.")
+            description = "Exit code to use if another client holds the lock (default: 9). With 0, no error is printed.")
     private Integer conflictStatus = ExitCode.LOCKED.value();
 
     @Override
@@ -124,7 +132,7 @@ public final class LockCommand extends LeafCommand {
         return ChildCommand.behindDelimiter(spec, words)
                 .orElseThrow(() -> new CtlException(
                         ExitCode.USAGE,
-                        "lock takes one name, and a command after --",
+                        "lock requires one name, followed by -- and a command",
                         "raftkvctl lock NAME -- COMMAND"));
     }
 
@@ -140,16 +148,17 @@ public final class LockCommand extends LeafCommand {
         if (wait == null) {
             return noWait ? Duration.ZERO : FOR_EVER;
         }
-        require(!noWait, "--wait does not go with --no-wait");
+        require(!noWait, "--wait cannot be combined with --no-wait");
         return Collections.min(List.of(duration("--wait", wait), FOR_EVER));
     }
 
     private void checkTheRest() {
-        require(!name.isBlank(), "the name of the lock is empty");
+        require(!name.isBlank(), "the lock name is empty");
         // It would look like the name that others use, and exclude none of them.
         require(
                 name.equals(name.strip()) && name.chars().noneMatch(Character::isISOControl),
-                "the name of the lock begins or ends with a space, or has a control character such as a carriage return");
+                "the lock name begins or ends with a space, or contains a control character such as a"
+                        + " carriage return");
         require(conflictStatus >= 0 && conflictStatus <= STATUS_MAX, "--conflict-exit-code must be from 0 to 255");
         require(
                 value == null || value.getBytes(StandardCharsets.UTF_8).length <= SessionApi.WAITING_VALUE_BYTES_MAX,
@@ -180,7 +189,7 @@ public final class LockCommand extends LeafCommand {
             super(
                     ExitCode.LOCKED,
                     conflict.getMessage(),
-                    "wait for it, with --wait 1h; raftkvctl runbook show lock",
+                    "to wait for the lock, use --wait 1h; raftkvctl runbook show lock",
                     conflict);
             this.status = status;
         }

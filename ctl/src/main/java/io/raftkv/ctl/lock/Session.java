@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 
 /** A session that is renewed on a thread of its own. It lives at least its time to live from the sending of a confirmed renewal. */
 final class Session {
-    private static final String NO_ANSWER = "no agent answered";
+    private static final String NO_ANSWER = "no agent responded";
 
     private final AnyNode nodes;
     private final Timing timing;

@@ -24,7 +24,7 @@ record Shell(Path setsid, Path sh, String path) {
     static Shell find() {
         String path = ChildCommand.searchPath() + ":/usr/bin:/bin";
         if (!Files.isReadable(UPTIME)) {
-            throw lacking(UPTIME.toString(), "run it on Linux, with all of /proc mounted");
+            throw lacking(UPTIME.toString(), "run the command on Linux, with all of /proc mounted");
         }
         program("grep", path);
         program("sleep", path);
@@ -33,11 +33,11 @@ record Shell(Path setsid, Path sh, String path) {
 
     private static Path program(String name, String path) {
         return ChildCommand.find(name, path)
-                .orElseThrow(() -> lacking(name, "install it; it was looked for in " + path));
+                .orElseThrow(() -> lacking(name, "install it in one of these directories: " + path));
     }
 
     private static CtlException lacking(String what, String remedy) {
-        return new CtlException(ExitCode.FAILURE, "without " + what + ", a command cannot be stopped in time", remedy);
+        return new CtlException(ExitCode.FAILURE, what + " is required to stop the command before the lock expires", remedy);
     }
 
     /** No child of Java leads a group, so {@code setsid} does not fork: the pid of the process is that of its session. */

@@ -76,13 +76,13 @@ final class Supervision {
             }
         }
         if (stopped.isEmpty() && guard.hasStruck() && process.exitValue() == KILLED) {
-            stopped = Optional.of("it was not renewed in time: this process or its machine stood still");
+            stopped = Optional.of("it was not renewed in time, because this process or its host was paused");
         }
         if (stopped.isPresent()) {
             throw new CtlException(
                     ExitCode.LOCKED,
                     command.name() + " was stopped, because the lock " + lock.key() + " was lost: " + stopped.get(),
-                    "check how far it came before you run it again; raftkvctl runbook show lock");
+                    "check how far the command got before you run it again; raftkvctl runbook show lock");
         }
         return process.exitValue();
     }
@@ -105,7 +105,7 @@ final class Supervision {
         }
         for (Optional<String> signal = signals.next(); signal.isPresent(); signal = signals.next()) {
             if (signal.get().equals(Signals.SUSPEND)) {
-                output.warn("a command that holds a lock cannot be suspended; Ctrl-C ends it");
+                output.warn("a command that holds a lock cannot be suspended; press Ctrl-C to stop it");
             } else {
                 signalled |= !signal.get().equals(Signals.RESIZE);
                 family.pass(signal.get());
@@ -120,7 +120,8 @@ final class Supervision {
             return true;
         }
         if (stoppedBecause == null) {
-            output.remark("stopping what " + command.name() + " has left running: pid " + String.join(", ", left));
+            output.remark("stopping processes that " + command.name() + " left running: pid "
+                    + String.join(", ", left));
             family.terminate();
         }
         left = awaitNobody(BEFORE_KILLING);
@@ -129,11 +130,13 @@ final class Supervision {
             family.kill();
             left = awaitNobody(BETWEEN_KILLS);
             if (!left.isEmpty() && (killed || signalled)) {
-                output.warn("pid " + String.join(", ", left) + " cannot be killed, and goes on without the lock");
+                output.warn("pid " + String.join(", ", left)
+                        + " cannot be killed and is still running without the lock");
                 return false;
             }
             if (!left.isEmpty() && !told) {
-                output.warn("pid " + String.join(", ", left) + " cannot be killed; the lock is kept until it ends");
+                output.warn("pid " + String.join(", ", left)
+                        + " cannot be killed; the lock is held until the process exits");
             }
         }
         return true;

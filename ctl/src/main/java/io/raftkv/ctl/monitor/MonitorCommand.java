@@ -36,21 +36,26 @@ import picocli.CommandLine.Parameters;
 /** {@code raftkvctl monitor}. */
 @Command(
         name = "monitor",
-        description = "Set up Prometheus and Grafana for a cluster, and check that they watch all of it.",
+        description = "Set up and verify monitoring with Prometheus and Grafana.",
         subcommands = {MonitorGenerateCommand.class, MonitorCheckCommand.class})
 public final class MonitorCommand extends GroupCommand {
     /** {@code raftkvctl monitor generate}. */
     @Command(
             name = "generate",
             description = {
-                "Write a configuration for Prometheus with the nodes of the context, the alerts, and the Grafana dashboards.",
-                "Exit 6 if one of the files exists and is different."
+                "Generate a Prometheus configuration, alert rules and Grafana dashboards.",
+                "The context's nodes are used as the scrape targets.",
+                "Exits with 6 if a file already exists with different contents."
+            },
+            footer = {
+                "raftkvctl monitor generate ./monitoring",
+                "raftkvctl monitor generate ./monitoring --context prod --overwrite"
             })
     static final class MonitorGenerateCommand extends CtlCommand {
         @Parameters(paramLabel = "DIR", description = "Directory to write to; it is created if necessary.")
         private Path directory;
 
-        @Option(names = "--overwrite", description = "Replace files that are different.")
+        @Option(names = "--overwrite", description = "Overwrite existing files that have different contents.")
         private boolean overwrite;
 
         private record Written(String directory, List<String> files) {}
@@ -68,8 +73,8 @@ public final class MonitorCommand extends GroupCommand {
                 if (!overwrite && Files.exists(path) && !hasContent(path, file.getValue())) {
                     throw new CtlException(
                             ExitCode.REFUSED,
-                            path + " exists and is different; nothing was written",
-                            "another directory, or --overwrite");
+                            path + " already exists with different contents; nothing was written",
+                            "choose another directory, or use --overwrite");
                 }
             }
             for (Map.Entry<String, String> file : files.entrySet()) {
@@ -89,20 +94,23 @@ public final class MonitorCommand extends GroupCommand {
     @Command(
             name = "check",
             description = {
-                "Check that a running Prometheus scrapes every member of the cluster, and has all alerts.",
-                "Exit 10 if something is missing."
+                "Check that Prometheus scrapes every member and has all alert rules.",
+                "Exits with 10 if a scrape target or an alert rule is missing or not working."
+            },
+            footer = {
+                "raftkvctl monitor check --prometheus http://prometheus.example.com:9090"
             })
     static final class MonitorCheckCommand extends CtlCommand {
         @Option(
                 names = "--prometheus",
                 paramLabel = "URL",
-                description = "The Prometheus server (default: the context's, else ${DEFAULT-VALUE}).")
+                description = "Prometheus URL (default: the URL in the context, or ${DEFAULT-VALUE}).")
         private String prometheus = "http://localhost:9090";
 
         @Option(
                 names = "--login-file",
                 paramLabel = "FILE",
-                description = "File with USER:PASSWORD, if Prometheus wants a login.")
+                description = "File containing USER:PASSWORD for Prometheus basic authentication.")
         private Path loginFile;
 
         private record Check(String prometheus, int members, int alerts, List<String> problems) {}
@@ -126,7 +134,7 @@ public final class MonitorCommand extends GroupCommand {
                     .filter(node -> node.suffrage() != null)
                     .count();
             if (members == 0) {
-                problems.add("no node says who the members are, so no target was checked: raftkvctl status");
+                problems.add("no node returned the member list, so no target was checked: raftkvctl status");
             }
             Report report = Report.of("MonitoringCheck", new Check(url, members, alerts.size(), problems))
                     .line(
@@ -148,16 +156,16 @@ public final class MonitorCommand extends GroupCommand {
                 Optional<JsonNode> target = Optional.ofNullable(
                         byAddress.get(Endpoint.parse(node.http()).authority()));
                 if (target.isEmpty()) {
-                    problems.add(node.id() + " (" + node.http() + ") is no target");
+                    problems.add(node.id() + " (" + node.http() + ") is not a scrape target");
                 } else if ("unknown".equals(target.get().path("health").asText())) {
-                    problems.add(node.id() + " is a target, but Prometheus has not asked it yet");
+                    problems.add(node.id() + " is a target, but Prometheus has not scraped it yet");
                 } else if (!"up".equals(target.get().path("health").asText())) {
-                    problems.add(node.id() + " is a target, but is not scraped: "
+                    problems.add(node.id() + " is a target, but the scrape fails: "
                             + target.get().path("lastError").asText());
                 } else if (target.get().path("labels").path("cluster").isMissingNode()) {
                     problems.add("the target " + node.id() + " has no label 'cluster', which the alerts need");
                 } else if (isOverlooked(target.get().path("labels").path("job").asText(), rules)) {
-                    problems.add("the target " + node.id() + " has another job name than the alerts look for: "
+                    problems.add("the target " + node.id() + " has a job name that the alert rules do not match: "
                             + target.get().path("labels").path("job").asText());
                 }
             }
@@ -178,7 +186,7 @@ public final class MonitorCommand extends GroupCommand {
                         .filter(each -> Objects.equals(each.path("name").asText(), name))
                         .findFirst();
                 if (rule.isEmpty()) {
-                    problems.add("there is no alert " + name);
+                    problems.add("the alert rule " + name + " is missing");
                 } else if ("err".equals(rule.get().path("health").asText())) {
                     problems.add("the alert " + name + " cannot be evaluated: "
                             + rule.get().path("lastError").asText());

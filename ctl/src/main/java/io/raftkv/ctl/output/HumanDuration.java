@@ -17,7 +17,7 @@ public final class HumanDuration {
             return Values.duration(WEEKS.matcher(text).replaceAll(weeks -> 7 * Long.parseLong(weeks.group(1)) + "d"));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    "'" + text + "' is not a duration; write for example 500ms, 30s, 1h30m or 7d", e);
+                    "'" + text + "' is not a duration; use a value such as 500ms, 30s, 1h30m or 7d", e);
         }
     }
 

@@ -24,7 +24,7 @@ public final class HumanSize {
             Check.argument(!text.strip().matches("\\d*"), "a number without a unit");
             return Values.sizeBytes(text);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("'" + text + "' is not a size; write for example 500KiB or 20MiB", e);
+            throw new IllegalArgumentException("'" + text + "' is not a size; use a value such as 500KiB or 20MiB", e);
         }
     }
 

@@ -70,7 +70,7 @@ public final class HumanTime {
         try {
             return now.minus(HumanDuration.parse(age)).truncatedTo(ChronoUnit.MILLIS);
         } catch (DateTimeException e) {
-            throw new IllegalArgumentException("'" + age + "' ago is before all times", e);
+            throw new IllegalArgumentException("'" + age + "' ago is too far in the past", e);
         }
     }
 
@@ -94,13 +94,15 @@ public final class HumanTime {
             time = LocalDateTime.parse(iso);
         } catch (DateTimeException e) {
             throw new IllegalArgumentException(
-                    "'" + given + "' is not a time; write 2026-12-17T02:00:00Z, \"2026-12-17 03:00\" or \"2h ago\"", e);
+                    "'" + given
+                            + "' is not a time; use a value such as 2026-12-17T02:00:00Z, \"2026-12-17 03:00\" or"
+                            + " \"2h ago\"", e);
         }
         List<ZoneOffset> offsets = zone.getRules().getValidOffsets(time);
         if (offsets.size() != 1) {
             throw new IllegalArgumentException(
-                    "'" + given + "' " + (offsets.isEmpty() ? "does not exist" : "exists twice") + " in " + zone
-                            + ", because the clocks change then; write it in UTC, with a Z at its end");
+                    "'" + given + "' " + (offsets.isEmpty() ? "does not exist" : "occurs twice") + " in " + zone
+                            + " because of a clock change; specify the time in UTC, with a trailing Z");
         }
         return time.toInstant(offsets.get(0));
     }

@@ -35,7 +35,7 @@ public final class StopRequest implements AutoCloseable, BooleanSupplier {
         requested = true;
         restore();
         output.console().err().print("\n");
-        output.say("stopping after this step; press Ctrl-C again to stop at once");
+        output.say("stopping after this step; press Ctrl-C again to stop immediately");
     }
 
     private void restore() {

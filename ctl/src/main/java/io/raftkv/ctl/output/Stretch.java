@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
  */
 public record Stretch(Instant since, Instant until) {
     /** For the help of both options. */
-    public static final String FORMS = "an age such as 12h, 02:00, \"yesterday 23:00\" or \"2026-01-02 03:04\"";
+    public static final String FORMS = "an age such as 12h, or a time such as 02:00, \"yesterday 23:00\" or \"2026-01-02 03:04\"";
 
     /** Two times of day that are further apart across midnight were more likely typed in the wrong order. */
     private static final Duration NIGHT_MAX = Duration.ofHours(18);
@@ -101,7 +101,7 @@ public record Stretch(Instant since, Instant until) {
             throw new CtlException(
                     ExitCode.USAGE,
                     "--until (" + last.time() + ") must be later than --since (" + first.time() + ")",
-                    "if you mean two days, name the first: --since \"yesterday " + first.time() + "\"");
+                    "if the period spans two days, specify the first day: --since \"yesterday " + first.time() + "\"");
         }
         return new Stretch(start.toInstant(), late(end));
     }
@@ -125,7 +125,7 @@ public record Stretch(Instant since, Instant until) {
             return Optional.of(LocalDate.of(
                     Integer.parseInt(parts[year]), Integer.parseInt(parts[1]), Integer.parseInt(parts[2 - year])));
         } catch (DateTimeException e) {
-            throw new IllegalArgumentException("there is no day '" + given + "'", e);
+            throw new IllegalArgumentException("'" + given + "' is not a valid date", e);
         }
     }
 

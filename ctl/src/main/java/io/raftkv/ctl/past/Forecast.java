@@ -32,7 +32,7 @@ public sealed interface Forecast {
     record TooFewDays(int days) implements Forecast {
         @Override
         public String inWords(ZoneId zone) {
-            return "has no forecast yet: that takes " + DAYS_NEEDED + " days of history, and there "
+            return "has no forecast yet: " + DAYS_NEEDED + " days of history are required, and there "
                     + (days == 1 ? "is 1" : "are " + days);
         }
     }
@@ -58,7 +58,7 @@ public sealed interface Forecast {
                     .map(last -> last.equals(first) ? "" : " (between " + first + " and " + last + ")")
                     .orElse(" (" + first + " at the earliest)");
             return "will be full around " + LocalDate.ofInstant(likely, zone) + range + " at "
-                    + HumanSize.of(bytesPerDay) + " a day";
+                    + HumanSize.of(bytesPerDay) + " per day";
         }
     }
 

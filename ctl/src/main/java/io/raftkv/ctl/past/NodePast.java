@@ -23,7 +23,7 @@ public record NodePast(
         Duration clockAhead,
         Optional<String> missing) {
     /** Why an agent of version 1.0 or 1.1 tells nothing. */
-    public static final String TOO_OLD = "no history before 1.2";
+    public static final String TOO_OLD = "node history requires version 1.2 or later";
 
     public NodePast {
         samples = List.copyOf(samples);

@@ -59,7 +59,7 @@ public final class Recall {
                 return ofAgent(node, question);
             }
             return entry.map(known -> ofFiles(known, question))
-                    .orElseGet(() -> NodePast.unknown(node.id(), "it is down"));
+                    .orElseGet(() -> NodePast.unknown(node.id(), "the node is down"));
         } catch (CtlException e) {
             boolean tooOld = e instanceof AgentException refusal
                     ? refusal.errorCode() == ErrorCode.UNKNOWN_PATH
@@ -99,7 +99,7 @@ public final class Recall {
         try {
             return past(node.id(), Json.mapper().readValue(answer.toString(), HistoryResponse.class), ahead);
         } catch (JsonProcessingException e) {
-            return NodePast.unknown(node.id(), "its machine gave an answer that cannot be read");
+            return NodePast.unknown(node.id(), "the host returned output that cannot be parsed");
         }
     }
 

@@ -62,7 +62,7 @@ abstract class Checks {
                 .collect(Collectors.groupingBy(Happening::words, LinkedHashMap::new, Collectors.toList()));
         alike.forEach((words, all) -> {
             Instant last = all.get(all.size() - 1).time();
-            String often = all.size() == 1 ? "" : " " + Words.number(all.size()) + " times, last";
+            String often = all.size() == 1 ? "" : " " + Words.number(all.size()) + " times, most recently";
             happened(item, last, words + often + " on " + facts.minute(last), timeline(last));
         });
     }
@@ -71,7 +71,7 @@ abstract class Checks {
     boolean hasHistory(Draft item) {
         item.notSeen(facts.pasts().gaps());
         if (facts.current().isEmpty() && facts.pasts().gaps().isEmpty()) {
-            item.notSeen(List.of("the nodes remember nothing of this period"));
+            item.notSeen(List.of("the nodes have no history for this period"));
         }
         return !facts.current().isEmpty();
     }
@@ -81,7 +81,7 @@ abstract class Checks {
         if (!facts.begun().isAfter(facts.earlier())) {
             Stretch before = new Stretch(facts.earlier(), facts.period().since());
             item.trend(Words.count(times.stream().filter(before::contains).count(), noun)
-                    + " on record for the period before");
+                    + " recorded in the previous period");
         }
     }
 
@@ -109,7 +109,7 @@ abstract class Checks {
     private void oneRoundAfter(Draft item, Instant time, String task, String... commands) {
         Instant next = time.plus(item.chore().cadence().length());
         if (next.isAfter(facts.now())) {
-            item.next("by " + facts.day(next) + ", " + task);
+            item.next(task + " (due " + facts.day(next) + ")");
 
         } else {
             item.due(
@@ -125,7 +125,7 @@ abstract class Checks {
         List<Cause> open = causes.stream()
                 .filter(cause -> done.isEmpty() || cause.time().isAfter(done.get()))
                 .toList();
-        String since = done.isPresent() ? " since then" : " on record";
+        String since = done.isPresent() ? " since then" : " recorded";
         if (open.isEmpty()) {
             item.figure(Words.count(0, noun) + since);
             return;

@@ -12,18 +12,18 @@ enum Chore {
     ALERTS(Cadence.DAILY, "Alerts", "health"),
     ERRORS(Cadence.DAILY, "Errors", "health"),
     DISK(Cadence.DAILY, "Disk space", "DataDiskFillsIn4Hours"),
-    SPEED(Cadence.WEEKLY, "Speed", "HighWriteLatency"),
+    SPEED(Cadence.WEEKLY, "Latency", "HighWriteLatency"),
     BACKUPS(Cadence.WEEKLY, "Backups", "schedule"),
     SNAPSHOTS(Cadence.WEEKLY, "Snapshots", "SnapshotFailing"),
-    AUDIT(Cadence.MONTHLY, "Who did what", "audit"),
+    AUDIT(Cadence.MONTHLY, "Audit log", "audit"),
     TOKENS(Cadence.MONTHLY, "Tokens", "tokens"),
-    DOCS(Cadence.MONTHLY, "Your documentation", "report"),
-    RESTORE(Cadence.MONTHLY, "Test restore", "drill"),
+    DOCS(Cadence.MONTHLY, "Documentation", "report"),
+    RESTORE(Cadence.MONTHLY, "Restore drill", "drill"),
     CAPACITY(Cadence.MONTHLY, "Capacity", "report"),
     SECURITY(Cadence.QUARTERLY, "Security review", "report"),
     PERFORMANCE(Cadence.QUARTERLY, "Performance review", "benchmark"),
     RECOVERY(Cadence.QUARTERLY, "Recovery rehearsal", "playground"),
-    RUNBOOKS(Cadence.QUARTERLY, "Your runbooks", "report");
+    RUNBOOKS(Cadence.QUARTERLY, "Runbooks", "report");
 
     private final Cadence cadence;
     private final String title;

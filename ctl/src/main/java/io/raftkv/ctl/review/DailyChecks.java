@@ -30,7 +30,7 @@ final class DailyChecks extends Checks {
 
     private Item alerts() {
         Draft item = new Draft(Chore.ALERTS);
-        item.figure("the cluster is " + facts.status().verdict().name().toLowerCase(Locale.ROOT) + " now");
+        item.figure("the cluster is currently " + facts.status().verdict().name().toLowerCase(Locale.ROOT));
         facts.status().findings().stream()
                 .filter(finding -> finding.isFailure() && !isAboutDisk(finding))
                 .forEach(finding -> item.due(words(finding), "raftkvctl doctor"));
@@ -46,7 +46,7 @@ final class DailyChecks extends Checks {
         all.stream()
                 .filter(alert -> alert.until() == null)
                 .forEach(alert -> item.due(
-                        alert.name() + (alert.subject().isEmpty() ? "" : " of " + alert.subject())
+                        alert.name() + (alert.subject().isEmpty() ? "" : " for " + alert.subject())
                                 + " has been firing since " + facts.minute(alert.since()),
                         "raftkvctl doctor"));
         firedSince(lookBack(Chore.ALERTS)).stream()
@@ -72,14 +72,14 @@ final class DailyChecks extends Checks {
         // A node that died records that when it starts again.
         item.notSeen(facts.pasts().found().stream()
                 .filter(past -> !facts.status().require(past.id()).isUp())
-                .map(past -> past.id() + ": it is down")
+                .map(past -> past.id() + ": the node is down")
                 .toList());
         if (!hasHistory(item)) {
             return item.item();
         }
         History current = facts.current();
         item.figure(failures(current));
-        facts.before().ifPresent(before -> item.trend(failures(before) + " in the period before"));
+        facts.before().ifPresent(before -> item.trend(failures(before) + " in the previous period"));
         History hours = facts.hours().from(Step.HOUR.startOf(lookBack(Chore.ERRORS)));
         NavigableMap<Instant, Long> served = hours.sums(History.REQUESTS);
         hours.sums(History.FAILURES).descendingMap().entrySet().stream()
@@ -89,14 +89,14 @@ final class DailyChecks extends Checks {
                 .ifPresent(hour -> happened(
                         item,
                         hour.getKey(),
-                        Words.number(hour.getValue()) + " requests were not served in the hour from "
+                        Words.number(hour.getValue()) + " requests failed or were rejected in the hour starting "
                                 + facts.minute(hour.getKey()),
                         timeline(hour.getKey())));
         return item.item();
     }
 
     private static String failures(History history) {
-        return Words.count(history.sum(List.of(Measure.REFUSALS)), "refusal") + " and "
+        return Words.count(history.sum(List.of(Measure.REFUSALS)), "rejected request") + " and "
                 + Words.count(history.sum(List.of(Measure.ERRORS)), "error");
     }
 
@@ -105,7 +105,7 @@ final class DailyChecks extends Checks {
         List<NodeStatus> nodes = facts.status().nodes();
         item.notSeen(nodes.stream()
                 .filter(node -> node.diskFreeBytes() == null)
-                .map(node -> node.id() + ": its free space is not known")
+                .map(node -> node.id() + ": free disk space is unknown")
                 .toList());
         nodes.stream()
                 .filter(node -> node.diskFreeBytes() != null)
@@ -117,8 +117,8 @@ final class DailyChecks extends Checks {
                     facts.current()
                             .ofNode(node.id())
                             .perWeek(Measure.FREE_BYTES)
-                            .ifPresent(change -> item.trend(Words.bytes(Math.abs(change))
-                                    + (change > 0 ? " more" : " less") + " free each week"));
+                            .ifPresent(change -> item.trend("free space " + (change > 0 ? "up" : "down") + " "
+                                    + Words.bytes(Math.abs(change)) + " per week"));
                 });
         for (Finding finding : facts.status().findings()) {
             if (isAboutDisk(finding) && finding.isFailure()) {

@@ -40,14 +40,14 @@ record Happening(Instant time, String node, Kind kind, String words) {
                 }
                 case Event.LEADER_WON -> add.accept(Kind.LEADER, " became leader");
                 case Event.FAILED -> add.accept(Kind.FAULT, " failed");
-                case Event.VANISHED -> add.accept(Kind.FAULT, " died");
+                case Event.VANISHED -> add.accept(Kind.FAULT, " terminated unexpectedly");
                 case Event.NOT_STARTED -> add.accept(Kind.FAULT, " could not start");
-                case Event.FILES_GONE -> add.accept(Kind.FAULT, " lost files while it ran");
-                case Event.DATA_DIFFERS -> add.accept(Kind.FAULT, " found that the nodes' data differ");
-                case Event.FENCED -> add.accept(Kind.FAULT, " stopped serving");
+                case Event.FILES_GONE -> add.accept(Kind.FAULT, " lost data files while running");
+                case Event.DATA_DIFFERS -> add.accept(Kind.FAULT, " detected replica divergence");
+                case Event.FENCED -> add.accept(Kind.FAULT, " was fenced");
                 case Event.ROOM_LOW -> add.accept(Kind.ROOM, " ran out of disk space");
                 case Event.SNAPSHOT_FAILED -> add.accept(Kind.SNAPSHOT, " could not take a snapshot");
-                case Event.SNAPSHOT_DAMAGED -> add.accept(Kind.SNAPSHOT, " found its snapshot damaged");
+                case Event.SNAPSHOT_DAMAGED -> add.accept(Kind.SNAPSHOT, " detected a corrupt snapshot");
                 default -> {} // the timeline has them all
             }
         }

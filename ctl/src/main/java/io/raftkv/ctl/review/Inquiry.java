@@ -91,7 +91,7 @@ final class Inquiry {
                 status,
                 hours,
                 detail(recall, hours.found()),
-                prometheus.map(this::alerts).orElse(Seen.absent("the context names no Prometheus (--prometheus)")),
+                prometheus.map(this::alerts).orElse(Seen.absent("no Prometheus server is configured (use --prometheus)")),
                 requests(),
                 commands(),
                 ofAgents(Inquiry::snapshots),
@@ -154,7 +154,7 @@ final class Inquiry {
             return oldest != null && period.contains(Instant.parse(oldest))
                     ? new Seen<>(
                             entries,
-                            List.of("its audit trail is so long that it was read back to " + oldest + " only"),
+                            List.of("the audit log is too long; entries before " + oldest + " were not read"),
                             false,
                             true)
                     : Seen.of(entries);
@@ -190,7 +190,7 @@ final class Inquiry {
             }
             return Seen.of(runs);
         } catch (IOException e) {
-            return Seen.failure("your own audit trail: " + words(e));
+            return Seen.failure("local audit log: " + words(e));
         }
     }
 
@@ -240,13 +240,13 @@ final class Inquiry {
 
     private <T> Seen<T> ask(NodeStatus node, BiFunction<String, AgentClient, Seen<T>> question) {
         if (!node.isUp() || node.http() == null) {
-            return Seen.failure("it is down");
+            return Seen.failure("the node is down");
         }
         try {
             return question.apply(node.id(), invocation.agentOf(status, node));
         } catch (CtlException e) {
             return e instanceof AgentException refusal && refusal.errorCode() == ErrorCode.UNKNOWN_PATH
-                    ? Seen.absent("its version is too old to tell")
+                    ? Seen.absent("the agent is too old to report this information")
                     : Seen.failure(words(e).replace(node.id() + ": ", ""));
         }
     }

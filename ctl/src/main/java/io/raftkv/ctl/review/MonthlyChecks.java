@@ -83,7 +83,7 @@ final class MonthlyChecks extends Checks {
                                 .map(Request::time)
                                 .max(Comparator.naturalOrder())
                                 .orElseThrow(),
-                        "many requests from " + addresses(hour.getValue()) + " were denied in the hour from "
+                        "many requests from " + addresses(hour.getValue()) + " were denied in the hour starting "
                                 + facts.minute(hour.getKey()),
                         list));
         Set<String> known = done.stream()
@@ -96,7 +96,7 @@ final class MonthlyChecks extends Checks {
                 .distinct()
                 .toList();
         if (!known.isEmpty() && !unknown.isEmpty()) {
-            item.note("new in this period: " + Words.some(unknown), list);
+            item.note("new identities in this period: " + Words.some(unknown), list);
         }
         return item.item();
     }
@@ -118,14 +118,14 @@ final class MonthlyChecks extends Checks {
         List<Credential> tokens = facts.tokens().found();
         item.figure(Words.count(tokens.size(), "token"));
         tokens.stream().min(Comparator.comparing(Credential::renewed)).ifPresent(oldest -> {
-            item.figure("the oldest secret is that of " + oldest.name() + ", made " + facts.ago(oldest.renewed()));
+            item.figure("the oldest secret (" + oldest.name() + ") was issued " + facts.ago(oldest.renewed()));
             item.trend(Words.count(
                             tokens.stream()
                                     .map(Credential::renewed)
                                     .filter(facts.period()::contains)
                                     .count(),
                             "secret")
-                    + " made in this period");
+                    + " issued in this period");
         });
         Predicate<Credential> ended =
                 token -> token.end().filter(facts.now()::isAfter).isPresent();
@@ -145,7 +145,7 @@ final class MonthlyChecks extends Checks {
         names(old).ifPresent(names -> item.due("not rotated for more than a year: " + names, rotate));
         names(ending.and(lasting).and(token -> !token.used()))
                 .ifPresent(names ->
-                        item.note("expiring within two weeks, not seen in use: " + names, "raftkvctl token list"));
+                        item.note("expiring within two weeks, with no recorded use: " + names, "raftkvctl token list"));
         names(ended).ifPresent(names -> item.note("expired: " + names, "raftkvctl token revoke NAME"));
         return item.item();
     }
@@ -169,11 +169,11 @@ final class MonthlyChecks extends Checks {
                 .forEach(request -> changes.add(new Cause(request.time(), MEMBERSHIP.get(request.route()))));
         facts.happenings(Instant.EPOCH).stream()
                 .filter(each -> each.kind() == Happening.Kind.UPGRADE)
-                .forEach(each -> changes.add(new Cause(each.time(), "a node changed its version")));
+                .forEach(each -> changes.add(new Cause(each.time(), "a node's version changed")));
         facts.commands().found().stream()
                 .filter(run -> run.ours() && Run.CHANGES.contains(run.name()))
                 .forEach(run -> changes.add(new Cause(run.time(), run.name())));
-        afterCauses(item, "change", changes, "bring your description of the cluster up to date");
+        afterCauses(item, "cluster change", changes, "update your cluster documentation");
         return item.item();
     }
 
@@ -188,21 +188,21 @@ final class MonthlyChecks extends Checks {
         Shelf shelf = first.get();
         String drill = "raftkvctl backup drill" + shelf.option();
         item.figure(shelf.goodDrill()
-                .map(time -> "a backup was last restored for a test " + facts.ago(time))
-                .orElse("no backup has been restored for a test"));
-        item.figure((shelf.scheduled().drills() ? "scheduled" : "no schedule") + " on this machine");
+                .map(time -> "the last successful drill was " + facts.ago(time))
+                .orElse("no successful drill recorded"));
+        item.figure((shelf.scheduled().drills() ? "scheduled" : "not scheduled") + " on this machine");
         Instant next = shelf.goodDrill().orElse(facts.begun()).plus(DRILL_AGE_MAX);
         if (shelf.failedDrill()
                 .filter(shelf.goodDrill().orElse(Instant.EPOCH)::isBefore)
                 .isPresent()) {
             item.due(
-                    "the test on " + facts.day(shelf.failedDrill().get()) + " failed",
+                    "the drill on " + facts.day(shelf.failedDrill().get()) + " failed",
                     "raftkvctl backup status" + shelf.option(),
                     drill);
         } else if (next.isBefore(facts.now())) {
-            item.due("a test has been due since " + facts.day(next), drill);
+            item.due("a drill has been due since " + facts.day(next), drill);
         } else if (shelf.goodDrill().isEmpty()) {
-            item.next("by " + facts.day(next) + ", run " + drill);
+            item.next("run " + drill + " (due " + facts.day(next) + ")");
             item.later();
         }
         return item.item();
@@ -219,7 +219,7 @@ final class MonthlyChecks extends Checks {
         current.perWeek(Measure.KEYS).ifPresent(keys -> {
             long bytes = current.perWeek(Measure.DATA_BYTES).orElseThrow();
             item.trend((keys < 0 ? "" : "+") + Words.number(keys) + " keys and " + (bytes < 0 ? "" : "+")
-                    + Words.bytes(bytes) + " a week");
+                    + Words.bytes(bytes) + " per week");
         });
         SortedMap<String, Forecast> memory = new TreeMap<>();
         facts.pasts().found().forEach(past -> memory.put(past.id(), Forecast.ofMemory(past.samples())));
@@ -234,7 +234,7 @@ final class MonthlyChecks extends Checks {
                 .toList();
         if (!young.isEmpty()) {
             item.notSeen(List.of(
-                    String.join(", ", young) + ": a forecast takes " + Forecast.DAYS_NEEDED + " days of history"));
+                    String.join(", ", young) + ": a forecast requires " + Forecast.DAYS_NEEDED + " days of history"));
         }
         Optional<Map.Entry<String, Forecast.Full>> first = nodes.entrySet().stream()
                 .flatMap(node -> node.getValue() instanceof Forecast.Full full

@@ -110,7 +110,7 @@ record Plot(String title, String about, Scale scale, List<Series> series) {
         List<Double> ticks = scale.ticks(range.getMin(), range.getMax());
         StringBuilder html = new StringBuilder("<figure><figcaption><b>" + Html.text(title) + "</b><span>"
                 + Html.text(about) + "</span></figcaption>\n<div class=\"plot\"><svg role=\"img\" aria-label=\""
-                + Html.text(title + ", at most " + scale.label(range.getMax())) + "\">\n");
+                + Html.text(title + ", maximum " + scale.label(range.getMax())) + "\">\n");
         for (double tick : ticks) {
             html.append(Html.format(
                     "<line class=\"grid\" x2=\"100%%\" y1=\"%1$.0f\" y2=\"%1$.0f\"/><text class=\"y\" x=\"-8\" y=\"%1$.0f\">%2$s</text>\n",

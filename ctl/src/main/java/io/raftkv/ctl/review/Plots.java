@@ -47,12 +47,12 @@ final class Plots {
     }
 
     private List<Plot> plots() {
-        String each = "in each " + history.step();
-        String slowest = history.step() == Step.HOUR ? "p99 in the slowest minute of each hour" : "p99 of each minute";
+        String each = "per " + history.step();
+        String slowest = history.step() == Step.HOUR ? "p99, worst minute of each hour" : "p99 per minute";
         return List.of(
                 new Plot(
-                        "Requests",
-                        "per second, all nodes together",
+                        "Request rate",
+                        "requests per second, all nodes",
                         Scale.NUMBER,
                         List.of(
                                 rate("gets", Measure.GETS),
@@ -60,50 +60,50 @@ final class Plots {
                                 rate("deletes", Measure.DELETES),
                                 rate("lists", Measure.LISTS))),
                 new Plot(
-                        "Refusals and errors",
+                        "Rejections and errors",
                         "requests " + each,
                         Scale.WHOLE,
                         List.of(
-                                count("refused", Measure.REFUSALS),
+                                count("rejected", Measure.REFUSALS),
                                 count("failed", Measure.ERRORS),
                                 count("access denied", Measure.DENIALS))),
                 new Plot(
-                        "Time of a request",
+                        "Request latency",
                         slowest,
                         Scale.MICROS,
                         List.of(
                                 highest("gets", history, Measure.GET_P99_MICROS),
                                 highest("puts", history, Measure.PUT_P99_MICROS))),
-                new Plot("Time of a disk write", slowest, Scale.MICROS, ofNodes(Measure.FORCE_P99_MICROS)),
-                new Plot("Keys", "number stored", Scale.WHOLE, List.of(highest("keys", history, Measure.KEYS))),
+                new Plot("WAL fsync latency", slowest, Scale.MICROS, ofNodes(Measure.FORCE_P99_MICROS)),
+                new Plot("Keys", "total stored", Scale.WHOLE, List.of(highest("keys", history, Measure.KEYS))),
                 new Plot(
-                        "Data",
-                        "size of keys and values, and of the longest log",
+                        "Data size",
+                        "keys and values, and the largest WAL",
                         Scale.BYTES,
                         List.of(
                                 highest("keys and values", history, Measure.DATA_BYTES),
-                                highest("log", history, Measure.LOG_BYTES))),
+                                highest("WAL", history, Measure.LOG_BYTES))),
                 freeDisk(),
                 new Plot(
-                        "Heap",
-                        "in use after garbage collection" + heapLimit(),
+                        "Heap usage",
+                        "after garbage collection" + heapLimit(),
                         Scale.BYTES,
                         ofNodes(Measure.HEAP_BYTES)),
                 new Plot(
-                        "Processor",
-                        "used by the agent; 100% is one processor",
+                        "CPU usage",
+                        "agent process; 100% is one core",
                         Scale.PERCENT,
                         ofNodes(Measure.CPU_PERCENT)),
                 new Plot(
-                        "Network",
-                        "round trip from the leader to its slowest member",
+                        "Network latency",
+                        "round trip from the leader to the slowest member",
                         Scale.MICROS,
                         List.of(highest("round trip", history, Measure.ROUND_TRIP_MICROS))));
     }
 
     private String heapLimit() {
         long limit = history.highest(Measure.HEAP_MAX_BYTES).lastEntry().getValue();
-        return limit == 0 ? "" : ", of " + Words.bytes(limit);
+        return limit == 0 ? "" : "; limit " + Words.bytes(limit);
     }
 
     private Plot freeDisk() {
@@ -115,7 +115,7 @@ final class Plots {
         boolean ahead = series.stream().anyMatch(node -> node.projection().isPresent());
         return new Plot(
                 "Free disk space",
-                ahead ? "with the forecast (dashed) and its range" : "where the data directory is",
+                ahead ? "with forecast (dashed) and forecast range" : "on the data volume",
                 Scale.BYTES,
                 series);
     }

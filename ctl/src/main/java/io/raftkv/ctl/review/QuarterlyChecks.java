@@ -36,13 +36,13 @@ final class QuarterlyChecks extends Checks {
         List<String> plain = nodes(protection ->
                 protection.http() != Stage.CLOSED || (protection.raft() != null && protection.raft() != Stage.CLOSED));
         if (!open.isEmpty()) {
-            item.note("no token is needed on " + Words.some(open), "raftkvctl access close");
+            item.note("authentication is not required on " + Words.some(open), "raftkvctl access enable");
         }
         if (!plain.isEmpty()) {
-            item.note("connections without TLS are accepted on " + Words.some(plain), "raftkvctl access close");
+            item.note("plaintext connections are accepted on " + Words.some(plain), "raftkvctl access enable");
         }
         if (open.isEmpty() && plain.isEmpty() && !facts.guards().isBlind()) {
-            item.figure("only TLS, and only with a token");
+            item.figure("TLS and authentication are required");
         }
         List<String> admins = facts.tokens().found().stream()
                 .filter(token -> token.admin()
@@ -87,7 +87,7 @@ final class QuarterlyChecks extends Checks {
         } else if (expiry.isWithin(Threshold.NOTICE, facts.now())) {
             item.note(words, "raftkvctl tls renew");
         } else {
-            item.figure("certificates last until " + facts.day(end));
+            item.figure("certificates are valid until " + facts.day(end));
         }
     }
 
@@ -99,16 +99,17 @@ final class QuarterlyChecks extends Checks {
             item.figure(Words.count(busiest, "request") + " in the busiest " + current.step());
             facts.before()
                     .ifPresent(before ->
-                            item.trend("the busiest " + current.step() + " " + Words.change(busiest(before), busiest)));
+                            item.trend("requests in the busiest " + current.step() + " "
+                                    + Words.change(busiest(before), busiest)));
             current.peak(Measure.CPU_PERCENT)
-                    .ifPresent(peak -> item.figure("an agent used up to " + peak.getValue() + "% of one processor"));
+                    .ifPresent(peak -> item.figure("peak agent CPU usage " + peak.getValue() + "% of one core"));
         }
         Optional<Instant> measured = last(item, run -> run.ours() && Run.BENCHMARKS.contains(run.name()));
-        measured.ifPresent(time -> item.figure("last measured on " + facts.day(time)));
+        measured.ifPresent(time -> item.figure("last benchmark on " + facts.day(time)));
         recurring(
                 item,
                 lastDone(item, measured),
-                "measure the cluster, and compare that with its load",
+                "benchmark the cluster and compare the result with its peak load",
                 "raftkvctl bench run");
         return item.item();
     }
@@ -124,9 +125,9 @@ final class QuarterlyChecks extends Checks {
         Draft item = new Draft(Chore.RECOVERY);
         Optional<Instant> rehearsed = last(item, run -> Run.RECOVERIES.contains(run.name()));
         item.figure(rehearsed
-                .map(time -> "a cluster was last restored or recovered from here on " + facts.day(time))
-                .orElse("no cluster has been restored or recovered from here"));
-        recurring(item, lastDone(item, rehearsed), "restore a cluster for practice; a playground will do");
+                .map(time -> "the last restore or quorum recovery from this machine was on " + facts.day(time))
+                .orElse("no restore or quorum recovery has been run from this machine"));
+        recurring(item, lastDone(item, rehearsed), "rehearse a cluster restore, for example in a playground");
         return item.item();
     }
 
@@ -142,7 +143,7 @@ final class QuarterlyChecks extends Checks {
                 .filter(Happening::isTrouble)
                 .map(each -> new Cause(each.time(), each.words()))
                 .toList();
-        afterCauses(item, "incident", incidents, "add what you have learnt to your own runbooks");
+        afterCauses(item, "incident", incidents, "update your runbooks with the lessons learned");
         compare(item, "incident", incidents.stream().map(Cause::time).toList());
         return item.item();
     }

@@ -39,9 +39,16 @@ import picocli.CommandLine.Option;
 @Command(
         name = "report",
         description = {
-            "Go through the daily, weekly, monthly and quarterly maintenance, and say what is due.",
-            "Each item has a figure, a trend and a verdict. What only a person can do is named with its runbook page.",
-            "Exit 10 if something is due; otherwise exit 3 if a node, a repository or Prometheus could not be asked."
+            "Run the maintenance checklist and report which tasks are due.",
+            "The checklist has daily, weekly, monthly and quarterly items. Each item shows a"
+                    + " measurement, a trend and a verdict. Manual tasks refer to their runbooks.",
+            "Exits with 10 if an item is due. Otherwise, exits with 3 if a node, a repository or"
+                    + " Prometheus could not be queried."
+        },
+        footer = {
+            "raftkvctl report",
+            "raftkvctl report --since 7d --html report.html",
+            "raftkvctl report --done security,docs"
         })
 public final class ReportCommand extends CtlCommand {
     private static final Duration USUAL = Duration.ofDays(30);
@@ -49,13 +56,13 @@ public final class ReportCommand extends CtlCommand {
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            description = "Start of the period that figures and plots cover: " + Stretch.FORMS + " (default: 30d).")
+            description = "Start of the reporting period: " + Stretch.FORMS + " (default: 30d).")
     private String since;
 
     @Option(
             names = "--html",
             paramLabel = "FILE",
-            description = "Also write the report, with plots, into one file that needs no network.")
+            description = "Also write the report, with charts, to a self-contained HTML file.")
     private Path html;
 
     @Option(names = "--only-if-due", description = "Print nothing if the exit code is 0, so that cron sends no mail.")
@@ -67,17 +74,18 @@ public final class ReportCommand extends CtlCommand {
             split = ",",
             completionCandidates = Chore.Ids.class,
             description =
-                    "Make no report, but record that you have done these items, or looked into what they reported: ${COMPLETION-CANDIDATES}.")
+                    "Mark these items as completed or reviewed instead of generating a report:"
+                            + " ${COMPLETION-CANDIDATES}.")
     private List<String> done;
 
     @Option(
             names = "--max-backup-age",
             paramLabel = "TIME",
             defaultValue = "26h",
-            description = "A backup is due if the newest verified one is older (default: 26h).")
+            description = "Report a backup as due if the latest verified backup is older than this (default: 26h).")
     private String maxBackupAge;
 
-    @Option(names = "--no-hosts", description = "Do not read the history of a node that is down from its machine.")
+    @Option(names = "--no-hosts", description = "Do not connect to hosts to read the history of nodes that are down.")
     private boolean noHosts;
 
     @Mixin
@@ -100,12 +108,12 @@ public final class ReportCommand extends CtlCommand {
         Optional<Prometheus> server = prometheus.server(invocation);
         Facts facts;
         try (Progress progress =
-                invocation.output().waiting("looking at " + invocation.context().name())) {
+                invocation.output().waiting("checking " + invocation.context().name())) {
             progress.tick();
             ClusterStatus status = invocation.survey().takeTwice();
             Optional<String> id = clusterId(invocation, status);
             if (id.isEmpty()) {
-                invocation.warn("no node told the cluster's id, so this report knows nothing of your sign-offs");
+                invocation.warn("no node reported the cluster ID, so this report does not include your sign-offs");
             }
             facts = new Inquiry(invocation, status, period)
                     .facts(
@@ -130,7 +138,7 @@ public final class ReportCommand extends CtlCommand {
             new AtomicFile(new LocalDisk(), page.get())
                     .write(Page.of(review, facts).getBytes(StandardCharsets.UTF_8));
             if (!silent) {
-                invocation.say("with plots: " + page.get());
+                invocation.say("HTML report: " + page.get());
             }
         }
         return review.exitCode();
@@ -149,7 +157,7 @@ public final class ReportCommand extends CtlCommand {
         if (given.toString().equals("-") || (Files.exists(file) && !Files.isRegularFile(file))) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    "--html needs an ordinary file, and " + given + " is not one",
+                    "--html: " + given + " is not a regular file",
                     "--html report.html");
         }
         try {
@@ -165,14 +173,14 @@ public final class ReportCommand extends CtlCommand {
 
     private ExitCode signOff(Invocation invocation) throws IOException {
         if (html != null) {
-            throw new CtlException(ExitCode.USAGE, "--done makes no report, so it cannot be given with --html");
+            throw new CtlException(ExitCode.USAGE, "--done cannot be combined with --html, because it does not generate a report");
         }
         List<Chore> chores = GivenValue.parse(
                 "--done", () -> done.stream().map(Chore::named).distinct().toList());
         String id = clusterId(invocation, invocation.survey().take())
                 .orElseThrow(() -> new CtlException(
                         ExitCode.FAILURE,
-                        "no node told the cluster's id, so nothing was recorded",
+                        "no node reported the cluster ID, so nothing was recorded",
                         "raftkvctl status"));
         Operator self = Operator.of(invocation.environment());
         SignOff signOff =

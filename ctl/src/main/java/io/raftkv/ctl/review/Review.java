@@ -70,7 +70,7 @@ record Review(String cluster, String since, String until, long due, boolean inco
     String headline() {
         return switch (tone()) {
             case DUE -> Words.count(due, "item") + (due == 1 ? " is due" : " are due");
-            case UNKNOWN -> "Nothing is due among what could be looked at";
+            case UNKNOWN -> "Nothing is due, but some checks are incomplete";
             default -> "Nothing is due";
         };
     }
@@ -86,7 +86,7 @@ record Review(String cluster, String since, String until, long due, boolean inco
                 .names(with(Verdict.DUE).stream()
                         .map(item -> item.id().toString())
                         .toList())
-                .heading(1, "Maintenance of " + cluster + ", " + period(zone));
+                .heading(1, "Maintenance report for " + cluster + ", " + period(zone));
         for (Cadence cadence : Cadence.values()) {
             report.line().heading(2, cadence.title());
             of(cadence).forEach(markdown ? item -> addSection(report, item) : item -> addLines(report, item));
@@ -128,7 +128,7 @@ record Review(String cluster, String since, String until, long due, boolean inco
             line.accept("next: ", item.next());
         }
         item.reasons().forEach(reason -> line.accept("- ", reason));
-        item.notSeen().forEach(gap -> line.accept("not seen: ", gap));
+        item.notSeen().forEach(gap -> line.accept("not checked: ", gap));
         item.actions().forEach(action -> line.accept("try: ", action));
         if (item.needsPage()) {
             line.accept("more: ", "raftkvctl runbook show " + item.page());

@@ -46,7 +46,7 @@ final class Shelves {
             return invocation.contextStore().repositories().isEmpty() ? Seen.absent(why) : Seen.failure(why);
         }
         if (cluster.isEmpty()) {
-            return Seen.failure("no node told the cluster's id, so its backups cannot be told from others");
+            return Seen.failure("no node reported the cluster ID, so this cluster's backups cannot be identified");
         }
         List<NamedRepository> all = new ArrayList<>(List.of(first));
         all.addAll(ScheduledCopies.of(invocation, first));

@@ -39,7 +39,7 @@ final class SignOffs {
                     all.put(chore, Json.mapper().readValue(bytes.get(), SignOff.class));
                 }
             } catch (IOException e) {
-                warn.accept(file(chore).path() + " cannot be read; to write it anew: " + Checks.signOff(chore));
+                warn.accept(file(chore).path() + " cannot be read; to recreate it: " + Checks.signOff(chore));
             }
         }
         return all;

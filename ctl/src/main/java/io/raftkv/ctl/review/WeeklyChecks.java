@@ -42,12 +42,12 @@ final class WeeklyChecks extends Checks {
         item.figure(Words.count(requests, "request"));
         facts.before()
                 .ifPresent(before -> item.trend("requests " + Words.change(before.sum(History.REQUESTS), requests)));
-        time(item, "puts", Measure.PUT_P99_MICROS);
-        time(item, "gets", Measure.GET_P99_MICROS);
+        time(item, "put", Measure.PUT_P99_MICROS);
+        time(item, "get", Measure.GET_P99_MICROS);
         long gets = current.sum(List.of(Measure.GETS));
         if (gets > 0) {
             item.figure(
-                    "the cache answered " + Words.percent(current.sum(List.of(Measure.CACHE_HITS)), gets) + " of gets");
+                    "cache hit rate " + Words.percent(current.sum(List.of(Measure.CACHE_HITS)), gets));
         }
         item.figure(Words.count(current.leaderChanges(), "leader change"));
         return item.item();
@@ -58,22 +58,22 @@ final class WeeklyChecks extends Checks {
         if (usual == 0) {
             return;
         }
-        item.figure(what + " usually take " + Words.micros(usual) + " at p99, "
-                + Words.micros(facts.current().peak(time).orElseThrow().getValue()) + " at worst");
+        item.figure(what + " p99 typically " + Words.micros(usual) + ", peak "
+                + Words.micros(facts.current().peak(time).orElseThrow().getValue()));
         long before = facts.before().map(history -> history.usual(time)).orElse(0L);
         if (before > 0) {
-            item.trend("p99 of " + what + " " + Words.change(before, usual));
+            item.trend(what + " p99 " + Words.change(before, usual));
         }
         Instant weekAgo = facts.now().minus(Cadence.WEEKLY.length());
         History open = facts.hours().from(facts.openSince(Chore.SPEED));
         long lately = facts.hours().from(weekAgo).usual(time);
         long formerly = facts.hours().before(weekAgo).usual(time);
         if (open.usual(time) > SLOW_MICROS && open.highest(time).size() >= HOURS_MIN) {
-            item.due(what + " have lately taken " + Words.micros(open.usual(time)) + " at p99", "raftkvctl doctor");
+            item.due("recent " + what + " p99 latency is " + Words.micros(open.usual(time)), "raftkvctl doctor");
         } else if (formerly > 0 && lately >= Math.max(NOTICED_MICROS, 2 * formerly)) {
             item.note(
-                    what + " took " + Words.micros(lately) + " at p99 in the last week, and " + Words.micros(formerly)
-                            + " before",
+                    what + " p99 latency was " + Words.micros(lately) + " in the last week, up from "
+                            + Words.micros(formerly),
                     "raftkvctl doctor");
         }
     }
@@ -97,7 +97,7 @@ final class WeeklyChecks extends Checks {
                     status);
         } else {
             item.figure(Words.count(shelf.verified().size(), "verified backup") + " in " + shelf.name()
-                    + ", the newest made " + facts.ago(newest.get()));
+                    + ", the newest created " + facts.ago(newest.get()));
             if (newest.get().plus(shelf.maxAge()).isBefore(facts.now())) {
                 item.due("the newest backup in " + shelf.name() + " is too old", remedy);
             }
@@ -107,9 +107,9 @@ final class WeeklyChecks extends Checks {
             return;
         }
         if (shelf.lastRunFailed()) {
-            item.due("the last attempt to make a backup failed", status, remedy);
+            item.due("the last backup attempt failed", status, remedy);
         }
-        item.figure((shelf.scheduled().backups() ? "scheduled" : "no schedule") + " on this machine");
+        item.figure((shelf.scheduled().backups() ? "scheduled" : "not scheduled") + " on this machine");
         List<Backup> full = shelf.verified().stream()
                 .filter(backup ->
                         backup.full() && !backup.time().isBefore(facts.period().since()))
@@ -117,9 +117,8 @@ final class WeeklyChecks extends Checks {
                 .toList();
         if (full.size() > 1) {
             long size = full.get(full.size() - 1).sizeBytes();
-            item.trend("a full backup takes " + Words.bytes(size) + ", "
-                    + Words.change(full.get(0).sizeBytes(), size) + " since "
-                    + facts.day(full.get(0).time()));
+            item.trend("full backup size " + Words.bytes(size) + ", " + Words.change(full.get(0).sizeBytes(), size)
+                    + " since " + facts.day(full.get(0).time()));
         }
     }
 
@@ -128,18 +127,19 @@ final class WeeklyChecks extends Checks {
         item.notSeen(facts.snapshots().gaps());
         if (hasHistory(item)) {
             long made = facts.current().sum(List.of(Measure.SNAPSHOTS));
-            item.figure(Words.count(made, "snapshot") + " made");
+            item.figure(Words.count(made, "snapshot") + " taken");
             facts.before()
                     .ifPresent(before -> item.trend(
-                            Words.count(before.sum(List.of(Measure.SNAPSHOTS)), "snapshot") + " in the period before"));
+                            Words.count(before.sum(List.of(Measure.SNAPSHOTS)), "snapshot")
+                                    + " in the previous period"));
         }
         List<Snapshots> nodes = facts.snapshots().found();
         nodes.stream()
                 .max(Comparator.comparingLong(Snapshots::logEntries))
                 .ifPresent(furthest -> item.figure(furthest.node()
                         + furthest.newest()
-                                .map(time -> " made its newest " + facts.ago(time))
-                                .orElse(" has none yet")
+                                .map(time -> " took its latest snapshot " + facts.ago(time))
+                                .orElse(" has no snapshot yet")
                         + " (log entries not covered: " + Words.number(furthest.logEntries()) + ")"));
         List<Happening> troubles = facts.happenings(Instant.EPOCH).stream()
                 .filter(each -> each.kind() == Happening.Kind.SNAPSHOT)
@@ -162,9 +162,9 @@ final class WeeklyChecks extends Checks {
                 .ifPresent(last -> {
                     String words = last.words() + " on " + facts.minute(last.time());
                     if (node.newest().filter(last.time()::isBefore).isEmpty()) {
-                        item.due(words + ", and has made none since", remedy);
+                        item.due(words + ", and has not taken a snapshot since", remedy);
                     } else if (facts.period().contains(last.time())) {
-                        item.note(words + ", but has made one since");
+                        item.note(words + ", but has taken a snapshot since");
                     }
                 });
     }

@@ -64,7 +64,7 @@ final class Words {
     /** {@code up 12%}, {@code down 3%}, {@code unchanged}. */
     static String change(long before, long now) {
         if (before == 0 && now != 0) {
-            return "up from none";
+            return "up from zero";
         }
         long percent = now == before ? 0 : Math.round(100.0 * (now - before) / before);
         return percent == 0 ? "unchanged" : (percent > 0 ? "up " : "down ") + number(Math.abs(percent)) + "%";

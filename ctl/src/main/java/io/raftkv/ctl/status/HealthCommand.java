@@ -18,8 +18,13 @@ import picocli.CommandLine.Option;
 @Command(
         name = "health",
         description = {
-            "Check whether the cluster is healthy; if not, show why.",
-            "Exit 0 if it is healthy, 10 if not. With --exit-when-healthy: 8 if it is still not healthy after --timeout."
+            "Check whether the cluster is healthy, and list any problems.",
+            "Exits with 0 if the cluster is healthy, and with 10 if it is not. With --exit-when-healthy,"
+                    + " exits with 8 if the cluster is still unhealthy after --timeout."
+        },
+        footer = {
+            "raftkvctl health",
+            "raftkvctl health --exit-when-healthy --timeout 5m"
         })
 public final class HealthCommand extends CtlCommand {
     @Mixin

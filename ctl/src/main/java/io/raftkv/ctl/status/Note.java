@@ -32,9 +32,9 @@ public record Note(String code, String evidence, String remedy) {
                 .filter(agent -> servesAnybody(agent.client()))
                 .map(agent -> new Note(
                         "OPEN",
-                        "open: whoever reaches port "
-                                + Endpoint.parse(agent.node().http()).port() + " can read and write",
-                        "raftkvctl access close"))
+                        "unsecured: anyone who can reach port " + Endpoint.parse(agent.node().http()).port()
+                                + " can read and write",
+                        "raftkvctl access enable"))
                 .toList();
     }
 

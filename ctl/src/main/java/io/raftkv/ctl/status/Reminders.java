@@ -36,8 +36,9 @@ final class Reminders {
                     .ifPresent(left -> findings.add(reminder(
                             "CERTIFICATE",
                             each.node(),
-                            "its certificate " + words(left),
-                            "raftkvctl tls renew   # for a certificate of another CA: renew it there")));
+                            "the certificate " + words(left),
+                            "raftkvctl tls renew   # if an external CA issued the certificate, renew it"
+                                    + " with that CA")));
         }
         ends.stream()
                 .flatMap(each -> each.token().stream())

@@ -21,8 +21,13 @@ import picocli.CommandLine.Option;
 @Command(
         name = "status",
         description = {
-            "Show the cluster on one screen.",
-            "A node that does not answer is shown as a row, not as an error. Exit 10 only if no node answers."
+            "Show the status of the cluster and each node.",
+            "Unreachable nodes are listed as down. Exits with 10 only if no node is reachable."
+        },
+        footer = {
+            "raftkvctl status",
+            "raftkvctl status --context prod -o wide",
+            "raftkvctl status --watch --interval 5s"
         })
 public final class StatusCommand extends CtlCommand {
     @Mixin
@@ -66,13 +71,13 @@ public final class StatusCommand extends CtlCommand {
     static final class WatchOptions {
         @Option(
                 names = {"-w", "--watch"},
-                description = "Refresh the output until Ctrl-C.")
+                description = "Refresh the output until you press Ctrl-C.")
         private boolean watch;
 
         @Option(
                 names = "--interval",
                 paramLabel = "TIME",
-                description = "With --watch: time between two refreshes (default: ${DEFAULT-VALUE}).")
+                description = "Refresh interval for --watch (default: ${DEFAULT-VALUE}).")
         private String interval = "2s";
 
         boolean watch() {

@@ -79,10 +79,10 @@ final class StatusReport {
 
     private static String tolerance(ClusterStatus status) {
         if (status.voters() == 0) {
-            return "tolerance unknown";
+            return "fault tolerance unknown";
         }
         if (status.tolerates() < 0) {
-            return "needs " + -status.tolerates() + " more for a majority";
+            return "needs " + -status.tolerates() + " more for quorum";
         }
         return "tolerates " + status.tolerates() + (status.tolerates() == 1 ? " failure" : " failures");
     }

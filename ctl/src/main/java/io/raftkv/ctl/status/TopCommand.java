@@ -32,14 +32,20 @@ import picocli.CommandLine.Option;
 @Command(
         name = "top",
         description = {
-            "Watch what the nodes do: operations per second, latency, errors, cache, log and lag.",
-            "Keys: o, p, e, l, n sort by operations, P99, errors, lag or name. A digit opens the node in that row, 0 goes"
-                    + " back. q ends."
+            "Show live performance metrics for each node.",
+            "The table shows operations per second, p99 latency, errors per second, cache hit rate, WAL"
+                    + " size and replication lag.",
+            "Press o, p, e, l or n to sort by operations, p99 latency, errors, lag or name. Press 1-9 to"
+                    + " show details for the node in that row, 0 to return to the table, and q to quit."
+        },
+        footer = {
+            "raftkvctl top",
+            "raftkvctl top --interval 10s --count 1 -o json"
         })
 public final class TopCommand extends CtlCommand {
     private static final Duration LOOK = Duration.ofMillis(50);
     private static final int SAMPLES_MIN = 1;
-    private static final String KEYS = "sort: o ops, p P99, e errors, l lag, n name   open: 1-9, 0 back   q quit";
+    private static final String KEYS = "sort: o ops, p P99, e errors, l lag, n name   1-9 details   0 back   q quit";
     private static final String DURATION = "kvstore_storage_operation_duration_seconds";
     private static final String OPERATIONS = "kvstore_storage_operations_total";
     private static final String STARTED = "process_start_time_seconds";
@@ -47,10 +53,10 @@ public final class TopCommand extends CtlCommand {
     @Option(
             names = "--interval",
             paramLabel = "TIME",
-            description = "Time between two refreshes (default: ${DEFAULT-VALUE}).")
+            description = "Refresh interval (default: ${DEFAULT-VALUE}).")
     private String interval = "2s";
 
-    @Option(names = "--count", paramLabel = "N", description = "End after this many refreshes.")
+    @Option(names = "--count", paramLabel = "N", description = "Exit after N refreshes.")
     private Integer count;
 
     private final Map<String, Sample> samples = new HashMap<>();
@@ -212,18 +218,18 @@ public final class TopCommand extends CtlCommand {
         details.put("writes/s", Math.round(done.sum(OPERATIONS, "operation=\"put\"") / seconds));
         details.put("P99 read", within(done.percentile99(DURATION, SAMPLES_MIN, "operation=\"get\"")));
         details.put("P99 write", within(done.percentile99(DURATION, SAMPLES_MIN, "operation=\"put\"")));
-        details.put("P99 disk", within(done.percentile99("raftkv_wal_fsync_duration_seconds", SAMPLES_MIN)));
-        details.put("requests under way", Math.round(now.sum("kvstore_http_requests_in_flight")));
+        details.put("P99 fsync", within(done.percentile99("raftkv_wal_fsync_duration_seconds", SAMPLES_MIN)));
+        details.put("requests in flight", Math.round(now.sum("kvstore_http_requests_in_flight")));
         details.put("keys", Math.round(now.sum("kvstore_storage_keys_total")));
         details.put("cache entries", Math.round(now.sum("kvstore_cache_entries")));
-        details.put("log files", Math.round(now.sum("raftkv_wal_segments_total")));
-        details.put("heap", HumanSize.of(Math.round(now.sum("jvm_memory_used_bytes", "area=\"heap\""))));
+        details.put("WAL segments", Math.round(now.sum("raftkv_wal_segments_total")));
+        details.put("heap used", HumanSize.of(Math.round(now.sum("jvm_memory_used_bytes", "area=\"heap\""))));
         details.put("open files", Math.round(now.sum("process_open_fds")));
         return details;
     }
 
     private static String within(Optional<Double> seconds) {
-        return seconds.map(value -> Double.isInfinite(value) ? "more than is measured" : latency(value * 1000))
+        return seconds.map(value -> Double.isInfinite(value) ? "above the largest histogram bucket" : latency(value * 1000))
                 .orElse("-");
     }
 
@@ -249,8 +255,8 @@ public final class TopCommand extends CtlCommand {
                 Column.right("OPS/S"),
                 Column.right("P99"),
                 Column.right("ERR/S"),
-                Column.right("HITS"),
-                Column.right("LOG"),
+                Column.right("CACHE HIT"),
+                Column.right("WAL"),
                 Column.right("LAG"));
         for (Pace pace : paces.nodes()) {
             table.row(
@@ -273,6 +279,6 @@ public final class TopCommand extends CtlCommand {
                 .mapToDouble(Double::doubleValue)
                 .sum();
         return report.line(Cell.of(paces.cluster(), Style.STRONG), "  " + Math.round(all) + " operations/s")
-                .table(table.sparing("LOG", "HITS", "ROLE", "LAG", "ERR/S", "P99"));
+                .table(table.sparing("WAL", "CACHE HIT", "ROLE", "LAG", "ERR/S", "P99"));
     }
 }

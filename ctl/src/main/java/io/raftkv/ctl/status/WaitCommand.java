@@ -22,8 +22,13 @@ import picocli.CommandLine.Option;
 @Command(
         name = "wait",
         description = {
-            "Wait for a condition instead of sleeping.",
-            "Exit 0 once the condition holds, 8 if it does not within --timeout (default: one minute)."
+            "Wait until the cluster meets a condition.",
+            "Exits with 0 once the condition is met, and with 8 if it is not met within --timeout"
+                    + " (default: 1m)."
+        },
+        footer = {
+            "raftkvctl wait --for=leader",
+            "raftkvctl wait --for=caught-up --max-lag 10 --timeout 10m"
         })
 public final class WaitCommand extends CtlCommand {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -34,14 +39,14 @@ public final class WaitCommand extends CtlCommand {
             paramLabel = "CONDITION",
             completionCandidates = WaitCondition.Names.class,
             description =
-                    "healthy: raftkvctl health would exit with 0. leader: a node leads. caught-up: all members are up and"
-                            + " within --max-lag.")
+                    "Condition to wait for: healthy (raftkvctl health would succeed), leader (the"
+                            + " cluster has a leader) or caught-up (all members are up and within --max-lag).")
     private WaitCondition condition;
 
     @Option(
             names = "--max-lag",
             paramLabel = "ENTRIES",
-            description = "How many entries a caught-up node may be behind (default: ${DEFAULT-VALUE}).")
+            description = "Maximum replication lag for caught-up, in log entries (default: ${DEFAULT-VALUE}).")
     private long lagMax = 100;
 
     @Override
@@ -62,7 +67,8 @@ public final class WaitCommand extends CtlCommand {
                             progress::note,
                             words -> new CtlException(
                                     ExitCode.TIMEOUT,
-                                    "not " + condition + " within " + HumanDuration.of(timeout) + ": " + words,
+                                    "condition '" + condition + "' was not met within " + HumanDuration.of(timeout)
+                                            + ": " + words,
                                     "raftkvctl status"));
         }
         invocation.print(StatusReport.health(last[0]));
@@ -71,12 +77,12 @@ public final class WaitCommand extends CtlCommand {
 
     private String reason(ClusterStatus status) {
         if (status.verdict() == Verdict.UNREACHABLE) {
-            return "no agent answers";
+            return "no node is reachable";
         }
         return status.findings().stream()
                 .findFirst()
                 .map(finding -> (finding.node() == null ? "" : finding.node() + " ") + finding.evidence())
-                .orElse("some node is more than " + lagMax + " entries behind");
+                .orElse("at least one node is more than " + lagMax + " entries behind");
     }
 
     /** What {@code raftkvctl wait} can wait for. */

@@ -18,25 +18,25 @@ record Bundle(String context, Instant made, Instant since, List<Collected> parts
     private static final int INDENT = "MISSING  ".length();
 
     private static final List<String> LEFT_OUT = List.of(
-            "keys and their values, prefixes, and the names of locks",
-            "secrets, tokens and their rights, certificates and private keys",
-            "the environment, the context file, and what this user did in other contexts",
-            "arguments of commands and requests, unless they are known to be harmless (*** stands in their place)",
+            "keys, values, prefixes and lock names",
+            "secrets, tokens and their permissions, certificates and private keys",
+            "environment variables, the context file, and this user's activity in other contexts",
+            "command and request arguments, which are replaced with *** unless they are known to be safe",
             "titles, parameters and error messages of operations");
 
-    private static final String STILL_NAMED = "machines, addresses, paths, users, and the names of tokens";
+    private static final String STILL_NAMED = "host names, addresses, paths, user names and token names";
 
     private static final String GUIDE = """
-            status.txt, doctor.txt    what these commands said
-            commands.jsonl            this user's audit trail
+            status.txt, doctor.txt    output of the status and doctor commands
+            commands.jsonl            this user's audit log
             operations.jsonl          this user's operations, step by step
-            and for each node:
-            version, health, stats    its answers at that moment, like metrics.txt and threads.txt
-            config.json               its settings; of a node that is down, those of its next start
-            audit.jsonl               its audit trail
-            events.jsonl, hours.csv   all that it remembers: events, and its figures hour by hour
-            minutes.csv               its figures minute by minute
-            service.json, agent.log   the state and the log of its service
+            For each node:
+            version, health, stats    API responses at collection time (also metrics.txt and threads.txt)
+            config.json               active settings, or the settings for the next start if the node is down
+            audit.jsonl               audit log
+            events.jsonl, hours.csv   all recorded events and hourly metrics
+            minutes.csv               per-minute metrics
+            service.json, agent.log   service status and log
             """;
 
     /** @param node {@code null} for what belongs to none */
@@ -98,16 +98,13 @@ record Bundle(String context, Instant made, Instant since, List<Collected> parts
     }
 
     private String readme() {
-        return "RaftKV support bundle of " + context + "\n"
-                + "Made at " + made + " with version " + ProgramVersion.text() + " of raftkvctl, on Java "
-                + Runtime.version() + ".\n"
-                + "Logs, audit trails and minutes go back to " + since + ".\n"
+        return "RaftKV support bundle for " + context + "\nCreated at " + made + " with version "
+                + ProgramVersion.text() + " of raftkvctl, on Java " + Runtime.version()
+                + ".\nLogs, audit logs and per-minute metrics start at " + since + ".\n"
                 + section("Missing", gaps().stream().map(Gap::words).toList())
-                + section("Shortened to their newest lines", shortened())
-                + section("Left out on purpose", LEFT_OUT)
-                + section("Not masked", List.of(STILL_NAMED))
-                + section("What the files are", GUIDE.lines().toList())
-                + section("Files", present());
+                + section("Truncated to the newest lines", shortened()) + section("Excluded", LEFT_OUT)
+                + section("Not redacted", List.of(STILL_NAMED))
+                + section("File descriptions", GUIDE.lines().toList()) + section("Files", present());
     }
 
     private static String section(String heading, List<String> lines) {
@@ -128,9 +125,9 @@ record Bundle(String context, Instant made, Instant since, List<Collected> parts
                         "  " + present().size() + " of " + parts.size() + " parts");
         gaps().forEach(gap -> report.sentence(INDENT, Cell.of("MISSING  ", Style.WARNING), gap.words()));
         if (!shortened().isEmpty()) {
-            report.sentence(INDENT, "NOTE     only the newest lines of " + String.join(", ", shortened()));
+            report.sentence(INDENT, "NOTE     truncated to the newest lines: " + String.join(", ", shortened()));
         }
-        return report.sentence(0, "Left out on purpose: keys, values, prefixes, names of locks, and secrets.")
-                .sentence(0, "Not masked: " + STILL_NAMED + ". README.txt in the archive has the details.");
+        return report.sentence(0, "Excluded: keys, values, prefixes, lock names and secrets.")
+                .sentence(0, "Not redacted: " + STILL_NAMED + ". See README.txt in the archive for details.");
     }
 }

@@ -23,11 +23,18 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "bundle",
         description = {
-            "Write the logs, history, settings, metrics and thread dumps of all nodes into one archive.",
-            "It contains no keys, values or secrets, and is sent nowhere. A node that is down still gives its log and"
-                    + " history, if you have ssh access to its machine.",
-            "All parts are collected at once. Agents get 10s to answer and machines 45s; --timeout sets both.",
-            "Exit 3 if parts are missing. The archive is written all the same, and its README.txt lists them."
+            "Collect diagnostic data from all nodes into one archive.",
+            "The archive contains logs, node history, settings, metrics and thread dumps. It contains no"
+                    + " keys, values or secrets, and is not uploaded anywhere. If a node is down and you have SSH"
+                    + " access to its host, its log and history are still collected.",
+            "All parts are collected in parallel. The timeout is 10s for agents and 45s for hosts;"
+                    + " --timeout overrides both.",
+            "Exits with 3 if parts are missing. The archive is still written, and its README.txt lists"
+                    + " the missing parts."
+        },
+        footer = {
+            "raftkvctl support bundle",
+            "raftkvctl support bundle incident.tar.gz --since 12h"
         })
 final class BundleCommand extends CtlCommand {
     /** Long enough for the second look that doctor takes at a cluster with a node that hangs. */
@@ -36,7 +43,7 @@ final class BundleCommand extends CtlCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "FILE",
-            description = "A new file that ends in .tar.gz, or a directory for one (default: the current directory).")
+            description = "The .tar.gz file to create, or a directory to create it in (default: the current directory).")
     private Path target;
 
     @Option(
@@ -44,7 +51,8 @@ final class BundleCommand extends CtlCommand {
             paramLabel = "TIME",
             defaultValue = "7d",
             description =
-                    "Where logs, audit trails and the history by minute begin: " + Stretch.FORMS + " (default: 7d).")
+                    "Include logs, audit logs and per-minute metrics since this time: " + Stretch.FORMS
+                            + " (default: 7d).")
     private String since;
 
     @Override
@@ -63,8 +71,8 @@ final class BundleCommand extends CtlCommand {
 
     private static List<Collected> collect(Invocation invocation, Instant since, Duration deadline) {
         try (Interruption ignored = Interruption.tell(invocation.output(), () -> "interrupted; nothing was written")) {
-            invocation.say("collecting from " + invocation.context().name() + "; what takes longer than "
-                    + HumanDuration.of(deadline) + " is left out");
+            invocation.say("collecting from " + invocation.context().name() + "; parts that take longer than "
+                    + HumanDuration.of(deadline) + " are skipped");
             ClusterStatus status = invocation.survey().take();
             List<Part> parts = new ArrayList<>(new OwnParts(invocation, status, since).all(deadline));
             parts.addAll(NodeParts.of(invocation, status, since));

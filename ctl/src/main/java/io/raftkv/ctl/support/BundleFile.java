@@ -61,8 +61,8 @@ final class BundleFile implements Closeable {
         } else if (!path.toString().matches("(?is).*\\.(tar\\.gz|tgz)")) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    "'" + target + "' is no directory, and does not end in .tar.gz",
-                    "name a directory that exists, or a file such as bundle.tar.gz");
+                    "'" + target + "' is not a directory and does not end in .tar.gz",
+                    "specify an existing directory, or a file such as bundle.tar.gz");
         }
         try {
             if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
@@ -123,7 +123,7 @@ final class BundleFile implements Closeable {
         return new CtlException(
                 code == ExitCode.FAILURE ? ExitCode.NOT_WRITABLE : code,
                 "cannot write " + path + ": " + ProblemWords.reason(problem),
-                "name another file or directory",
+                "specify another file or directory",
                 problem);
     }
 

@@ -87,7 +87,7 @@ final class NodeParts {
                 part("stats.json", content -> content.document(ask(AgentClient::stats))),
                 part("config.json", content -> content.document(Masks.settings(settings()))),
                 part("metrics.txt", content -> content.text(ask(AgentClient::metrics))),
-                part("threads.txt", content -> content.text(ask(AgentClient::threads, "no thread dumps before 1.2"))),
+                part("threads.txt", content -> content.text(ask(AgentClient::threads, "thread dumps require version 1.2 or later"))),
                 part("audit.jsonl", this::audit),
                 part("events.jsonl", content -> allHours().events().forEach(content::entry)),
                 part("minutes.csv", content -> table(recall(Step.MINUTE, since), content)),
@@ -101,27 +101,27 @@ final class NodeParts {
     }
 
     private <T> T ask(Function<AgentClient, T> question) {
-        return ask(question, "its version cannot tell this");
+        return ask(question, "not supported by this agent version");
     }
 
     /** Also asks a node that counts as down: one that is merely slow has the most to tell. */
     private <T> T ask(Function<AgentClient, T> question, String withoutRoute) {
         if (node.http() == null) {
-            throw missing("its address is not known");
+            throw missing("the node's address is unknown");
         }
         try {
             return question.apply(invocation.agentOf(status, node));
         } catch (AgentException refusal) {
             throw missing(refusal.errorCode() == ErrorCode.UNKNOWN_PATH ? withoutRoute : words(refusal));
         } catch (CtlException e) {
-            throw Requests.isSilence(e) ? missing("no answer within " + HumanDuration.of(invocation.timeout())) : e;
+            throw Requests.isSilence(e) ? missing("no response within " + HumanDuration.of(invocation.timeout())) : e;
         }
     }
 
     private static String words(AgentException refusal) {
         return refusal.exitCode() == ExitCode.ACCESS_DENIED
                 ? "access was denied (" + refusal.code() + "); use an administrator's token"
-                : "the agent answered with " + refusal.code();
+                : "the agent returned " + refusal.code();
     }
 
     /** Of a node that is down, what its next start would use. */
@@ -209,7 +209,8 @@ final class NodeParts {
                         .context()
                         .node(node.id())
                         .orElseThrow(() ->
-                                missing("the context does not name its machine; see raftkvctl runbook show hosts")));
+                                missing("the node is not in the context's inventory; see raftkvctl runbook show"
+                                        + " hosts")));
     }
 
     private static CtlException missing(String why) {

@@ -6,6 +6,6 @@ import picocli.CommandLine.Command;
 /** {@code raftkvctl support}. */
 @Command(
         name = "support",
-        description = "Collect what somebody else needs to help you.",
+        description = "Collect diagnostic data for a support request or bug report.",
         subcommands = BundleCommand.class)
 public final class SupportCommand extends GroupCommand {}

@@ -123,7 +123,7 @@ final class Absence {
         }
         Entry told = cause.entry();
         Entry entry = cause.is(Event.MEMBER_SILENT)
-                ? Entry.at(since, Kind.NODE, Weight.FAILURE, node, node + " stopped answering the leader")
+                ? Entry.at(since, Kind.NODE, Weight.FAILURE, node, node + " stopped responding to the leader")
                 : Entry.at(since, Kind.NODE, told.weight(), node, told.gist()).saying(told.text());
         if (silence == null) {
             entry = entry.adding(cause.doubt());
@@ -132,9 +132,9 @@ final class Absence {
             entry = entry.adding("; " + failedStart.entry().text());
         }
         if (until == null && !down) {
-            return entry.adding("; no return is recorded"); // it was removed, or only an old agent saw it
+            return entry.adding("; no recovery was recorded"); // it was removed, or only an old agent saw it
         }
-        String back = until == null ? "; it is not back" : start == null ? "; it answered again" : "; it started again";
+        String back = until == null ? "; it has not recovered" : start == null ? "; it responded again" : "; it started again";
         return entry.adding(back + news()).lasting(until);
     }
 

@@ -49,9 +49,9 @@ final class Action {
             Map.entry("PUT /admin/tokens", "token rotate"),
             Map.entry("DELETE /admin/tokens", "token revoke"),
             Map.entry("PUT /admin/log-level", "log level"),
-            Map.entry(TAKE_LEASE, "take the lease"),
+            Map.entry(TAKE_LEASE, "acquire the lease"),
             Map.entry("PUT /admin/lease", "renew the lease"),
-            Map.entry(RELEASE_LEASE, "end the lease"));
+            Map.entry(RELEASE_LEASE, "release the lease"));
 
     private final Instant since;
     private final String who;
@@ -99,11 +99,11 @@ final class Action {
         if (command.exitCode() == null) {
             boolean running =
                     journal.filter(stored -> stored.state() == State.RUNNING).isPresent();
-            action.trouble = running ? "still running" : "not ended";
+            action.trouble = running ? "still running" : "did not finish";
             journal.flatMap(StoredOperation::operation)
                     .ifPresent(known -> action.last(Instant.ofEpochMilli(known.lastMillis())));
         } else if (command.exitCode() != 0) {
-            action.trouble = "failed with exit " + command.exitCode();
+            action.trouble = "failed with exit code " + command.exitCode();
         }
         return action;
     }
@@ -220,7 +220,7 @@ final class Action {
         if (!handOvers.isEmpty()) {
             Change last = handOvers.get(handOvers.size() - 1);
             entry = entry.adding("; " + last.won().node() + " became leader"
-                    + (handOvers.size() > 1 ? " after " + handOvers.size() + " hand-overs" : ""));
+                    + (handOvers.size() > 1 ? " after " + handOvers.size() + " leadership transfers" : ""));
         }
         return entry;
     }

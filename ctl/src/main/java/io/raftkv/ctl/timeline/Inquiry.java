@@ -135,7 +135,7 @@ final class Inquiry {
             gaps.add(new Gap(
                     node,
                     "audit trail",
-                    "only its newest " + Entry.many(REQUESTS_MAX, "line") + " were read; ask for a shorter time"));
+                    "only the newest " + Entry.many(REQUESTS_MAX, "line") + " were read; specify a shorter period"));
         }
     }
 

@@ -39,7 +39,7 @@ final class Leadership {
             boolean again = won.node().equals(before);
             Entry entry = Entry.at(won.time(), Kind.LEADER, Weight.WARNING, won.node(), "a leader was elected")
                     .saying(won.node() + " became leader"
-                            + (before == null ? "" : again ? " again" : " in place of " + before)
+                            + (before == null ? "" : again ? " again" : ", replacing " + before)
                             + won.detail("term")
                                     .map(term -> " (term " + term + ")")
                                     .orElse(""));
@@ -51,12 +51,13 @@ final class Leadership {
                 return List.of(leaderless(), entry);
             }
             return List.of(
-                    gap.toSeconds() < 1 ? entry : entry.adding(", after " + HumanDuration.of(gap) + " without one"));
+                    gap.toSeconds() < 1 ? entry : entry.adding(", after " + HumanDuration.of(gap)
+                            + " without a leader"));
         }
 
         private Entry leaderless() {
             return Entry.at(end.time(), Kind.LEADER, Weight.FAILURE, null, "the cluster had no leader")
-                    .adding(" after " + before + " stopped leading")
+                    .adding(" after " + before + " lost leadership")
                     .lasting(won == null ? null : won.time());
         }
     }

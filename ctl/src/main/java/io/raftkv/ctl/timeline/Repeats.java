@@ -81,9 +81,9 @@ final class Repeats {
         long amount = group.stream().mapToLong(Entry::amount).sum();
         String text = first.gist() + ", " + Entry.many(group.size(), "time");
         if (amount > group.size()) {
-            text += " (" + Entry.many(amount, first.kind() == Kind.DELETION ? "key" : "request") + " in all)";
+            text += " (" + Entry.many(amount, first.kind() == Kind.DELETION ? "key" : "request") + " in total)";
         } else if (first.weight() != Weight.ROUTINE && !last.text().equals(last.gist())) {
-            text += "; the last: " + last.text();
+            text += "; most recent: " + last.text();
         }
         boolean oneNode = group.stream().map(Entry::node).distinct().count() == 1;
         return new Entry(

@@ -132,7 +132,7 @@ final class Story {
                 full.putIfAbsent(event.node(), event.entry());
             } else if (full.containsKey(event.node()) && event.is(Event.ROOM_BACK)) {
                 entries.add(full.remove(event.node())
-                        .adding("; then it had room again")
+                        .adding("; disk space later recovered")
                         .lasting(event.time()));
             } else if (!COMINGS_AND_GOINGS.contains(event.code())) {
                 entries.add(event.entry());

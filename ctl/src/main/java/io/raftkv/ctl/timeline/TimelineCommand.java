@@ -19,9 +19,17 @@ import picocli.CommandLine.Option;
 @Command(
         name = "timeline",
         description = {
-            "Tell what happened, oldest first: failures, leader changes, operations, outages, deletions and alerts.",
-            "What belongs together, such as the restarts of an upgrade, is one line. For a post-mortem: -o markdown.",
-            "Exit 3 if a node or Prometheus could not be asked. The notes at the end say what is missing."
+            "Show the cluster's events in chronological order.",
+            "The timeline includes failures, leader changes, operations, outages, deletions and alerts."
+                    + " Related events, such as the restarts during an upgrade, are grouped into one line. Use -o"
+                    + " markdown to paste the timeline into a postmortem.",
+            "Exits with 3 if a node or Prometheus could not be queried. Notes at the end of the output"
+                    + " list the missing data."
+        },
+        footer = {
+            "raftkvctl timeline",
+            "raftkvctl timeline --since 2h --all",
+            "raftkvctl timeline --since 'yesterday 23:00' --until 02:00 -o markdown"
         })
 public final class TimelineCommand extends CtlCommand {
     private static final Duration USUAL = Duration.ofHours(24);
@@ -29,13 +37,13 @@ public final class TimelineCommand extends CtlCommand {
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            description = "Begin at this time: " + Stretch.FORMS + " (default: 24h before the end).")
+            description = "Start of the period: " + Stretch.FORMS + " (default: 24h before --until).")
     private String since;
 
-    @Option(names = "--until", paramLabel = "TIME", description = "End at this time (default: now).")
+    @Option(names = "--until", paramLabel = "TIME", description = "End of the period (default: now).")
     private String until;
 
-    @Option(names = "--all", description = "Fold nothing: show each event, command and request in a line of its own.")
+    @Option(names = "--all", description = "Disable grouping and show each event, command and request on its own line.")
     private boolean all;
 
     @Mixin

@@ -75,7 +75,7 @@ record TimelineReport(String cluster, Stretch stretch, ZoneId zone, Sources sour
                         1,
                         "Timeline of " + cluster + ", " + minute(stretch.since()) + " to " + minute(stretch.until())
                                 + " " + format("zzz", stretch.until()))
-                .table(table(entries), "Nothing is known to have happened.");
+                .table(table(entries), "No events were recorded in this period.");
         if (!notes.isEmpty()) {
             report.line();
             notes.forEach(report::item);
@@ -90,7 +90,7 @@ record TimelineReport(String cluster, Stretch stretch, ZoneId zone, Sources sour
         boolean clocksChange =
                 !zone.getRules().getOffset(first).equals(zone.getRules().getOffset(last));
         Table table = Table.of(
-                Column.left("TIME"), Column.right("FOR"), Column.left("KIND").wide(), Column.left("WHAT"));
+                Column.left("TIME"), Column.right("DURATION"), Column.left("KIND").wide(), Column.left("EVENT"));
         for (Entry entry : entries) {
             String time = format(
                     day + (entry.grain().isZero() ? "HH:mm:ss" : "HH:mm") + (clocksChange ? " zzz" : ""), entry.time());
@@ -135,7 +135,7 @@ record TimelineReport(String cluster, Stretch stretch, ZoneId zone, Sources sour
         if (stretch.since().isBefore(border)
                 && sources.hours().stream()
                         .anyMatch(past -> past.oldest().filter(border::isAfter).isPresent())) {
-            notes.add("before " + minute(border) + ", requests and deletions are known by the hour only");
+            notes.add("before " + minute(border) + ", only hourly totals of requests and deletions are available");
         }
         return notes;
     }
@@ -145,7 +145,7 @@ record TimelineReport(String cluster, Stretch stretch, ZoneId zone, Sources sour
         Duration ahead = past.clockAhead();
         if (ahead.abs().compareTo(CLOCKS_APART_MIN) >= 0) {
             notes.add("clock is " + HumanDuration.of(ahead.abs()) + (ahead.isNegative() ? " behind" : " ahead of")
-                    + " this machine's; its times are corrected");
+                    + " the local clock; timestamps have been adjusted");
         }
         past.oldest()
                 .map(hour -> beginning(past, hour).minus(ahead))

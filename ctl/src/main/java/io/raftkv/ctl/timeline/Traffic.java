@@ -112,16 +112,16 @@ final class Traffic {
             if (!folded || failed >= OUTAGE_REQUESTS_MIN || failed >= served) {
                 run.forEach(slot -> scattered.remove(slot.time));
                 long percent = 100 * failed / (failed + served);
-                entries.add(entry(run, Kind.CLIENTS, Weight.FAILURE, "requests of clients failed", failed)
+                entries.add(entry(run, Kind.CLIENTS, Weight.FAILURE, "client requests failed", failed)
                         .saying("clients: " + failures(run) + " (" + (percent == 0 ? "under 1" : percent)
-                                + "% of all)"));
+                                + "% of all requests)"));
             }
         }
         if (!scattered.isEmpty()) {
             List<Slot> few = List.copyOf(scattered.values());
             entries.add(entry(few, Kind.CLIENTS, Weight.NOTICE, "a few requests failed", sum(few, Slot::failed))
                     .saying("clients: " + failures(few)
-                            + (few.size() == 1 ? "" : ", scattered over " + many(few.size(), step.toString()))));
+                            + (few.size() == 1 ? "" : ", spread over " + many(few.size(), step.toString()))));
         }
         return entries;
     }
@@ -132,7 +132,7 @@ final class Traffic {
         if (refusals == 0) {
             return many(errors, "request") + " failed";
         }
-        return many(refusals, "request") + " refused" + (errors == 0 ? "" : ", " + number(errors) + " failed");
+        return many(refusals, "request") + " rejected" + (errors == 0 ? "" : ", " + number(errors) + " failed");
     }
 
     List<Entry> deletions() {
@@ -152,13 +152,13 @@ final class Traffic {
             String text = 2 * deletes >= fall
                     ? many(deletes, "key") + " deleted (usually "
                             + (usualDeletes == 0 ? "none" : number(usualDeletes) + " per " + step) + ")"
-                    : many(fall, "key") + " gone without being deleted, as by expiry or a restore";
+                    : many(fall, "key") + " removed without a delete request, for example by expiry or a restore";
             entries.add(entry(run, Kind.DELETION, Weight.WARNING, "many keys were removed", Math.max(deletes, fall))
                     .saying(text)
                     .adding(
                             before < 0 || after < 0
                                     ? ""
-                                    : "; the count of keys went from " + number(before) + " to " + number(after)));
+                                    : "; the key count went from " + number(before) + " to " + number(after)));
         }
         return entries;
     }
