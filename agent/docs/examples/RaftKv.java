@@ -24,9 +24,9 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Follows a prefix of RaftKV, or holds a lock there. Java 17 or later; see README.md. */
+/** Follows a RaftKV prefix or holds a lock. Java 17 or later; see README.md. */
 public class RaftKv {
-    /** No other node would answer otherwise. */
+    /** An error that retrying on another node cannot fix. */
     static class Refused extends RuntimeException {
         Refused(String reason) {
             super(reason);
@@ -39,13 +39,13 @@ public class RaftKv {
 
     // ---- Follow a prefix
 
-    /** Shows each key with its last put: at the start, and after each change. */
+    /** Reports each key's latest put event, at the start and after each change. */
     static void follow(List<String> nodes, String token, String prefix, Consumer<Map<String, Map<?, ?>>> show)
             throws InterruptedException {
         Map<String, Map<?, ?>> copy = new HashMap<>();
         String after = "";
         for (int turn = 0; ; turn = (turn + 1) % nodes.size()) {
-            HttpURLConnection watch = null; // HttpClient has no limit on the silence within an answer
+            HttpURLConnection watch = null; // HttpClient has no read timeout for a response body
             try {
                 URI uri = URI.create(nodes.get(turn) + "/watch?initial=true&prefix=" + encode(prefix) + after);
                 watch = (HttpURLConnection) uri.toURL().openConnection();
@@ -57,7 +57,7 @@ public class RaftKv {
                     throw new Refused(reason == null ? watch.getResponseMessage() : new String(reason.readAllBytes(), UTF_8));
                 }
                 var lines = new BufferedReader(new InputStreamReader(watch.getInputStream(), UTF_8));
-                List<Map<?, ?>> changes = new ArrayList<>(); // since the last bookmark
+                List<Map<?, ?>> changes = new ArrayList<>(); // buffered since the last bookmark
                 boolean reset = false;
                 for (String text; (text = lines.readLine()) != null; ) {
                     Map<?, ?> line = Json.parse(text);
@@ -80,7 +80,7 @@ public class RaftKv {
                     reset = false;
                 }
             } catch (IOException e) {
-                // Not served, lost, silent for 30 s, or cut within a line: on to the next node.
+                // The watch failed, was idle for 30 s, or ended in the middle of a line. Try the next node.
             } finally {
                 if (watch != null) watch.disconnect();
             }
@@ -95,7 +95,7 @@ public class RaftKv {
             T run(Lock lock) throws InterruptedException;
         }
 
-        /** Status 0 is no answer. */
+        /** Status 0 means no response. */
         private record Answer(int status, HttpHeaders headers, String body, long sentNanos) {}
 
         private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -117,7 +117,7 @@ public class RaftKv {
             this.ttl = ttl;
         }
 
-        /** Waits for the lock, and releases it after the work, whose result it returns. Once for each Lock. */
+        /** Runs the work while holding the lock, and returns its result. Call only once per Lock. */
         <T> T hold(String value, Work<T> work) throws IOException, InterruptedException {
             Answer opened = insist("POST", "/sessions?ttl=" + ttl.toMillis() + "ms");
             session = (String) Json.parse(opened.body()).get("session");
@@ -130,22 +130,22 @@ public class RaftKv {
             } finally {
                 over = true;
                 renewer.interrupt();
-                try { // if no node takes it, the session ends by itself
+                try { // if no node is reachable, the session expires
                     for (int i = 0; i < nodes.size(); i++) {
                         if (call(0, "DELETE", "/sessions?session=" + session, "").status() == 204) break;
                     }
                 } catch (Refused e) {
-                    // It has ended already.
+                    // The session has already expired or been closed.
                 }
             }
         }
 
-        /** For how long the lock is certainly still ours. A tenth of the ttl is kept in hand. */
+        /** Returns how much longer the lock is guaranteed to be held, with a margin of 10% of the TTL. */
         long leftMillis() {
             return over ? 0 : (renewedNanos + ttl.toNanos() * 9 / 10 - System.nanoTime()) / 1_000_000;
         }
 
-        /** Writes only while the lock is ours. After false, stop: the lock is lost, or the outcome is unknown. */
+        /** Writes only if the lock is still held. Stop on false: the lock is lost or the outcome is unknown. */
         boolean put(String target, String value) throws InterruptedException {
             String batch = """
                     {"conditions":[{"key":%s,"revision":%s}],"operations":[{"op":"put","key":%s,"value":%s}]}"""
@@ -153,7 +153,7 @@ public class RaftKv {
             for (long left; (left = leftMillis()) > 0; ) {
                 int status = call(left, "POST", "/batch", batch, "Content-Type", "application/json").status();
                 if (status == 200) return true;
-                // These two have no effect; another attempt might arrive after later writes.
+                // Only 429 and 503 are safe to retry. Otherwise, this write could be applied after later writes.
                 if (status != 429 && status != 503) over = true;
             }
             return false;
@@ -161,11 +161,11 @@ public class RaftKv {
 
         private long take(String value) throws InterruptedException {
             String path = "/keys/" + encode(key);
-            long waitMillis = Math.min(ttl.toMillis(), 25_000); // proxies cut off longer requests
+            long waitMillis = Math.min(ttl.toMillis(), 25_000); // proxies time out longer requests
             String waiting = path + "?session=" + session + "&wait=" + waitMillis + "ms";
             while (true) {
                 Answer answer = call(waitMillis, "PUT", waiting, value, "If-None-Match", "*");
-                // An attempt whose answer was lost may have got it.
+                // An attempt whose response was lost may have acquired the lock.
                 if (answer.status() != 201) answer = insist("GET", path);
                 if (answer.status() == 201 || answer.headers().allValues("X-Raftkv-Session").contains(session)) {
                     return Long.parseLong(answer.headers().firstValue("ETag").orElseThrow().replace("\"", ""));
@@ -180,12 +180,12 @@ public class RaftKv {
                     Answer answer = call(0, "PUT", "/sessions?session=" + session, "");
                     if (answer.status() == 200 && (fence == 0 || stillHeld())) renewedNanos = answer.sentNanos();
                 }
-            } catch (Refused | InterruptedException e) { // SESSION_LOST, or released
+            } catch (Refused | InterruptedException e) { // the lock was lost or released
                 over = true;
             }
         }
 
-        /** A session can outlive its lock: after a restore, or when the key is deleted or overwritten. */
+        /** Checks the lock's key, which can be deleted, overwritten or lost in a restore while the session is valid. */
         private boolean stillHeld() throws InterruptedException {
             Answer answer = call(0, "GET", "/keys/" + encode(key), "");
             boolean found = answer.status() == 200;
@@ -202,7 +202,7 @@ public class RaftKv {
             }
         }
 
-        /** One attempt. If its node does not serve, the next goes to another. */
+        /** Sends one request, and switches nodes if this node is unavailable. */
         private Answer call(long waitMillis, String method, String path, String body, String... header)
                 throws InterruptedException {
             int used = turn;
@@ -216,7 +216,7 @@ public class RaftKv {
                 var got = coming.get(waitMillis + ttl.toMillis() / 5, TimeUnit.MILLISECONDS);
                 answer = new Answer(got.statusCode(), got.headers(), got.body(), answer.sentNanos());
             } catch (ExecutionException | TimeoutException e) {
-                // No answer.
+                // The node did not respond.
             } finally {
                 coming.cancel(true);
             }
@@ -231,7 +231,7 @@ public class RaftKv {
         }
     }
 
-    // ---- Java has no JSON of its own: use your library instead. Numbers and truth values are strings here.
+    // ---- Minimal JSON support, to be replaced by your JSON library. Numbers and booleans are parsed as strings.
 
     static class Json {
         private static final Pattern TOKEN =
@@ -243,7 +243,7 @@ public class RaftKv {
             throw new IOException("not a JSON object");
         }
 
-        /** Null at the end of an object or array. */
+        /** Returns null at the end of an object or array. */
         private static Object next(Matcher tokens) throws IOException {
             if (!tokens.find()) throw new IOException("not whole JSON");
             String token = tokens.group(1);
@@ -277,15 +277,15 @@ public class RaftKv {
         }
     }
 
-    // ---- A program that uses both
+    // ---- Command-line demo
 
-    /** Until Enter is pressed. */
+    /** Simulates work until Enter is pressed. */
     static boolean work(Lock lock) throws InterruptedException {
         Thread enter = new Thread(() -> new Scanner(System.in).hasNextLine());
         enter.start();
         long first = System.currentTimeMillis(), last = first;
         if (lock.put(lock.key + "/state", "begun by " + lock.fence)) System.out.println("holding " + lock.fence);
-        while (enter.isAlive() && lock.leftMillis() > 100) { // begin no step that might outlast the lock
+        while (enter.isAlive() && lock.leftMillis() > 100) { // do not start a step that might outlast the lock
             last = System.currentTimeMillis();
             Thread.sleep(100);
         }

@@ -1,4 +1,4 @@
-// Follows a prefix of RaftKV, or holds a lock there. Go 1.19 or later; see README.md.
+// Follows a RaftKV prefix or holds a lock. Go 1.19 or later; see README.md.
 package main
 
 import (
@@ -37,12 +37,12 @@ func send(ctx context.Context, method, address, token, body string, header ...st
 type Change struct {
 	Op, Key, Encoding string
 	KeyEncoding       string  `json:"key_encoding"`
-	Value             *string // nil if it was omitted
+	Value             *string // nil if the value was omitted
 	Revision          int64
 }
 
-// Follow shows each key with its last put: at the start, and after each change. It returns when ctx ends, or with a
-// refusal that no other node would answer otherwise.
+// Follow reports each key's latest put event, at the start and after each change. It returns when ctx is done,
+// or after an error that retrying on another node cannot fix.
 func Follow(ctx context.Context, nodes []string, token, prefix string, show func(map[string]Change)) error {
 	content, query := map[string]Change{}, url.Values{"prefix": {prefix}, "initial": {"true"}}
 	stream := func(node string) error {
@@ -59,7 +59,7 @@ func Follow(ctx context.Context, nodes []string, token, prefix string, show func
 			reason, _ := io.ReadAll(answer.Body)
 			return errors.New(string(reason))
 		}
-		changes, reset := []Change{}, false // since the last bookmark
+		changes, reset := []Change{}, false // buffered since the last bookmark
 		for lines := json.NewDecoder(answer.Body); answer.StatusCode == 200; silence.Reset(30 * time.Second) {
 			var line struct {
 				Revision json.Number
@@ -114,7 +114,7 @@ type Lock struct {
 	Nodes      []string
 	Token, Key string
 	TTL        time.Duration
-	Fence      int64 // set before the work begins
+	Fence      int64 // the fencing token, set before the work begins
 
 	session string
 	renewed atomic.Pointer[time.Time]
@@ -124,13 +124,13 @@ type Lock struct {
 }
 
 type answer struct {
-	status int // 0: no answer
+	status int // 0 means no response
 	header http.Header
 	body   []byte
 	sent   time.Time
 }
 
-// Hold waits for the lock until ctx ends, and releases it after the work. Once for each Lock.
+// Hold runs the work while holding the lock. Canceling ctx stops the wait for the lock. Call only once per Lock.
 func (l *Lock) Hold(ctx context.Context, value string, work func(*Lock) error) error {
 	opened, err := l.insist(ctx, "POST", fmt.Sprintf("/sessions?ttl=%dms", l.TTL.Milliseconds()))
 	if err != nil {
@@ -151,7 +151,7 @@ func (l *Lock) Hold(ctx context.Context, value string, work func(*Lock) error) e
 	return work(l)
 }
 
-// Left is the time for which the lock is certainly still ours. A tenth of the ttl is kept in hand.
+// Left returns how much longer the lock is guaranteed to be held, with a margin of 10% of the TTL.
 func (l *Lock) Left() time.Duration {
 	if l.over.Load() {
 		return 0
@@ -159,7 +159,7 @@ func (l *Lock) Left() time.Duration {
 	return l.TTL*9/10 - time.Since(*l.renewed.Load())
 }
 
-// Put writes only while the lock is ours. After an error, stop.
+// Put writes only if the lock is still held. Stop working after an error.
 func (l *Lock) Put(key, value string) error {
 	batch, _ := json.Marshal(map[string][]map[string]any{
 		"conditions": {{"key": l.Key, "revision": l.Fence}},
@@ -170,7 +170,7 @@ func (l *Lock) Put(key, value string) error {
 		if err != nil || got.status == 200 {
 			return err
 		}
-		if got.status != 429 && got.status != 503 { // which have no effect; another attempt might arrive after later writes
+		if got.status != 429 && got.status != 503 { // only these are safe to retry: the write was not applied
 			l.over.Store(true)
 		}
 	}
@@ -180,13 +180,13 @@ func (l *Lock) Put(key, value string) error {
 func (l *Lock) take(ctx context.Context, value string) (int64, error) {
 	path := "/keys/" + url.PathEscape(l.Key)
 	wait := l.TTL
-	if wait > 25*time.Second { // proxies cut off longer requests
+	if wait > 25*time.Second { // proxies time out longer requests
 		wait = 25 * time.Second
 	}
 	waiting := fmt.Sprintf("%s?session=%s&wait=%dms", path, l.session, wait.Milliseconds())
 	for {
 		got, err := l.call(ctx, wait, "PUT", waiting, value, "If-None-Match", "*")
-		if err == nil && got.status != 201 { // an attempt whose answer was lost may have got it
+		if err == nil && got.status != 201 { // an attempt whose response was lost may have acquired the lock
 			got, err = l.insist(ctx, "GET", path)
 		}
 		if err != nil {
@@ -210,7 +210,7 @@ func (l *Lock) renew() {
 	}
 }
 
-// A session can outlive its lock: after a restore, or when the key is deleted or overwritten.
+// Checks the lock's key, which can be deleted, overwritten or lost in a restore while the session is valid.
 func (l *Lock) stillHeld() bool {
 	got, err := l.call(context.Background(), 0, "GET", "/keys/"+url.PathEscape(l.Key), "")
 	if err != nil || got.status == 404 || got.status == 200 && got.header.Get("ETag") != fmt.Sprintf(`"%d"`, l.Fence) {
@@ -221,7 +221,7 @@ func (l *Lock) stillHeld() bool {
 
 func (l *Lock) release() {
 	l.over.Store(true)
-	for range l.Nodes { // if no node takes it, the session ends by itself
+	for range l.Nodes { // if no node is reachable, the session expires
 		if got, err := l.call(context.Background(), 0, "DELETE", "/sessions?session="+l.session, ""); err != nil || got.status == 204 {
 			return
 		}
@@ -236,7 +236,7 @@ func (l *Lock) insist(ctx context.Context, method, path string) (answer, error) 
 	}
 }
 
-// One attempt. If its node does not serve, the next goes to another. An error means that no other would do better.
+// Sends one request, and switches nodes if this node is unavailable. A returned error is not retryable.
 func (l *Lock) call(ctx context.Context, wait time.Duration, method, path, body string, header ...string) (answer, error) {
 	turn, got := l.turn.Load(), answer{sent: time.Now()}
 	limited, stop := context.WithTimeout(ctx, wait+l.TTL/5)
@@ -256,9 +256,9 @@ func (l *Lock) call(ctx context.Context, wait time.Duration, method, path, body 
 	return got, ctx.Err()
 }
 
-// ---- A program that uses both
+// ---- Command-line demo
 
-// Until Enter is pressed.
+// Simulates work until Enter is pressed.
 func work(lock *Lock) error {
 	var enter atomic.Bool
 	go func() { bufio.NewScanner(os.Stdin).Scan(); enter.Store(true) }()
@@ -270,7 +270,7 @@ func work(lock *Lock) error {
 	}
 	fmt.Println("holding", lock.Fence)
 	for !enter.Load() {
-		if lock.Left() <= 100*time.Millisecond { // begin no step that might outlast the lock
+		if lock.Left() <= 100*time.Millisecond { // do not start a step that might outlast the lock
 			return errors.New("the lock is lost")
 		}
 		last = time.Now().UnixMilli()

@@ -1,18 +1,18 @@
-// Follows a prefix of RaftKV, or holds a lock there. Node.js 18 or later; follow is for web pages too. See README.md.
+// Follows a RaftKV prefix or holds a lock. Node.js 18 or later; web pages can also use follow. See README.md.
 
 const sleep = millis => new Promise(resume => setTimeout(resume, millis));
 const bearer = token => (token ? { Authorization: `Bearer ${token}` } : {});
 
-/** No other node would answer otherwise. */
+/** An error that retrying on another node cannot fix. */
 export class Refused extends Error {}
 
 // ---- Follow a prefix
 
-/** Yields a Map from each key to its last put: at the start, and after each change. */
+/** Yields a Map from each key to its latest put event, at the start and after each change. */
 export async function* follow(nodes, token, prefix) {
   const copy = new Map(), query = new URLSearchParams({ prefix, initial: true });
   for (let turn = 0; ; turn++) {
-    let changes = [], reset = false; // since the last bookmark
+    let changes = [], reset = false; // buffered since the last bookmark
     for await (const line of lines(`${nodes[turn % nodes.length]}/watch?${query}`, token)) {
       if (line.end) break;
       if (line.reset) [changes, reset] = [[], true];
@@ -32,7 +32,7 @@ export async function* follow(nodes, token, prefix) {
   }
 }
 
-/** The lines of one stream, until it ends, is lost, or is silent for 30 s. */
+/** Yields a stream's lines until the stream ends, fails, or is idle for 30 s. */
 async function* lines(url, token) {
   const stop = new AbortController();
   const soon = promise => {
@@ -66,7 +66,7 @@ export class Lock {
     [this.#nodes, this.#token, this.key, this.#ttlMillis] = [nodes, token, key, ttlSeconds * 1000];
   }
 
-  /** Waits for the lock, and releases it after work(lock), whose result it returns. Once for each Lock. */
+  /** Runs work(lock) while holding the lock, and returns its result. Call only once per Lock. */
   async hold(value, work) {
     const opened = await this.#insist('POST', `/sessions?ttl=${this.#ttlMillis}ms`, 201);
     [this.#session, this.#renewed] = [JSON.parse(opened.body).session, opened.sent];
@@ -77,19 +77,19 @@ export class Lock {
     } finally {
       this.#over = true;
       clearTimeout(this.#timer);
-      for (const _ of this.#nodes) { // if no node takes it, the session ends by itself
+      for (const _ of this.#nodes) { // if no node is reachable, the session expires
         const closed = await this.#call('DELETE', `/sessions?session=${this.#session}`).catch(() => null);
         if (!closed || closed.status === 204) break;
       }
     }
   }
 
-  /** The milliseconds for which the lock is certainly still ours. A tenth of the ttl is kept in hand. */
+  /** Returns how many more milliseconds the lock is guaranteed to be held, with a margin of 10% of the TTL. */
   left() {
     return this.#over ? 0 : this.#renewed + 0.9 * this.#ttlMillis - performance.now();
   }
 
-  /** Writes only while the lock is ours. After false, stop: the lock is lost, or the outcome is unknown. */
+  /** Writes only if the lock is still held. Stop on false: the lock is lost or the outcome is unknown. */
   async put(key, value) {
     const batch = JSON.stringify({
       conditions: [{ key: this.key, revision: this.fence }],
@@ -98,7 +98,7 @@ export class Lock {
     for (let left; (left = this.left()) > 0; ) {
       const { status } = await this.#call('POST', '/batch', batch, { 'Content-Type': 'application/json' }, left);
       if (status === 200) return true;
-      // These two have no effect; another attempt might arrive after later writes.
+      // Only 429 and 503 are safe to retry. Otherwise, this write could be applied after later writes.
       if (status !== 429 && status !== 503) this.#over = true;
     }
     return false;
@@ -106,11 +106,11 @@ export class Lock {
 
   async #take(value) {
     const path = `/keys/${encodeURIComponent(this.key)}`;
-    const waitMillis = Math.min(this.#ttlMillis, 25000); // proxies cut off longer requests
+    const waitMillis = Math.min(this.#ttlMillis, 25000); // proxies time out longer requests
     for (;;) {
       let answer = await this.#call('PUT', `${path}?session=${this.#session}&wait=${waitMillis}ms`, value,
         { 'If-None-Match': '*' }, waitMillis);
-      // An attempt whose answer was lost may have got it.
+      // An attempt whose response was lost may have acquired the lock.
       if (answer.status !== 201) answer = await this.#insist('GET', path, 200, 404);
       if (answer.status === 201 || answer.headers.get('X-Raftkv-Session') === this.#session) {
         return Number(answer.headers.get('ETag').replaceAll('"', ''));
@@ -127,7 +127,7 @@ export class Lock {
     }
   }
 
-  /** A session can outlive its lock: after a restore, or when the key is deleted or overwritten. */
+  /** Checks the lock's key, which can be deleted, overwritten or lost in a restore while the session is valid. */
   async #stillHeld() {
     const { status, headers } = await this.#call('GET', `/keys/${encodeURIComponent(this.key)}`);
     if (status === 404 || (status === 200 && headers.get('ETag') !== `"${this.fence}"`)) throw new Refused('the lock was lost');
@@ -141,7 +141,7 @@ export class Lock {
     }
   }
 
-  /** One attempt; status 0 is no answer. If its node does not serve, the next goes to another. */
+  /** Sends one request, and switches nodes if this node is unavailable. Status 0 means no response. */
   async #call(method, path, body, headers = {}, waitMillis = 0) {
     const turn = this.#turn, sent = performance.now();
     const signal = AbortSignal.timeout(Math.ceil(waitMillis + this.#ttlMillis / 5));
@@ -159,14 +159,14 @@ export class Lock {
   }
 }
 
-// ---- A program that uses both
+// ---- Command-line demo
 
-/** Until Enter is pressed. */
+/** Simulates work until Enter is pressed. */
 async function work(lock) {
   let enter = false, first = Date.now(), last = first;
   process.stdin.once('readable', () => (enter = true));
   if (await lock.put(`${lock.key}/state`, `begun by ${lock.fence}`)) console.log(`holding ${lock.fence}`);
-  while (!enter && lock.left() > 100) { // begin no step that might outlast the lock
+  while (!enter && lock.left() > 100) { // do not start a step that might outlast the lock
     last = Date.now();
     await sleep(100);
   }

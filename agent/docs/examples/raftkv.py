@@ -1,4 +1,4 @@
-"""Follows a prefix of RaftKV, or holds a lock there. Python 3.8 or later; see README.md."""
+"""Follows a RaftKV prefix or holds a lock. Python 3.8 or later; see README.md."""
 import json
 import os
 import sys
@@ -13,7 +13,7 @@ from urllib.request import Request, urlopen
 
 
 class Refused(Exception):
-    """No other node would answer otherwise."""
+    """An error that retrying on another node cannot fix."""
 
 
 def send(method, url, token, timeout, body=None, headers=()):
@@ -30,12 +30,12 @@ def send(method, url, token, timeout, body=None, headers=()):
 
 
 def follow(nodes, token, prefix):
-    """Yields a dict from each key to its last put: at the start, and after each change."""
+    """Yields a dict from each key to its latest put event, at the start and after each change."""
     copy, query = {}, {"prefix": prefix, "initial": "true"}
     while True:
         for node in nodes:
-            changes, reset = [], False  # since the last bookmark
-            with suppress(OSError, HTTPException, ValueError):  # lost, silent for 30 s, or cut within a line
+            changes, reset = [], False  # buffered since the last bookmark
+            with suppress(OSError, HTTPException, ValueError):  # disconnected, idle for 30 s, or a truncated line
                 with send("GET", f"{node}/watch?{urlencode(query)}", token, 30) as answer:
                     if answer.getcode() in (400, 401, 403, 413):
                         raise Refused(answer.read().decode())
@@ -63,7 +63,7 @@ def follow(nodes, token, prefix):
 
 # ---- Hold a lock
 
-Answer = namedtuple("Answer", "status headers body sent")  # status 0: no answer
+Answer = namedtuple("Answer", "status headers body sent")  # status 0 means no response
 
 
 class Lock:
@@ -74,7 +74,7 @@ class Lock:
 
     @contextmanager
     def held(self, value):
-        """Waits for the lock, and releases it after the block. Once for each Lock."""
+        """Acquires the lock and releases it after the block. Call only once per Lock."""
         opened = self._insist("POST", f"/sessions?ttl={self.ttl}s", 201)
         self.session, self.renewed = json.loads(opened.body)["session"], opened.sent
         threading.Thread(target=self._renew, daemon=True).start()
@@ -83,32 +83,32 @@ class Lock:
             yield self
         finally:
             self.over.set()
-            with suppress(Refused):  # if no node takes it, the session ends by itself
+            with suppress(Refused):  # if no node is reachable, the session expires
                 any(self._call("DELETE", f"/sessions?session={self.session}").status == 204 for _ in self.nodes)
 
     def left(self):
-        """The seconds for which the lock is certainly still ours. A tenth of the ttl is kept in hand."""
+        """Returns how many more seconds the lock is guaranteed to be held, with a margin of 10% of the TTL."""
         return 0 if self.over.is_set() else self.renewed + 0.9 * self.ttl - time.monotonic()
 
     def put(self, key, value):
-        """Writes only while the lock is ours. After False, stop: the lock is lost, or the outcome is unknown."""
+        """Writes only if the lock is still held. Stop on False: the lock is lost or the outcome is unknown."""
         batch = json.dumps({"conditions": [{"key": self.key, "revision": self.fence}],
                             "operations": [{"op": "put", "key": key, "value": value}]}).encode()
         while (left := self.left()) > 0:
             status = self._call("POST", "/batch", batch, {"Content-Type": "application/json"}, wait=left).status
             if status == 200:
                 return True
-            if status not in (429, 503):  # which have no effect; another attempt might arrive after later writes
+            if status not in (429, 503):  # only these are safe to retry: the write was not applied
                 self.over.set()
         return False
 
     def _take(self, value):
         path = "/keys/" + quote(self.key, safe="")
-        wait = min(self.ttl, 25)  # proxies cut off longer requests
+        wait = min(self.ttl, 25)  # proxies time out longer requests
         while True:
             answer = self._call("PUT", f"{path}?session={self.session}&wait={wait}s", value.encode(),
                                 {"If-None-Match": "*"}, wait=wait)
-            if answer.status != 201:  # an attempt whose answer was lost may have got it
+            if answer.status != 201:  # an attempt whose response was lost may have acquired the lock
                 answer = self._insist("GET", path, 200, 404)
             if answer.status == 201 or answer.headers["X-Raftkv-Session"] == self.session:
                 return int(answer.headers["ETag"].strip('"'))
@@ -122,7 +122,7 @@ class Lock:
         self.over.set()
 
     def _still_held(self):
-        """A session can outlive its lock: after a restore, or when the key is deleted or overwritten."""
+        """Checks the lock's key, which can be deleted, overwritten or lost in a restore while the session is valid."""
         answer = self._call("GET", "/keys/" + quote(self.key, safe=""))
         if answer.status == 404 or answer.status == 200 and answer.headers["ETag"] != f'"{self.fence}"':
             raise Refused("the lock was lost")
@@ -134,7 +134,7 @@ class Lock:
         return answer
 
     def _call(self, method, path, body=None, headers=(), wait=0):
-        """One attempt. If its node does not serve, the next goes to another."""
+        """Sends one request, and switches nodes if this node is unavailable."""
         turn, sent = self.turn, time.monotonic()
         try:
             with send(method, self.nodes[turn] + path, self.token, wait + self.ttl / 5, body, headers) as got:
@@ -149,17 +149,17 @@ class Lock:
         return answer
 
 
-# ---- A program that uses both
+# ---- Command-line demo
 
 
 def work(lock):
-    """Until Enter is pressed."""
+    """Simulates work until Enter is pressed."""
     enter = threading.Thread(target=os.read, args=(0, 1), daemon=True)
     enter.start()
     first = last = int(time.time() * 1000)
     if lock.put(lock.key + "/state", f"begun by {lock.fence}"):
         print("holding", lock.fence, flush=True)
-    while enter.is_alive() and lock.left() > 0.1:  # begin no step that might outlast the lock
+    while enter.is_alive() and lock.left() > 0.1:  # do not start a step that might outlast the lock
         last = int(time.time() * 1000)
         time.sleep(0.1)
     done = not enter.is_alive() and lock.put(lock.key + "/state", f"finished by {lock.fence}")
