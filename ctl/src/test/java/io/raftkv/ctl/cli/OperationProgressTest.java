@@ -113,7 +113,7 @@ final class OperationProgressTest {
         tell(true, Output.Verbosity.NORMAL, progress -> {
             progress.examined(1, "stop node2");
             Await.until(() ->
-                    said().contains("stop node2  ") && said().contains("checking whether it is done, or can begin"));
+                    said().contains("stop node2  ") && said().contains("checking the step's status and preconditions"));
             progress.found(1, "stop node2");
         });
 

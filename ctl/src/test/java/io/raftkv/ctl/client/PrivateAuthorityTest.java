@@ -125,14 +125,14 @@ final class PrivateAuthorityTest {
             exchange.close();
         });
         queryPrometheus("ca.pem");
-        assertThatThrownBy(() -> queryPrometheus("other.pem")).hasMessageContaining("not trusted");
+        assertThatThrownBy(() -> queryPrometheus("other.pem")).hasMessageContaining("untrusted CA");
 
         System.setProperty("javax.net.ssl.trustStore", file("node.p12"));
         System.setProperty("javax.net.ssl.trustStorePassword", PASSWORD);
         try {
             queryPrometheus("other.pem");
             CtlRun agent = CtlRun.with(home).endpoints(url()).run("kv", "get", "k", "--ca", file("other.pem"));
-            assertThat(agent.err()).contains("not trusted");
+            assertThat(agent.err()).contains("untrusted CA");
         } finally {
             System.clearProperty("javax.net.ssl.trustStore");
             System.clearProperty("javax.net.ssl.trustStorePassword");
@@ -150,7 +150,7 @@ final class PrivateAuthorityTest {
     void shouldNotAskWhetherAnUntrustedAgentRuns() {
         CtlRun run = CtlRun.with(home).endpoints(url()).run("status");
 
-        assertThat(run.out()).contains("--ca FILE").doesNotContain("is the agent running there?");
+        assertThat(run.out()).contains("--ca FILE").doesNotContain("check that the agent is running");
     }
 
     @Test

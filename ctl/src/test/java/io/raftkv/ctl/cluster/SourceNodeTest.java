@@ -46,6 +46,6 @@ final class SourceNodeTest {
         CtlRun run = CtlRun.with(home).endpoints(endpoint).run("snapshot", "create");
 
         assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(run.err()).contains(endpoint + " cannot be reached: Connection refused");
+        assertThat(run.err()).contains(endpoint + " is unreachable: Connection refused");
     }
 }

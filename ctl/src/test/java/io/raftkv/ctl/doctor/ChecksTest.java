@@ -200,7 +200,7 @@ final class ChecksTest {
         List<Complaint> complaints = AgentChecks.of(null, node(true, slow, Map.of(), ServiceStatus.State.RUNNING));
 
         assertThat(codes(complaints)).containsExactly("WRITE_LATENCY");
-        assertThat(complaints.get(0).evidence()).isEqualTo("1 write in 100 takes up to 500ms");
+        assertThat(complaints.get(0).evidence()).isEqualTo("p99 write latency is up to 500ms");
     }
 
     /** On a machine that has too much to do, everything is late, whatever its disk and its agent are like. */
@@ -244,7 +244,7 @@ final class ChecksTest {
                 .isEmpty();
         assertThat(ClusterChecks.halfClosed(List.of(with("raft.tls.plain", "accepted")))
                         .map(Complaint::evidence))
-                .contains("the cluster is half closed: raft.tls.plain: accepted on node1");
+                .contains("the cluster is only partly secured: raft.tls.plain: accepted on node1");
     }
 
     private static NodeFacts with(String key, String value) {

@@ -88,7 +88,7 @@ final class DoctorIT {
                 "status says since when",
                 FOUND_MAX,
                 () -> program.succeed("status").out().contains("     since: "));
-        assertThat(down.path("evidence").asText()).contains("the agent's last words: stopped by ");
+        assertThat(down.path("evidence").asText()).contains("the agent's last error: stopped by ");
         followRemedy(down);
         awaitGone("SERVICE_DOWN");
 
@@ -98,7 +98,7 @@ final class DoctorIT {
 
         program.succeed("node", "drain", "node3", "--yes");
         awaitFound("NODE_DRAINED", "node3");
-        assertThat(program.ctl("doctor", "--fix", "--yes").err()).contains("let node3 serve again");
+        assertThat(program.ctl("doctor", "--fix", "--yes").err()).contains("undrain node3");
         awaitGone("NODE_DRAINED");
 
         shouldSeeWhoHasThePortOfANode();
@@ -227,7 +227,7 @@ final class DoctorIT {
         try {
             writeToken(token, 3);
             Set<String> ending = Set.of(
-                    "your token", "its certificate " + home + "/node.pem", "its certificate " + home + "/member.pem");
+                    "your token", "the certificate " + home + "/node.pem", "the certificate " + home + "/member.pem");
             Await.that(
                     "all of them end soon", FOUND_MAX, () -> endingSoon(token).equals(ending));
 

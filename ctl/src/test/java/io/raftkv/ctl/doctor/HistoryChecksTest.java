@@ -64,8 +64,8 @@ class HistoryChecksTest {
         assertThat(check().complaints()).singleElement().satisfies(found -> {
             assertThat(found.code()).isEqualTo("PUTS_SLOWER");
             assertThat(found.evidence())
-                    .isEqualTo("puts take 120 ms at p99, 3 ms until 09:12 today; node2's disk has been slow since the"
-                            + " same minute (110 ms, was 1 ms)");
+                    .isEqualTo("p99 put latency is 120 ms, up from 3 ms before 09:12 today; node2's disk has been"
+                            + " slow since the same minute (110 ms, was 1 ms)");
             assertThat(found.finding().sinceMillis()).isEqualTo(millis(NINE_TWELVE));
             assertThat(found.remedy()).isEqualTo("raftkvctl leader transfer");
         });
@@ -82,11 +82,11 @@ class HistoryChecksTest {
         assertThat(check().complaints())
                 .extracting(found -> found.code() + ": " + found.evidence())
                 .containsExactly(
-                        "GETS_SLOWER: gets take 30 ms at p99, 0.4 ms until 10:50 today",
-                        "DISK_SLOWER: writes to its disk take 30 ms at p99, 1 ms until 10:40 today",
-                        "NETWORK_SLOWER: the round trip from the leader to its slowest member takes 30 ms, 0.3 ms until"
-                                + " 10:30 today",
-                        "MORE_FAILURES: 20% of the requests are refused or fail, none until 10:00 yesterday");
+                        "GETS_SLOWER: p99 get latency is 30 ms, up from 0.4 ms before 10:50 today",
+                        "DISK_SLOWER: p99 fsync latency is 30 ms, up from 1 ms before 10:40 today",
+                        "NETWORK_SLOWER: the round-trip time from the leader to the slowest member is 30 ms,"
+                                + " up from 0.3 ms before 10:30 today",
+                        "MORE_FAILURES: 20% of requests are rejected or fail, up from none before 10:00 yesterday");
     }
 
     @Test
@@ -96,7 +96,7 @@ class HistoryChecksTest {
         Result result = check(Complaint.warning("WRITE_LATENCY", "node2", "slow", null, null, "HighWriteLatency"));
 
         assertThat(result.complaints()).singleElement().satisfies(found -> {
-            assertThat(found.evidence()).isEqualTo("slow; puts take 120 ms at p99, 3 ms until 09:12 today");
+            assertThat(found.evidence()).isEqualTo("slow; p99 put latency is 120 ms, up from 3 ms before 09:12 today");
             assertThat(found.finding().sinceMillis()).isEqualTo(millis(NINE_TWELVE));
         });
     }
@@ -184,7 +184,7 @@ class HistoryChecksTest {
         minutes = DAY / 2;
 
         assertThat(codes()).isEmpty();
-        assertThat(check().remarks()).singleElement().asString().contains("3 ms until 09:12 today", "too few");
+        assertThat(check().remarks()).singleElement().asString().contains("3 ms before 09:12 today", "not enough history");
     }
 
     @Test
@@ -196,8 +196,8 @@ class HistoryChecksTest {
                 .isEqualTo(new Result(
                         List.of(),
                         List.of(
-                                "node1: no history before 1.2",
-                                "node3: the history was not read: this token may not")));
+                                "node1: node history requires version 1.2 or later",
+                                "node3: node history could not be read: this token may not")));
     }
 
     @Test
@@ -206,7 +206,7 @@ class HistoryChecksTest {
         assertThat(check().complaints())
                 .extracting(found -> found.code() + ": " + found.evidence() + ": " + found.remedy())
                 .satisfiesExactly(
-                        disk -> assertThat(disk).startsWith("DISK_FILLS: its disk will be full around 2026-12-27 (bet"),
+                        disk -> assertThat(disk).startsWith("DISK_FILLS: the disk will be full around 2026-12-27 (bet"),
                         heap -> assertThat(heap).contains("MEMORY_FILLS", "limits.memory=4096MiB --node node2"));
 
         grow(age -> 512 + 100 * 24 + age, age -> 100);
@@ -215,7 +215,7 @@ class HistoryChecksTest {
         assertThat(check().remarks())
                 .singleElement()
                 .asString()
-                .startsWith("node2: its disk will be full around 2027-03-27");
+                .startsWith("node2: the disk will be full around 2027-03-27");
     }
 
     /** Both in MiB, by the age of the hour. */

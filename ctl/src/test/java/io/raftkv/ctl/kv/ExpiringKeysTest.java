@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ExpiringKeysTest {
     private static final String PLAIN = "{'key':'plain','value':'1'}\n";
     private static final String TIMED = "{'key':'timed','value':'1','ttl_ms':5000}\n";
-    private static final String WAY_BACK = "the way back to version 1.1";
+    private static final String WAY_BACK = "a downgrade to version 1.1";
 
     @TempDir
     private Path home;
@@ -82,7 +82,7 @@ final class ExpiringKeysTest {
         assertThat(run("kv get lock -o json").out()).contains("\"session\" : \"58\"");
         assertThat(run("kv list --values").outLines())
                 .satisfiesExactly(
-                        line -> assertThat(line).endsWith("ENDS"),
+                        line -> assertThat(line).endsWith("EXPIRES"),
                         line -> assertThat(line).endsWith("with session 58"),
                         line -> assertThat(line).endsWith("-"),
                         line -> assertThat(line).endsWith("in 29s"));
@@ -98,7 +98,7 @@ final class ExpiringKeysTest {
         given(export.out(), "kv import");
 
         assertThat(export.out()).contains("\"ttl_ms\":29500").doesNotContain("lock");
-        assertThat(export.err()).contains("exported 2 keys, 1 of sessions left out");
+        assertThat(export.err()).contains("exported 2 keys, 1 skipped (attached to sessions)");
         assertThat(cluster.life("timed")).isEqualTo(new KeyLife.Timed(29_500));
         assertThat(cluster.life("plain")).isEqualTo(KeyLife.PERMANENT);
     }
@@ -108,7 +108,7 @@ final class ExpiringKeysTest {
         putOneOfEachKind();
         Path tree = home.resolve("tree");
 
-        assertThat(run("kv export --dir " + tree).err()).contains("1 key has a ttl, which files do not keep");
+        assertThat(run("kv export --dir " + tree).err()).contains("1 key has a TTL, which a directory export does not preserve");
         assertThat(tree.toFile().list()).containsExactlyInAnyOrder("plain", "timed");
     }
 
@@ -145,7 +145,7 @@ final class ExpiringKeysTest {
     void shouldImportNoKeyOfASession() {
         CtlRun run = given("{'key':'lock','value':'1','session':'58'}\n" + PLAIN, "kv import");
 
-        assertThat(run.err()).contains("1 key belongs to a session, and is left out");
+        assertThat(run.err()).contains("1 key belongs to a session and is skipped");
         assertThat(cluster.value("lock")).isNull();
         assertThat(cluster.value("plain")).isEqualTo("1");
     }
@@ -159,7 +159,7 @@ final class ExpiringKeysTest {
                         + "{'LockIndex':0,'Key':'b','Flags':0,'Value':'MQ==','CreateIndex':1}]"
             })
     void shouldLetLeasedKeysOfOtherStoresExpireOnlyWhenAsked(String export) {
-        assertThat(given(export, "kv import").err()).contains("nothing will expire; --lease-ttl TIME");
+        assertThat(given(export, "kv import").err()).contains("nothing will expire; use --lease-ttl TIME");
         assertThat(cluster.life("a")).isEqualTo(KeyLife.PERMANENT);
 
         assertThat(given(export, "kv import --lease-ttl 10m").err()).doesNotContain("warning");
@@ -175,7 +175,7 @@ final class ExpiringKeysTest {
         given(TIMED, "kv import");
 
         assertThat(given(TIMED, "kv import --dry-run").out())
-                .contains("1 key gets a ttl")
+                .contains("1 key gets a TTL")
                 .doesNotContain(WAY_BACK);
     }
 
@@ -190,7 +190,7 @@ final class ExpiringKeysTest {
         assertThat(mixed.code()).isEqualTo(ExitCode.REFUSED);
         assertThat(mixed.err()).hasLineCount(1);
         assertThat(old.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(old.err()).hasLineCount(1).contains("too old for keys with a ttl");
+        assertThat(old.err()).hasLineCount(1).contains("too old for keys with a TTL");
         assertThat(cluster.keyCount()).isZero();
         assertThat(given(PLAIN, "kv import").code()).isEqualTo(ExitCode.OK);
     }

@@ -85,14 +85,14 @@ final class ImportedFileTest {
 
     @Test
     void shouldNameWhatItCannotTake() {
-        assertThat(given("key,value,note\na,1,x\n", "kv", "import").err()).contains("the column 'note' is none of");
+        assertThat(given("key,value,note\na,1,x\n", "kv", "import").err()).contains("unknown column 'note'");
         assertThat(given("key,value\nport,1\nb,2\nport,3\n", "kv", "import").err())
-                .contains("the key port is there twice: stdin:2 and stdin:4");
+                .contains("duplicate key port: stdin:2 and stdin:4");
     }
 
     @Test
     void shouldSayWhatMayNotBeMeant() {
-        assertThat(given("key, value\na,1\nb, 2\n", "kv", "import").err()).contains("blanks around", "stdin:3");
+        assertThat(given("key, value\na,1\nb, 2\n", "kv", "import").err()).contains("spaces around", "stdin:3");
         assertThat(cluster.value("b")).isEqualTo(" 2");
         assertThat(given("key,value\n", "kv", "import").err()).contains("stdin has no keys");
     }
@@ -122,8 +122,8 @@ final class ImportedFileTest {
         assertThat(run.out()).contains("imported 4 keys");
         assertThat(run.err())
                 .isEqualTo(
-                        "warning: 1 key has a lease: leases are not imported, so nothing will expire; --lease-ttl TIME"
-                                + " gives such keys a ttl\n");
+                        "warning: 1 key has a lease: leases are not imported, so nothing will expire; use --lease-ttl"
+                                + " TIME to give these keys a TTL\n");
         assertThat(cluster.value("/a/b/")).isEqualTo("hello");
         assertThat(cluster.value("empty")).isEmpty();
         CtlRun binary = run("kv", "get", "--key-base64", "a/4=", "-o", "json");
@@ -164,8 +164,8 @@ final class ImportedFileTest {
                 header + String.format(key, ",\"value\":\"MQ==\"") + "],\"more\":true,\"count\":7}", "kv", "import");
         CtlRun withoutValues = given(header + String.format(key, "") + "],\"count\":1}", "kv", "import");
 
-        assertThat(some.err()).contains("6 keys are not in the export, which was made with --limit");
-        assertThat(withoutValues.err()).contains("no key has a value, as after etcdctl get --keys-only");
+        assertThat(some.err()).contains("6 keys are missing from the export, which was created with --limit");
+        assertThat(withoutValues.err()).contains("no key has a value; the export may have been created with etcdctl get --keys-only");
         assertThat(cluster.value("a")).isEqualTo("1");
     }
 
@@ -194,7 +194,7 @@ final class ImportedFileTest {
         CtlRun doubtful = run("kv", "import", input("18-consul.json"));
 
         assertThat(doubtful.code()).isEqualTo(ExitCode.USAGE);
-        assertThat(doubtful.err()).contains("--from=consul to decode it, or --from=raftkv to import the text as it is");
+        assertThat(doubtful.err()).contains("--from=consul to decode the values, or --from=raftkv to import them unchanged");
         assertThat(cluster.keyCount()).isZero();
 
         run("kv", "import", input("18-consul.json"), "--from=raftkv");
@@ -234,7 +234,7 @@ final class ImportedFileTest {
         CtlRun run = run("kv", "import", input("02-bad-last-line.ndjson"));
 
         assertThat(run.code()).isEqualTo(ExitCode.USAGE);
-        assertThat(run.err()).contains("02-bad-last-line.ndjson:1002: the value 1 is no string");
+        assertThat(run.err()).contains("02-bad-last-line.ndjson:1002: the value 1 is not a string");
         assertThat(cluster.keyCount()).isZero();
     }
 
@@ -337,7 +337,7 @@ final class ImportedFileTest {
         String records =
                 "[{\"key\":\"YQ==\",\"mod_revision\":2,\"value\":\"MQ==\"},{\"key\":\"Yg==\",\"mod_revision\":3}]";
 
-        assertThat(given(records, "kv", "import").err()).contains("--from=etcd to decode it");
+        assertThat(given(records, "kv", "import").err()).contains("--from=etcd to decode the values");
         assertThat(given(records, "kv", "import", "--from=etcd").err()).isEmpty();
         assertThat(cluster.value("a")).isEqualTo("1");
         assertThat(cluster.value("b")).isEmpty();

@@ -104,7 +104,7 @@ final class KvTransferCommandTest {
                 setup().input("{\"key\":\"a\",\"value\":\"1\"}\n{\"kee\":1}\n").run("kv", "import");
 
         assertThat(run.code()).isEqualTo(ExitCode.USAGE);
-        assertThat(run.err()).contains("stdin:2: not an object with the strings key and value");
+        assertThat(run.err()).contains("stdin:2: expected an object with the string fields key and value");
     }
 
     @Test
@@ -184,7 +184,7 @@ final class KvTransferCommandTest {
         CtlRun run = setup().input(lines.toString()).run("kv", "import", "-", "--skip-existing");
 
         assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
-        assertThat(run.out()).startsWith("imported 1000 keys, 2002 left alone");
+        assertThat(run.out()).startsWith("imported 1000 keys, 2002 already existed");
         assertThat(cluster.node(1).requests().stream().filter(request -> request.startsWith("GET")))
                 .hasSizeLessThan(20)
                 .allMatch(request -> request.contains("start=k"));
@@ -204,7 +204,7 @@ final class KvTransferCommandTest {
 
         CtlRun run = setup().input(lines.toString()).run("kv", "import", "-", "--skip-existing");
 
-        assertThat(run.out()).startsWith("imported 1600 keys, 400 left alone");
+        assertThat(run.out()).startsWith("imported 1600 keys, 400 already existed");
         assertThat(cluster.value("k0")).isEqualTo("o");
     }
 

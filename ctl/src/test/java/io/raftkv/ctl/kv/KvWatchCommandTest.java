@@ -78,7 +78,7 @@ final class KvWatchCommandTest {
 
         assertThat(run.code()).isEqualTo(ExitCode.OK);
         assertThat(run.outLines()).singleElement().asString().contains("\"KeysChanged\"", "\"key\":\"a/a\"");
-        assertThat(run.err()).contains("no node serves the watch (no leader)", "watching again");
+        assertThat(run.err()).contains("no node can serve the watch (no leader)", "watch resumed");
     }
 
     @Test
@@ -91,7 +91,7 @@ final class KvWatchCommandTest {
         assertThat(run.out()).doesNotContain("\u001b");
         assertThat(run.outLines())
                 .hasSize(3)
-                .startsWith("3  reset   all keys as they are: 2")
+                .startsWith("3  reset   current keys: 2")
                 .endsWith("2  put     base64:/w==  (too large to show; use kv get)");
         assertThat(asked).startsWith("values=true&initial=true", "values=true&after=3&initial=true");
     }
@@ -104,7 +104,7 @@ final class KvWatchCommandTest {
         CtlRun run = watch("a/");
 
         assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(run.err()).contains("the changes after revision 10 are no longer known", "--initial");
+        assertThat(run.err()).contains("the changes after revision 10 are no longer in the watch buffer", "--initial");
     }
 
     @Test

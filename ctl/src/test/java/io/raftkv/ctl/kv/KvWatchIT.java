@@ -73,7 +73,7 @@ final class KvWatchIT {
         int before = runs().size();
         Files.writeString(home.resolve("go"), "");
         Await.that("a run that has failed is repeated without a change", SOON, () -> runs().size() > before);
-        assertThat(program.said()).contains("sh ended with exit code 3; it runs again in");
+        assertThat(program.said()).contains("sh exited with code 3; retrying in");
         watchers.get(1).destroy();
 
         long command = Long.parseLong(runs().get(runs().size() - 1).split(" ")[0]);

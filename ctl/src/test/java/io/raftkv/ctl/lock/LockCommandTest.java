@@ -133,7 +133,7 @@ final class LockCommandTest {
 
         assertThat(brood.living()).isEmpty();
         assertThat(run.get().status()).isEqualTo(137);
-        assertThat(run.get().err()).contains("stopping what sh has left running");
+        assertThat(run.get().err()).contains("stopping processes that sh left running");
     }
 
     @Test
@@ -198,10 +198,10 @@ final class LockCommandTest {
     @CsvSource({
         "job -- no-such-program, cannot run no-such-program: No such file",
         "job -- PLAIN, plain: Permission denied",
-        "job true, a command after --",
-        "job other -- true, takes one name",
+        "job true, followed by -- and a command",
+        "job other -- true, requires one name",
         "job --ttl 11m -- true, from 1s to 10m",
-        "job --wait 1s --no-wait -- true, does not go with",
+        "job --wait 1s --no-wait -- true, cannot be combined with",
         "job --conflict-exit-code 256 -- true, from 0 to 255"
     })
     void shouldRefuseWhatCannotWorkBeforeItAsksAnAgent(String line, String words) throws IOException {

@@ -63,7 +63,7 @@ final class MonitorCheckTest {
 
         assertThat(fromFile.err()).isEmpty();
         assertThat(fromFile.out()).contains("no target was checked").isEqualTo(fromUrl.out());
-        assertThat(fromUrl.err()).contains("list of processes", "--login-file").doesNotContain("100%");
+        assertThat(fromUrl.err()).contains("process list", "--login-file").doesNotContain("100%");
     }
 
     @Test
@@ -77,7 +77,7 @@ final class MonitorCheckTest {
         assertThat(inUrl.code()).isEqualTo(ExitCode.USAGE);
         assertThat(inUrl.err()).doesNotContain("hunter2");
         assertThat(CtlRun.with(home).run("monitor", "check").out()).contains(place, "no target was checked");
-        assertThat(check(place).err()).contains("wants a login");
+        assertThat(check(place).err()).contains("requires authentication");
     }
 
     @Test
@@ -85,7 +85,7 @@ final class MonitorCheckTest {
         CtlRun refused = check(place);
 
         assertThat(refused.code()).isEqualTo(ExitCode.ACCESS_DENIED);
-        assertThat(refused.err()).contains("wants a login", "--login-file");
+        assertThat(refused.err()).contains("requires authentication", "--login-file");
         assertThat(check(place + "/elsewhere").err()).contains("--prometheus").doesNotContain("agent");
         assertThat(check("127.0.0.1:1").err()).contains("--prometheus").doesNotContain("agent");
     }

@@ -143,6 +143,6 @@ final class MonitoringFilesTest {
 
         Files.writeString(into.resolve("raftkv_alerts.yml"), "# geprüft", StandardCharsets.ISO_8859_1);
         assertThat(berlin.run("monitor", "generate", into.toString()).err())
-                .contains("raftkv_alerts.yml exists and is different");
+                .contains("raftkv_alerts.yml already exists with different contents");
     }
 }

@@ -123,7 +123,7 @@ final class MonitoringIT {
                     DATA_MAX,
                     () -> ctl("monitor", "check", "--prometheus", server.url(), "--context", "playground")
                             .out()
-                            .contains("node2 is a target, but is not scraped"));
+                            .contains("node2 is a target, but the scrape fails"));
 
             String known = Files.readString(configuration);
             Files.writeString(configuration, known.replace("job_name: 'raftkv'", "job_name: 'kv'"));
@@ -133,7 +133,7 @@ final class MonitoringIT {
                     DATA_MAX,
                     () -> ctl("monitor", "check", "--prometheus", server.url(), "--context", "playground")
                             .out()
-                            .contains("node1 has another job name than the alerts look for: kv"));
+                            .contains("node1 has a job name that the alert rules do not match: kv"));
         }
     }
 

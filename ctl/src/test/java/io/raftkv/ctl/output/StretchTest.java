@@ -58,7 +58,7 @@ final class StretchTest {
         "03:00, 02:00, must be later than --since",
         "1h, 2h, must be later than --since",
         "2027-01-01, , in the future",
-        "2026-02-30, , --since: there is no day",
+        "2026-02-30, , --since: '2026-02-30' is not a valid date",
         "1h, soon, --until: 'soon' is not a time"
     })
     void shouldRefuseWhatIsNoStretch(String since, String until, String reason) {

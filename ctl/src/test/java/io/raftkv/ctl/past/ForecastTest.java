@@ -92,7 +92,7 @@ class ForecastTest {
 
         assertThat(before.isSoon(now)).isTrue();
         assertThat(before.inWords(ZoneOffset.UTC))
-                .isEqualTo("will be full around 2026-02-03 (between 2026-01-31 and 2026-02-06) at 192MiB a day");
+                .isEqualTo("will be full around 2026-02-03 (between 2026-01-31 and 2026-02-06) at 192MiB per day");
         assertThat(after.isSoon(now)).isFalse();
     }
 

@@ -43,7 +43,7 @@ final class PageTest {
 
         String html = cluster.html();
 
-        List<String> nodes = lines(html, "Processor");
+        List<String> nodes = lines(html, "CPU usage");
         assertThat(html.length()).isLessThan(200_000);
         assertThat(nodes.get(0)).as("touches the top").containsOnlyOnce(" 0.0");
         assertThat(nodes).extracting(line -> line.split("M").length - 1).containsExactly(1, 2, 1);
@@ -66,7 +66,7 @@ final class PageTest {
         MadeUp.NODES.forEach(node -> cluster.silent.put(node, NodePast.TOO_OLD));
 
         assertThat(cluster.html())
-                .contains("node1, node2, node3: no history before 1.2")
+                .contains("node1, node2, node3: node history requires version 1.2 or later")
                 .doesNotContain("<svg");
     }
 

@@ -91,7 +91,7 @@ final class ReportCommandTest {
             CtlRun.Setup setup = CtlRun.with(home).endpoints(cluster.endpoints());
 
             assertThat(setup.run("report", "--done", "dogs").err()).contains("there is no item 'dogs'", "docs");
-            assertThat(setup.run("report", "--html", home.toString()).err()).contains("needs an ordinary file");
+            assertThat(setup.run("report", "--html", home.toString()).err()).contains("is not a regular file");
             assertThat(setup.run("report", "--html", home + "/no/r.html").err()).contains("there is no directory");
             assertThat(cluster.node(1).requests()).isEmpty();
         }

@@ -70,7 +70,7 @@ final class ReviewTest {
         assertThat(cluster.item(Chore.SPEED).trend()).isNull();
         assertThat(verdict(Chore.RESTORE)).isEqualTo(Verdict.LATER);
         assertThat(cluster.item(Chore.CAPACITY).notSeen())
-                .containsExactly("node1, node2, node3: a forecast takes 8 days of history");
+                .containsExactly("node1, node2, node3: a forecast requires 8 days of history");
     }
 
     @Test
@@ -82,7 +82,7 @@ final class ReviewTest {
         assertThat(cluster.review().with(Verdict.UNKNOWN))
                 .extracting(Item::id)
                 .contains(Chore.ALERTS, Chore.ERRORS, Chore.SPEED, Chore.BACKUPS, Chore.RESTORE, Chore.CAPACITY);
-        assertThat(cluster.item(Chore.ERRORS).notSeen()).containsExactly("node2: no history before 1.2");
+        assertThat(cluster.item(Chore.ERRORS).notSeen()).containsExactly("node2: node history requires version 1.2 or later");
         assertThat(cluster.review().exitCode()).isEqualTo(ExitCode.OK);
 
         cluster.tokens = Seen.failure("forbidden");
@@ -97,7 +97,7 @@ final class ReviewTest {
         cluster.event("node2", ago(5), Event.VANISHED);
         cluster.signOff(Chore.ERRORS, ago(6));
         assertThat(cluster.item(Chore.ERRORS).reasons())
-                .containsExactly("node2 died 2 times, last on 2026-04-10 04:20");
+                .containsExactly("node2 terminated unexpectedly 2 times, most recently on 2026-04-10 04:20");
         assertThat(cluster.review().exitCode()).isEqualTo(ExitCode.UNHEALTHY);
 
         cluster.signOff(Chore.ERRORS, ago(4));
@@ -157,7 +157,7 @@ final class ReviewTest {
             }
         };
 
-        assertThat(cluster.item(Chore.SPEED).trend()).isEqualTo("requests up 50%; p99 of puts up 4,900%");
+        assertThat(cluster.item(Chore.SPEED).trend()).isEqualTo("requests up 50%; put p99 up 4,900%");
         assertThat(due()).containsExactly(Chore.SPEED);
     }
 
@@ -169,7 +169,7 @@ final class ReviewTest {
 
         cluster.spoiler = (node, time, figures) -> figures.put(Measure.REFUSALS, time.equals(hour) ? 400L : 0);
         assertThat(cluster.item(Chore.ERRORS).reasons())
-                .containsExactly("1,200 requests were not served in the hour from 2026-04-10 06:00");
+                .containsExactly("1,200 requests failed or were rejected in the hour starting 2026-04-10 06:00");
     }
 
     @Test
@@ -192,7 +192,7 @@ final class ReviewTest {
         cluster.requests.add(new Request(daysAgo(40), "ada", "10.0.0.1", "POST /admin/snapshot", true, 0));
         cluster.requests.add(new Request(daysAgo(4), "ada", "10.0.0.1", "POST /admin/snapshot", true, 0));
         cluster.requests.add(new Request(daysAgo(3), "eve", "10.0.0.9", "POST /admin/tokens", true, 0));
-        assertThat(cluster.item(Chore.AUDIT).reasons()).containsExactly("new in this period: eve");
+        assertThat(cluster.item(Chore.AUDIT).reasons()).containsExactly("new identities in this period: eve");
         assertThat(due()).isEmpty();
 
         cluster.requests.add(new Request(daysAgo(3), "anonymous", "10.0.0.9", "GET /keys", false, 700));

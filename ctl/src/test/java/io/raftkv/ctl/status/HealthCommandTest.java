@@ -84,7 +84,7 @@ final class HealthCommandTest {
             CtlRun late =
                     CtlRun.with(home).endpoints(cluster.endpoints()).run("wait", "--for=leader", "--timeout=300ms");
             assertThat(late.code()).isEqualTo(ExitCode.TIMEOUT);
-            assertThat(late.err()).contains("not leader within 300ms: no node leads");
+            assertThat(late.err()).contains("condition 'leader' was not met within 300ms: the cluster has no leader");
         }
     }
 

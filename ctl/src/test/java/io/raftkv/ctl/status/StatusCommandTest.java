@@ -56,7 +56,7 @@ final class StatusCommandTest {
 
             assertThat(run.code()).isEqualTo(ExitCode.OK);
             assertThat(run.out())
-                    .contains("HEALTHY", "WARN CERTIFICATE node1: its certificate expires in 58d", "tls renew")
+                    .contains("HEALTHY", "WARN CERTIFICATE node1: the certificate expires in 58d", "tls renew")
                     .contains("WARN TOKEN_EXPIRY: a token that is in use expires in 12d")
                     .doesNotContain("CERTIFICATE node2", "CERTIFICATE node3");
         }
@@ -104,9 +104,9 @@ final class StatusCommandTest {
 
             CtlRun run = CtlRun.with(home).endpoints(endpoints).run("status", "--timeout", "1s");
 
-            assertThat(run.out()).contains("did not answer in time").contains("hung: restart it");
+            assertThat(run.out()).contains("did not respond in time").contains("restart the hung node");
             CtlRun json = CtlRun.with(home).endpoints(endpoints).run("status", "--timeout", "1s", "-o", "json");
-            assertThat(json.out()).contains("did not answer in time").doesNotContain("refusal");
+            assertThat(json.out()).contains("did not respond in time").doesNotContain("refusal");
         }
     }
 
@@ -132,7 +132,7 @@ final class StatusCommandTest {
 
             assertThat(setup.run("status").out())
                     .contains("DEGRADED  voters 3  tolerates 0 failures")
-                    .contains("FAIL NO_VOTE node3: answers, but does not vote");
+                    .contains("FAIL NO_VOTE node3: is reachable, but does not vote");
             assertThat(setup.run("health").out()).contains("3 of 3 nodes up  tolerates 0 failures");
             JsonNode nodes = Json.mapper()
                     .readTree(setup.run("status", "-o", "json").outBytes())

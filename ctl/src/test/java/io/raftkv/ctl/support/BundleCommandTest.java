@@ -58,11 +58,11 @@ final class BundleCommandTest {
             assertThat(List.of(run.out(), bundle.text("README.txt")))
                     .allSatisfy(text -> assertThat(text)
                             .contains(
-                                    "node1: events.jsonl, minutes.csv, hours.csv: no history before 1.2",
-                                    "node1: threads.txt: no thread dumps before 1.2",
-                                    "node1: service.json, agent.log: the context does not name its machine",
+                                    "node1: events.jsonl, minutes.csv, hours.csv: node history requires version 1.2 or later",
+                                    "node1: threads.txt: thread dumps require version 1.2 or later",
+                                    "node1: service.json, agent.log: the node is not in the context's inventory",
                                     "node2: version.json, health.json",
-                                    "Left out on purpose"));
+                                    "Excluded"));
             assertThat(bundle.text("nodes/node1/version.json")).contains("1.0.0");
             assertThat(bundle.text("nodes/node1/config.json"))
                     .contains("auth.jwt_secret")
@@ -118,7 +118,7 @@ final class BundleCommandTest {
 
             assertThat(ctl.run("support", "bundle", archive.toString(), "--context", "prod")
                             .out())
-                    .contains("only the newest lines of nodes/node1/agent.log");
+                    .contains("truncated to the newest lines: nodes/node1/agent.log");
         }
         assertThat(Unpacked.of(archive).text("nodes/node1/agent.log"))
                 .startsWith("10001\n")

@@ -37,7 +37,7 @@ final class MasksTest {
     @Test
     void shouldTakeOnlyGroupsOfCommandsForGroups(@TempDir Path home) {
         for (String group : Masks.GROUPS) {
-            assertThat(CtlRun.with(home).run(group.split(" ")).err()).contains(group + "' needs one of");
+            assertThat(CtlRun.with(home).run(group.split(" ")).err()).contains(group + "' requires a subcommand");
         }
     }
 

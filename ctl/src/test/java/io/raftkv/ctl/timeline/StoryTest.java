@@ -76,15 +76,15 @@ final class StoryTest {
         assertThat(night.told())
                 .containsExactly(
                         "00:29:59-11:30 anonymous at 192.0.2.7: backup, 12 times",
-                        "00:45-11:46 clients: 12 requests failed, scattered over 12 minutes",
+                        "00:45-11:46 clients: 12 requests failed, spread over 12 minutes",
                         "02:14:02-02:40:01 node1 died (killed or crashed); it started again",
-                        "02:14:02 node2 became leader in place of node1 (term 5)",
-                        "02:14-02:15 clients: 140 requests refused, 3 failed (2% of all)",
+                        "02:14:02 node2 became leader, replacing node1 (term 5)",
+                        "02:14-02:15 clients: 140 requests rejected, 3 failed (2% of all requests)",
                         "02:16-02:41 alert ServiceDown for node1",
-                        "03:10-03:55 node2 ran out of disk space: 1.0MiB free, below the reserve of 1.0GiB; then it had room again",
-                        "03:10:05 node3 became leader in place of node2 (term 6), after 2.0s without one",
+                        "03:10-03:55 node2 ran out of disk space: 1.0MiB free, below the reserve of 1.0GiB; disk space later recovered",
+                        "03:10:05 node3 became leader, replacing node2 (term 6), after 2.0s without a leader",
                         "04:59:59-05:04 bob@ops2: Upgrade to 1.2.1 (operation 9f2c); restarted node1, node2, node3 with version 1.2.1 (was 1.2.0); node1 became leader",
-                        "06:30-06:32 208 keys deleted (usually 4 per minute); the count of keys went from 5,000 to 4,800");
+                        "06:30-06:32 208 keys deleted (usually 4 per minute); the key count went from 5,000 to 4,800");
         assertThat(Story.unfolded(night.sources(), Night.STRETCH)).hasSizeGreaterThan(50);
     }
 
@@ -105,7 +105,7 @@ final class StoryTest {
                 .containsExactly(
                         "02:10-02:45 eva@ops1: node restart --all (operation 9f2c), failed with exit 12",
                         "02:14:02-02:40:01 node1 died (killed or crashed); it started again",
-                        "02:14:02 node2 became leader in place of node1 (term 5)");
+                        "02:14:02 node2 became leader, replacing node1 (term 5)");
     }
 
     @Test
@@ -126,9 +126,9 @@ final class StoryTest {
 
         assertThat(night.told())
                 .containsExactly(
-                        "00:01 node1 could not take a snapshot", "00:02 node2 lost files of its data directory");
+                        "00:01 node1 could not take a snapshot", "00:02 node2 lost files from its data directory");
         assertThat(new TimelineReport("prod", Night.STRETCH, ZoneOffset.UTC, night.sources(), List.of()).notes())
-                .containsExactly("node2: clock is 7m behind this machine's; its times are corrected");
+                .containsExactly("node2: clock is 7m behind the local clock; timestamps have been adjusted");
     }
 
     @Test
@@ -138,7 +138,7 @@ final class StoryTest {
                 .event("01:00:20", "node1", Event.MEMBER_SILENT, "member", "node3");
 
         assertThat(Night.lines(Story.folded(night.sources(), new Stretch(at("02:00"), at("03:00")))))
-                .containsExactly("01:00:20- node3 died (killed or crashed); it is not back");
+                .containsExactly("01:00:20- node3 died (killed or crashed); it has not recovered");
     }
 
     @Test
@@ -149,16 +149,16 @@ final class StoryTest {
 
         assertThat(night.told())
                 .containsExactly(
-                        "01:00-01:10 node3 stopped answering the leader; it answered again",
-                        "01:00:05-01:10 the cluster had no leader after node1 stopped leading",
-                        "01:10 node2 became leader in place of node1");
+                        "01:00-01:10 node3 stopped responding to the leader; it responded again",
+                        "01:00:05-01:10 the cluster had no leader after node1 lost leadership",
+                        "01:10 node2 became leader, replacing node1");
     }
 
     @Test
     void shouldNotMissARemovedMemberForEver() {
         night.event("01:00", "node1", Event.MEMBER_SILENT, "member", "node4").event("03:00", "node2", Event.LEADER_WON);
 
-        assertThat(night.told()).startsWith("01:00 node4 stopped answering the leader; no return is recorded");
+        assertThat(night.told()).startsWith("01:00 node4 stopped responding to the leader; no recovery was recorded");
     }
 
     @Test
@@ -171,7 +171,7 @@ final class StoryTest {
 
         assertThat(night.told())
                 .containsExactly(
-                        "01:00-01:33:10 node3 failed, 100 times; the last: node3 failed: out of memory; it started again",
+                        "01:00-01:33:10 node3 failed, 100 times; most recent: node3 failed: out of memory; it started again",
                         "03:00-04:39 anonymous at 192.0.2.7 was denied access (UNAUTHENTICATED), 100 times");
     }
 
@@ -195,7 +195,7 @@ final class StoryTest {
         assertThat(night.told())
                 .singleElement()
                 .asString()
-                .startsWith("04:00-04:01 4,000 keys gone without being deleted");
+                .startsWith("04:00-04:01 4,000 keys removed without a delete request");
     }
 
     @Test
@@ -214,6 +214,6 @@ final class StoryTest {
                 List.of());
 
         assertThat(Night.lines(Story.folded(later, Night.STRETCH)))
-                .containsExactly("02:00-03:00 clients: 16,000 requests refused (4% of all)");
+                .containsExactly("02:00-03:00 clients: 16,000 requests rejected (4% of all requests)");
     }
 }
