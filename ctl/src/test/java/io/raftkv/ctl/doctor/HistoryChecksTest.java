@@ -196,8 +196,8 @@ class HistoryChecksTest {
                 .isEqualTo(new Result(
                         List.of(),
                         List.of(
-                                "node1: node history requires version 1.2 or later",
-                                "node3: node history could not be read: this token may not")));
+                                "node3: node history could not be read: this token may not",
+                                "node1: node history requires version 1.2 or later")));
     }
 
     @Test

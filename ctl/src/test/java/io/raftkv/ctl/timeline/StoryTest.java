@@ -103,7 +103,7 @@ final class StoryTest {
 
         assertThat(night.told())
                 .containsExactly(
-                        "02:10-02:45 eva@ops1: node restart --all (operation 9f2c), failed with exit 12",
+                        "02:10-02:45 eva@ops1: node restart --all (operation 9f2c), failed with exit code 12",
                         "02:14:02-02:40:01 node1 died (killed or crashed); it started again",
                         "02:14:02 node2 became leader, replacing node1 (term 5)");
     }
