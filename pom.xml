@@ -41,6 +41,7 @@
     <jmh.version>1.37</jmh.version>
     <jetty.version>12.1.14</jetty.version>
     <jraft.version>1.4.1</jraft.version>
+    <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <junit.version>5.14.4</junit.version>
     <logback.version>1.5.38</logback.version>
     <micrometer.version>1.17.2</micrometer.version>
@@ -295,6 +296,12 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
+      </dependency>
+      <dependency>
+        <!-- The 2.x line uses Jackson 2, like the agent. -->
+        <groupId>com.networknt</groupId>
+        <artifactId>json-schema-validator</artifactId>
+        <version>${json-schema-validator.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

@@ -1,0 +1,2457 @@
+openapi: 3.1.0
+
+info:
+  title: RaftKV HTTP API
+  version: 1.2.0
+  description: >-
+    The API of raftkv-agent for clients and operators. Any node accepts any request, and forwards it to the leader if
+    necessary. Every GET route also supports HEAD. Clients must ignore unknown response fields, because later versions
+    may add fields. See api.md in the manual for the full semantics.
+
+servers:
+  - url: '{scheme}://{address}'
+    variables:
+      scheme: {default: http, enum: [http, https]}
+      address: {default: '127.0.0.1:8080'}
+
+tags:
+  - name: keys
+    description: Read, write and watch keys.
+  - name: sessions
+    description: Renewable TTLs that keys can be attached to.
+  - name: cluster
+    description: Membership, leadership and the lease for cluster changes.
+  - name: monitoring
+    description: Health checks, metrics and diagnostics.
+  - name: maintenance
+    description: Storage, backups, configuration and draining.
+  - name: security
+    description: Tokens, certificates and the audit log.
+
+paths:
+  /keys/{key}:
+    get:
+      operationId: getKey
+      tags: [keys]
+      summary: Read a key
+      security: [{bearer: [read]}]
+      parameters:
+        - $ref: '#/components/parameters/Key'
+        - $ref: '#/components/parameters/Consistency'
+        - $ref: '#/components/parameters/WaitForChange'
+        - $ref: '#/components/parameters/ValueType'
+        - $ref: '#/components/parameters/IfMatch'
+        - $ref: '#/components/parameters/IfNoneMatch'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The raw value.
+          headers:
+            ETag: {$ref: '#/components/headers/ETag'}
+            X-Raftkv-Expires-In: {$ref: '#/components/headers/ExpiresIn'}
+            X-Raftkv-Session: {$ref: '#/components/headers/Session'}
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/octet-stream:
+              schema: {type: string, format: binary}
+            application/json: {}
+        '304': {$ref: '#/components/responses/NotModified'}
+        '404': {$ref: '#/components/responses/KeyNotFound'}
+        '412': {$ref: '#/components/responses/ConditionFailed'}
+        default: {$ref: '#/components/responses/Error'}
+    head:
+      operationId: headKey
+      tags: [keys]
+      summary: Read a key's metadata
+      security: [{bearer: [read]}]
+      parameters:
+        - $ref: '#/components/parameters/Key'
+        - $ref: '#/components/parameters/Consistency'
+        - $ref: '#/components/parameters/WaitForChange'
+        - $ref: '#/components/parameters/ValueType'
+        - $ref: '#/components/parameters/IfMatch'
+        - $ref: '#/components/parameters/IfNoneMatch'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The key exists.
+          headers:
+            ETag: {$ref: '#/components/headers/ETag'}
+            X-Raftkv-Expires-In: {$ref: '#/components/headers/ExpiresIn'}
+            X-Raftkv-Session: {$ref: '#/components/headers/Session'}
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+        '304': {$ref: '#/components/responses/NotModified'}
+        '404': {$ref: '#/components/responses/KeyNotFound'}
+        '412': {$ref: '#/components/responses/ConditionFailed'}
+        default: {$ref: '#/components/responses/Error'}
+    put:
+      operationId: putKey
+      tags: [keys]
+      summary: Write a key
+      security: [{bearer: [write]}]
+      parameters:
+        - $ref: '#/components/parameters/Key'
+        - name: ttl
+          in: query
+          description: The key's TTL, from `1s` to `366d`. Not allowed with `session`.
+          schema: {type: string}
+        - name: session
+          in: query
+          description: Attach the key to this session.
+          schema: {$ref: '#/components/schemas/SessionId'}
+        - name: wait
+          in: query
+          description: >-
+            Wait up to this long, such as `25s`, for the key to be deleted. The maximum is `10m`. Requires
+            `If-None-Match: *` and a value of at most 4 KiB.
+          schema: {type: string}
+        - $ref: '#/components/parameters/IfMatch'
+        - $ref: '#/components/parameters/IfNoneMatch'
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        content:
+          application/octet-stream:
+            schema: {type: string, format: binary}
+      responses:
+        '201':
+          description: The key was written.
+          headers:
+            ETag: {$ref: '#/components/headers/ETag'}
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+        '409': {$ref: '#/components/responses/SessionLost'}
+        '412': {$ref: '#/components/responses/ConditionFailed'}
+        '415': {$ref: '#/components/responses/UnsupportedBody'}
+        '501': {$ref: '#/components/responses/NotSupported'}
+        '507': {$ref: '#/components/responses/NoSpace'}
+        default: {$ref: '#/components/responses/Error'}
+    delete:
+      operationId: deleteKey
+      tags: [keys]
+      summary: Delete a key
+      security: [{bearer: [write]}]
+      parameters:
+        - $ref: '#/components/parameters/Key'
+        - $ref: '#/components/parameters/IfMatch'
+        - $ref: '#/components/parameters/IfNoneMatch'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '204':
+          description: The key was deleted or did not exist.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+        '412': {$ref: '#/components/responses/ConditionFailed'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /keys:
+    get:
+      operationId: listKeys
+      tags: [keys]
+      summary: List keys in byte order
+      security: [{bearer: [read]}]
+      parameters:
+        - $ref: '#/components/parameters/Prefix'
+        - $ref: '#/components/parameters/Start'
+        - $ref: '#/components/parameters/End'
+        - $ref: '#/components/parameters/Limit'
+        - name: cursor
+          in: query
+          description: The previous page's `next_cursor`.
+          schema: {type: string}
+        - name: reverse
+          in: query
+          description: List in descending order.
+          schema: {type: boolean, default: false}
+        - name: values
+          in: query
+          description: Return objects with values instead of key names.
+          schema: {type: boolean, default: false}
+        - $ref: '#/components/parameters/Consistency'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: One page of keys. A page also ends when it reaches 8 MiB.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/KeyPage'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /watch:
+    get:
+      operationId: watch
+      tags: [keys]
+      summary: Watch a key or range
+      description: >-
+        Without `wait`, the response is an endless stream. Set `wait` if your client reads whole responses, as most
+        generated clients do. See watch.md.
+      security: [{bearer: [read]}]
+      parameters:
+        - name: key
+          in: query
+          description: Watch one key. Not allowed with `prefix`, `start` or `end`.
+          schema: {type: string}
+        - $ref: '#/components/parameters/Prefix'
+        - $ref: '#/components/parameters/Start'
+        - $ref: '#/components/parameters/End'
+        - name: after
+          in: query
+          description: Send the changes after this revision. By default, only new changes are sent.
+          schema: {type: integer, format: int64, minimum: 0}
+        - name: initial
+          in: query
+          description: Send all current keys first if `after` is absent or outside the watch buffer.
+          schema: {type: boolean, default: false}
+        - name: values
+          in: query
+          description: Include values.
+          schema: {type: boolean, default: true}
+        - name: wait
+          in: query
+          description: Use a long poll with this timeout, such as `30s`. The maximum is `10m`.
+          schema: {type: string}
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: One event for a long poll, or a stream with one event per line.
+          headers:
+            X-Accel-Buffering: {$ref: '#/components/headers/Buffering'}
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/WatchEvent'}
+            application/x-ndjson:
+              schema: {$ref: '#/components/schemas/WatchEvent'}
+        '410': {$ref: '#/components/responses/Compacted'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /batch:
+    post:
+      operationId: batch
+      tags: [keys]
+      summary: Apply several operations atomically
+      security: [{bearer: [write]}]
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/BatchRequest'}
+      responses:
+        '200':
+          description: All operations were applied.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/BatchResponse'}
+        '409': {$ref: '#/components/responses/SessionLost'}
+        '412': {$ref: '#/components/responses/ConditionFailed'}
+        '501': {$ref: '#/components/responses/NotSupported'}
+        '507': {$ref: '#/components/responses/NoSpace'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /sessions:
+    get:
+      operationId: getSessions
+      tags: [sessions]
+      summary: Show one session or list sessions
+      security: [{bearer: [read]}]
+      parameters:
+        - name: session
+          in: query
+          description: Show this session and its keys.
+          schema: {$ref: '#/components/schemas/SessionId'}
+        - name: after
+          in: query
+          description: List the sessions after this ID.
+          schema: {type: integer, format: int64, minimum: 0}
+        - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: One session if `session` is set, otherwise a page of sessions.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/SessionOrPage'}
+        '409': {$ref: '#/components/responses/SessionLost'}
+        '501': {$ref: '#/components/responses/NotSupported'}
+        default: {$ref: '#/components/responses/Error'}
+    post:
+      operationId: createSession
+      tags: [sessions]
+      summary: Create a session
+      security: [{bearer: [write]}]
+      parameters:
+        - name: ttl
+          in: query
+          description: The session's TTL, from `1s` to `10m`.
+          schema: {type: string, default: 30s}
+        - name: name
+          in: query
+          description: A descriptive name of at most 128 bytes.
+          schema: {type: string}
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '201':
+          description: The new session.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Session'}
+        '501': {$ref: '#/components/responses/NotSupported'}
+        '507': {$ref: '#/components/responses/NoSpace'}
+        default: {$ref: '#/components/responses/Error'}
+    put:
+      operationId: renewSession
+      tags: [sessions]
+      summary: Renew a session
+      security: [{bearer: [write]}]
+      parameters:
+        - $ref: '#/components/parameters/Session'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The renewed session.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Session'}
+        '409': {$ref: '#/components/responses/SessionLost'}
+        '501': {$ref: '#/components/responses/NotSupported'}
+        default: {$ref: '#/components/responses/Error'}
+    delete:
+      operationId: closeSession
+      tags: [sessions]
+      summary: Close a session and delete its keys
+      security: [{bearer: [write]}]
+      parameters:
+        - $ref: '#/components/parameters/Session'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '204':
+          description: The session was closed.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+        '409': {$ref: '#/components/responses/SessionLost'}
+        '501': {$ref: '#/components/responses/NotSupported'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /cluster/nodes:
+    get:
+      operationId: listMembers
+      tags: [cluster]
+      summary: List the members
+      security: []
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: This node's view of the members.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/MemberList'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /cluster/leader:
+    get:
+      operationId: getLeader
+      tags: [cluster]
+      summary: Show the leader
+      security: []
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The leader, and the responding node's state.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Leader'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /cluster/join:
+    post:
+      operationId: addMember
+      tags: [cluster]
+      summary: Add a member
+      description: Can take up to 60 seconds. Also accepts the cluster token.
+      security: [{bearer: [admin]}]
+      parameters:
+        - $ref: '#/components/parameters/Lease'
+        - $ref: '#/components/parameters/Operation'
+        - $ref: '#/components/parameters/Operator'
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/JoinRequest'}
+      responses:
+        '200':
+          description: The node is a member.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/JoinResponse'}
+        '409': {$ref: '#/components/responses/ChangeRejected'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /cluster/remove:
+    post:
+      operationId: removeMember
+      tags: [cluster]
+      summary: Remove a member
+      description: Can take up to 60 seconds. Also accepts the cluster token.
+      security: [{bearer: [admin]}]
+      parameters:
+        - $ref: '#/components/parameters/Lease'
+        - $ref: '#/components/parameters/Operation'
+        - $ref: '#/components/parameters/Operator'
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/RemoveRequest'}
+      responses:
+        '200':
+          description: The member was removed.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/RemoveResponse'}
+        '404': {$ref: '#/components/responses/NodeNotFound'}
+        '409': {$ref: '#/components/responses/ChangeRejected'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /cluster/promote:
+    post:
+      operationId: promoteMember
+      tags: [cluster]
+      summary: Promote a nonvoter
+      description: Can take up to 60 seconds.
+      security: [{bearer: [admin]}]
+      parameters:
+        - $ref: '#/components/parameters/Lease'
+        - $ref: '#/components/parameters/Operation'
+        - $ref: '#/components/parameters/Operator'
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/PromoteRequest'}
+      responses:
+        '200':
+          description: The member is a voter.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/PromoteResponse'}
+        '404': {$ref: '#/components/responses/NodeNotFound'}
+        '409': {$ref: '#/components/responses/ChangeRejected'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /cluster/transfer:
+    post:
+      operationId: transferLeadership
+      tags: [cluster]
+      summary: Transfer leadership
+      description: Can take up to 60 seconds.
+      security: [{bearer: [admin]}]
+      parameters:
+        - $ref: '#/components/parameters/Lease'
+        - $ref: '#/components/parameters/Operation'
+        - $ref: '#/components/parameters/Operator'
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/TransferRequest'}
+      responses:
+        '200':
+          description: The new leader has committed an entry.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/TransferResponse'}
+        '404': {$ref: '#/components/responses/NodeNotFound'}
+        '409': {$ref: '#/components/responses/ChangeRejected'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /admin/lease:
+    get:
+      operationId: getLease
+      tags: [cluster]
+      summary: Show the lease for cluster changes
+      security: [{bearer: [admin]}]
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200': {$ref: '#/components/responses/Lease'}
+        default: {$ref: '#/components/responses/Error'}
+    post:
+      operationId: acquireLease
+      tags: [cluster]
+      summary: Acquire the lease
+      security: [{bearer: [admin]}]
+      parameters:
+        - $ref: '#/components/parameters/Operation'
+        - $ref: '#/components/parameters/Operator'
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/LeaseRequest'}
+      responses:
+        '200': {$ref: '#/components/responses/Lease'}
+        '409': {$ref: '#/components/responses/LeaseHeld'}
+        default: {$ref: '#/components/responses/Error'}
+    put:
+      operationId: renewLease
+      tags: [cluster]
+      summary: Renew the lease
+      security: [{bearer: [admin]}]
+      parameters:
+        - $ref: '#/components/parameters/HeldLease'
+        - $ref: '#/components/parameters/Operation'
+        - $ref: '#/components/parameters/Operator'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200': {$ref: '#/components/responses/Lease'}
+        '409': {$ref: '#/components/responses/LeaseLost'}
+        default: {$ref: '#/components/responses/Error'}
+    delete:
+      operationId: releaseLease
+      tags: [cluster]
+      summary: Release the lease
+      security: [{bearer: [admin]}]
+      parameters:
+        - $ref: '#/components/parameters/HeldLease'
+        - $ref: '#/components/parameters/Operation'
+        - $ref: '#/components/parameters/Operator'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200': {$ref: '#/components/responses/Lease'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /health:
+    get:
+      operationId: getHealth
+      tags: [monitoring]
+      summary: Check liveness
+      security: []
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The node is healthy or degraded.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Health'}
+        '503':
+          description: The node is waiting to join or bootstrap a cluster.
+          headers:
+            Retry-After: {$ref: '#/components/headers/RetryAfter'}
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Health'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /ready:
+    get:
+      operationId: getReadiness
+      tags: [monitoring]
+      summary: Check readiness
+      security: []
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The node is ready.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Health'}
+        '503':
+          description: The node is not ready.
+          headers:
+            Retry-After: {$ref: '#/components/headers/RetryAfter'}
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Health'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /metrics:
+    get:
+      operationId: getMetrics
+      tags: [monitoring]
+      summary: Scrape Prometheus metrics
+      description: Requires credentials only if `auth.public_metrics` is false.
+      security: [{}, {bearer: [monitor]}]
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The metrics, in the format that `Accept` selects.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            text/plain:
+              schema: {type: string}
+            application/openmetrics-text:
+              schema: {type: string}
+        default: {$ref: '#/components/responses/Error'}
+
+  /version:
+    get:
+      operationId: getVersion
+      tags: [monitoring]
+      summary: Show the version
+      security: []
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The software and format versions.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Version'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /stats:
+    get:
+      operationId: getStats
+      tags: [monitoring]
+      summary: Show statistics
+      description: Requires credentials only if `auth.public_stats` is false.
+      security: [{}, {bearer: [monitor]}]
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: This node's statistics.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Stats'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /admin/history:
+    get:
+      operationId: getHistory
+      tags: [monitoring]
+      summary: Read the node history
+      security: [{bearer: [monitor]}]
+      parameters:
+        - name: step
+          in: query
+          description: The resolution. Minutes are kept for 8 days, and hours for two years.
+          schema: {type: string, enum: [minute, hour], default: minute}
+        - name: since
+          in: query
+          description: The start of the time range, such as `2026-01-02T03:04:05Z`. Defaults to one day ago.
+          schema: {type: string}
+        - $ref: '#/components/parameters/Until'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: This node's recorded metrics and events.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/NodeHistory'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /admin/threads:
+    get:
+      operationId: getThreads
+      tags: [monitoring]
+      summary: Dump the threads
+      security: [{bearer: [admin]}]
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: One line per thread.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            text/plain:
+              schema: {type: string}
+        default: {$ref: '#/components/responses/Error'}
+
+  /admin/snapshot:
+    post:
+      operationId: createSnapshot
+      tags: [maintenance]
+      summary: Create a snapshot on this node
+      description: Can take up to ten minutes.
+      security: [{bearer: [admin]}]
+      parameters:
+        - $ref: '#/components/parameters/Operation'
+        - $ref: '#/components/parameters/Operator'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The snapshot is durable.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Snapshot'}
+        '507': {$ref: '#/components/responses/NoSpace'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /admin/compact:
+    post:
+      operationId: compact
+      tags: [maintenance]
+      summary: Reclaim disk space on this node
+      security: [{bearer: [admin]}]
+      parameters:
+        - $ref: '#/components/parameters/Operation'
+        - $ref: '#/components/parameters/Operator'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The compaction has finished.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Compaction'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '507': {$ref: '#/components/responses/NoSpace'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /admin/backup:
+    get:
+      operationId: downloadBackup
+      tags: [maintenance]
+      summary: Download a backup
+      description: >-
+        For an incremental backup, set all of `parent`, `cluster_id`, `epoch`, `after_term` and `after_index`.
+      security: [{bearer: [backup]}]
+      parameters:
+        - $ref: '#/components/parameters/Consistency'
+        - name: rate
+          in: query
+          description: The rate limit in KiB per second. 0 means unlimited.
+          schema: {type: integer, format: int32, minimum: 0, maximum: 99999999, default: 0}
+        - name: stall
+          in: query
+          description: Abort if the client does not read 64 KiB within this many seconds.
+          schema: {type: integer, format: int32, minimum: 1, maximum: 600, default: 30}
+        - name: from
+          in: query
+          description: Include as much of the log as the node still has. Not allowed with `parent`.
+          schema: {type: string, enum: [oldest]}
+        - name: parent
+          in: query
+          description: The parent backup's name.
+          schema: {type: string}
+        - name: cluster_id
+          in: query
+          description: The parent backup's cluster ID.
+          schema: {type: string}
+        - name: epoch
+          in: query
+          description: The parent backup's epoch.
+          schema: {type: integer, format: int64}
+        - name: after_term
+          in: query
+          description: The term of the parent backup's last entry.
+          schema: {type: integer, format: int64}
+        - name: after_index
+          in: query
+          description: The index of the parent backup's last entry.
+          schema: {type: integer, format: int64}
+        - $ref: '#/components/parameters/Operation'
+        - $ref: '#/components/parameters/Operator'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The archive. See formats/backup.md.
+          headers:
+            X-Raftkv-Backup-Name: {$ref: '#/components/headers/BackupName'}
+            X-Raftkv-Backup-Last-Index: {$ref: '#/components/headers/BackupLastIndex'}
+            X-Raftkv-Backup-Content-Bytes: {$ref: '#/components/headers/BackupContentBytes'}
+            Content-Disposition: {$ref: '#/components/headers/Disposition'}
+            Trailer: {$ref: '#/components/headers/Trailer'}
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/gzip:
+              schema: {type: string, format: binary}
+        '409': {$ref: '#/components/responses/NoContinuation'}
+        '507': {$ref: '#/components/responses/NoSpace'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /admin/hash:
+    get:
+      operationId: getStateHash
+      tags: [maintenance]
+      summary: Show the state hash
+      security: [{bearer: [backup]}]
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The state hash at one applied index.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/StateHash'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /admin/wal:
+    get:
+      operationId: getWal
+      tags: [maintenance]
+      summary: List the WAL segments
+      security: [{bearer: [backup]}]
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: This node's WAL.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Wal'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /admin/config:
+    get:
+      operationId: getConfig
+      tags: [maintenance]
+      summary: Show the configuration
+      security: [{bearer: [admin]}]
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The configuration that this node started with.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/NodeConfig'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /admin/log-level:
+    get:
+      operationId: getLogLevel
+      tags: [maintenance]
+      summary: Show the log level
+      security: [{bearer: [admin]}]
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The current level.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/LogLevel'}
+        default: {$ref: '#/components/responses/Error'}
+    put:
+      operationId: setLogLevel
+      tags: [maintenance]
+      summary: Set the log level until the agent exits
+      security: [{bearer: [admin]}]
+      parameters:
+        - $ref: '#/components/parameters/Operation'
+        - $ref: '#/components/parameters/Operator'
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/LogLevel'}
+      responses:
+        '200':
+          description: The new level.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/LogLevel'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /admin/drain:
+    get:
+      operationId: getDrainStatus
+      tags: [maintenance]
+      summary: Show the drain status
+      security: [{bearer: [admin]}]
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200': {$ref: '#/components/responses/DrainStatus'}
+        default: {$ref: '#/components/responses/Error'}
+    post:
+      operationId: drain
+      tags: [maintenance]
+      summary: Drain this node
+      description: Waits up to 30 seconds for running data requests to finish.
+      security: [{bearer: [admin]}]
+      parameters:
+        - $ref: '#/components/parameters/Operation'
+        - $ref: '#/components/parameters/Operator'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200': {$ref: '#/components/responses/DrainStatus'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /admin/undrain:
+    post:
+      operationId: undrain
+      tags: [maintenance]
+      summary: Return this node to service
+      security: [{bearer: [admin]}]
+      parameters:
+        - $ref: '#/components/parameters/Operation'
+        - $ref: '#/components/parameters/Operator'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200': {$ref: '#/components/responses/DrainStatus'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /whoami:
+    get:
+      operationId: getIdentity
+      tags: [security]
+      summary: Show the caller's identity
+      security: [{bearer: [monitor]}]
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The caller's name and grants.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Identity'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /admin/tokens:
+    get:
+      operationId: listTokens
+      tags: [security]
+      summary: List tokens and revoked JWTs
+      security: [{bearer: [admin]}]
+      parameters:
+        - name: hashes
+          in: query
+          description: Include the hashes of the secrets.
+          schema: {type: boolean, default: false}
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The tokens in this node's state.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/TokenList'}
+        default: {$ref: '#/components/responses/Error'}
+    post:
+      operationId: createToken
+      tags: [security]
+      summary: Create a token
+      description: The caller generates the secret and sends only its SHA-256. See security.md.
+      security: [{bearer: [admin]}]
+      parameters:
+        - $ref: '#/components/parameters/Operation'
+        - $ref: '#/components/parameters/Operator'
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/CreateTokenRequest'}
+      responses:
+        '200': {$ref: '#/components/responses/TokenChange'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        default: {$ref: '#/components/responses/Error'}
+    put:
+      operationId: rotateToken
+      tags: [security]
+      summary: Rotate a token's secret
+      security: [{bearer: [admin]}]
+      parameters:
+        - $ref: '#/components/parameters/Operation'
+        - $ref: '#/components/parameters/Operator'
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/RotateTokenRequest'}
+      responses:
+        '200': {$ref: '#/components/responses/TokenChange'}
+        '404': {$ref: '#/components/responses/TokenNotFound'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        default: {$ref: '#/components/responses/Error'}
+    delete:
+      operationId: revokeToken
+      tags: [security]
+      summary: Revoke a token or a subject's JWTs
+      security: [{bearer: [admin]}]
+      parameters:
+        - name: name
+          in: query
+          required: true
+          description: The token's name, or the JWT subject.
+          schema: {type: string}
+        - name: jwt
+          in: query
+          description: Revoke the JWTs issued so far for this subject.
+          schema: {type: boolean, default: false}
+        - $ref: '#/components/parameters/Operation'
+        - $ref: '#/components/parameters/Operator'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200': {$ref: '#/components/responses/TokenChange'}
+        '404': {$ref: '#/components/responses/TokenNotFound'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /admin/access:
+    get:
+      operationId: getAccessStatus
+      tags: [security]
+      summary: Show certificates and unprotected clients
+      security: [{bearer: [admin]}]
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: This node's access status.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/AccessStatus'}
+        default: {$ref: '#/components/responses/Error'}
+
+  /admin/audit:
+    get:
+      operationId: getAuditLog
+      tags: [security]
+      summary: Read the audit log
+      security: [{bearer: [admin]}]
+      parameters:
+        - name: limit
+          in: query
+          description: The maximum number of entries.
+          schema: {type: integer, format: int32, minimum: 1, maximum: 1000, default: 100}
+        - name: since
+          in: query
+          description: The start of the time range, inclusive, such as `2026-01-02T03:04:05Z`.
+          schema: {type: string}
+        - $ref: '#/components/parameters/Until'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: This node's audit entries, newest first.
+          headers:
+            X-Request-ID: {$ref: '#/components/headers/RequestId'}
+            X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+            Server-Timing: {$ref: '#/components/headers/Timing'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/AuditPage'}
+        '404': {$ref: '#/components/responses/AuditDisabled'}
+        default: {$ref: '#/components/responses/Error'}
+
+components:
+  securitySchemes:
+    bearer:
+      type: http
+      scheme: bearer
+      description: >-
+        A token or an HS256 JWT, required only if `auth.enabled` is true. Each operation lists the role that it
+        requires. In the order monitor, read, write, admin, each role includes the previous roles. The backup role
+        includes read, and admin includes backup.
+
+  parameters:
+    Key:
+      name: key
+      in: path
+      required: true
+      description: The key, percent-encoded. A slash can be sent as `/` or `%2F`.
+      schema: {type: string, minLength: 1}
+    Consistency:
+      name: consistency
+      in: query
+      description: With `stale`, the node reads its local state without contacting the leader.
+      schema: {type: string, enum: [linearizable, stale], default: linearizable}
+    WaitForChange:
+      name: wait
+      in: query
+      description: >-
+        Wait up to this long, such as `30s`, for the key to change. The maximum is `10m`. Not allowed with
+        `consistency=stale`.
+      schema: {type: string}
+    ValueType:
+      name: type
+      in: query
+      description: Return the value as `application/json`. The value is not validated.
+      schema: {type: string, enum: [json]}
+    Prefix:
+      name: prefix
+      in: query
+      description: Select the keys that begin with this prefix.
+      schema: {type: string}
+    Start:
+      name: start
+      in: query
+      description: The start of the key range, inclusive.
+      schema: {type: string}
+    End:
+      name: end
+      in: query
+      description: The end of the key range, exclusive.
+      schema: {type: string}
+    Limit:
+      name: limit
+      in: query
+      description: The maximum page size.
+      schema: {type: integer, format: int32, minimum: 1, maximum: 10000, default: 1000}
+    Session:
+      name: session
+      in: query
+      required: true
+      description: The session ID.
+      schema: {$ref: '#/components/schemas/SessionId'}
+    Until:
+      name: until
+      in: query
+      description: The end of the time range, exclusive, such as `2026-01-02T03:04:05Z`.
+      schema: {type: string}
+    IfMatch:
+      name: If-Match
+      in: header
+      description: Require one of these quoted revisions, such as `"12"`. `*` requires that the key exists.
+      schema: {type: string}
+    IfNoneMatch:
+      name: If-None-Match
+      in: header
+      description: Require a revision other than these quoted revisions. `*` requires that the key does not exist.
+      schema: {type: string}
+    Lease:
+      name: X-Raftkv-Lease
+      in: header
+      description: The caller's lease number. Required while the lease is held.
+      schema: {type: integer, format: int64}
+    HeldLease:
+      name: X-Raftkv-Lease
+      in: header
+      required: true
+      description: The caller's lease number.
+      schema: {type: integer, format: int64}
+    Operation:
+      name: X-Raftkv-Operation
+      in: header
+      description: The operation that the request belongs to. Recorded in the audit log without verification.
+      schema: {type: string}
+    Operator:
+      name: X-Raftkv-Operator
+      in: header
+      description: The person who sends the request. Recorded in the audit log without verification.
+      schema: {type: string}
+    RequestId:
+      name: X-Request-ID
+      in: header
+      description: An ID that identifies the request in the response and in logs. Generated if absent.
+      schema: {type: string, maxLength: 128}
+
+  headers:
+    RequestId:
+      description: The request's ID.
+      schema: {type: string}
+    Cluster:
+      description: '`<cluster ID>/<epoch>`, once the node knows both.'
+      schema: {type: string}
+    Timing:
+      description: The duration of each phase, if the request took longer than `log.slow_threshold`.
+      schema: {type: string}
+    ETag:
+      description: The key's revision, in quotes. For a lock, this is the fencing token.
+      schema: {type: string, pattern: '^"[0-9]+"$'}
+    ExpiresIn:
+      description: The key's remaining TTL in seconds, if it has one.
+      schema: {type: integer, format: int64}
+    Session:
+      description: The session that the key is attached to, if any.
+      schema: {type: string}
+    RetryAfter:
+      description: The number of seconds to wait before retrying.
+      schema: {type: integer, format: int32}
+    Authenticate:
+      description: The authentication scheme, sent with 401.
+      schema: {type: string}
+    BackupName:
+      description: The backup's name.
+      required: true
+      schema: {type: string}
+    BackupLastIndex:
+      description: The index of the last log entry in the backup.
+      required: true
+      schema: {type: integer, format: int64}
+    BackupContentBytes:
+      description: The size before compression.
+      required: true
+      schema: {type: integer, format: int64}
+    Disposition:
+      description: The archive's file name.
+      required: true
+      schema: {type: string}
+    Trailer:
+      description: Announces the trailer `X-Raftkv-Backup-SHA256`, the digest of the whole body.
+      schema: {type: string}
+    Buffering:
+      description: Disables buffering of the stream in nginx.
+      schema: {type: string, enum: ['no']}
+
+  responses:
+    Error:
+      description: >-
+        An error that is not specific to the operation: 400 (malformed request), 401 (invalid credentials), 403
+        (permission denied), 413 (too large), 429 (rate limit), 500 (internal error), 503 (unavailable) or 504
+        (timeout or unknown outcome).
+      headers:
+        Retry-After: {$ref: '#/components/headers/RetryAfter'}
+        WWW-Authenticate: {$ref: '#/components/headers/Authenticate'}
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/ApiError'}
+    KeyNotFound:
+      description: '`KEY_NOT_FOUND`: the key does not exist.'
+      headers:
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/ApiError'}
+    NodeNotFound:
+      description: '`NODE_NOT_FOUND`: the node is not a member.'
+      headers:
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/ApiError'}
+    TokenNotFound:
+      description: '`TOKEN_NOT_FOUND`: the token does not exist.'
+      headers:
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/ApiError'}
+    AuditDisabled:
+      description: '`UNKNOWN_PATH`: the audit log is disabled.'
+      headers:
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/ApiError'}
+    Conflict:
+      description: '`CONFLICT`: the request conflicts with the current state. The message gives the reason.'
+      headers:
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/ApiError'}
+    ChangeRejected:
+      description: '`CONFLICT`, `QUORUM_AT_RISK`, `LEASE_HELD` or `LEASE_LOST`: the change was rejected.'
+      headers:
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/ApiError'}
+    LeaseHeld:
+      description: '`LEASE_HELD`: another operation holds the lease.'
+      headers:
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/ApiError'}
+    LeaseLost:
+      description: '`LEASE_LOST`: the lease is no longer valid.'
+      headers:
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/ApiError'}
+    SessionLost:
+      description: '`SESSION_LOST`: the session has expired, was closed, never existed or has another owner.'
+      headers:
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/ApiError'}
+    NoContinuation:
+      description: '`NO_CONTINUATION`: this node''s log does not continue the parent backup.'
+      headers:
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/ApiError'}
+    Compacted:
+      description: '`COMPACTED`: the watch buffer does not cover the requested revision.'
+      headers:
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/ApiError'}
+    ConditionFailed:
+      description: '`CONDITION_FAILED`: a condition was not met.'
+      headers:
+        ETag: {$ref: '#/components/headers/ETag'}
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/ApiError'}
+    UnsupportedBody:
+      description: '`UNSUPPORTED_BODY`: the value was sent as a multipart form or with a content encoding.'
+      headers:
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/ApiError'}
+    NotSupported:
+      description: '`NOT_SUPPORTED`: the cluster cannot use TTLs and sessions yet. See upgrading.md.'
+      headers:
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/ApiError'}
+    NoSpace:
+      description: '`NO_SPACE`: there is too little free disk space.'
+      headers:
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/ApiError'}
+    NotModified:
+      description: The key matches `If-None-Match`.
+      headers:
+        ETag: {$ref: '#/components/headers/ETag'}
+        X-Raftkv-Expires-In: {$ref: '#/components/headers/ExpiresIn'}
+        X-Raftkv-Session: {$ref: '#/components/headers/Session'}
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+    Lease:
+      description: The current state of the lease.
+      headers:
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/Lease'}
+    DrainStatus:
+      description: This node's drain status.
+      headers:
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/DrainStatus'}
+    TokenChange:
+      description: The change was committed.
+      headers:
+        X-Request-ID: {$ref: '#/components/headers/RequestId'}
+        X-Raftkv-Cluster: {$ref: '#/components/headers/Cluster'}
+        Server-Timing: {$ref: '#/components/headers/Timing'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/TokenChange'}
+
+  schemas:
+    ErrorCode:
+      description: >-
+        After `INTERNAL` or `OUTCOME_UNKNOWN`, the request may have taken effect. After any other code, the request
+        changed nothing.
+      type: string
+      enum:
+        - BAD_REQUEST
+        - UNAUTHENTICATED
+        - FORBIDDEN
+        - KEY_NOT_FOUND
+        - NODE_NOT_FOUND
+        - TOKEN_NOT_FOUND
+        - UNKNOWN_PATH
+        - METHOD_NOT_ALLOWED
+        - CONFLICT
+        - QUORUM_AT_RISK
+        - NO_CONTINUATION
+        - LEASE_HELD
+        - LEASE_LOST
+        - SESSION_LOST
+        - COMPACTED
+        - CONDITION_FAILED
+        - TOO_LARGE
+        - UNSUPPORTED_BODY
+        - RATE_LIMITED
+        - INTERNAL
+        - NOT_SUPPORTED
+        - OVERLOADED
+        - NOT_READY
+        - DRAINING
+        - SUPERSEDED
+        - NO_LEADER
+        - OUTCOME_UNKNOWN
+        - TIMEOUT
+        - NO_SPACE
+
+    Encoding:
+      description: The encoding of a key or value in JSON. An absent encoding means `utf8`.
+      type: string
+      enum: [utf8, base64]
+
+    KeyOperation:
+      type: string
+      enum: [put, delete]
+
+    SessionId:
+      description: A session ID. It is a string so that JSON parsers do not round it.
+      type: string
+      pattern: ^[1-9][0-9]{0,17}$
+
+    Suffrage:
+      type: string
+      enum: [Voter, Nonvoter]
+
+    RaftState:
+      type: string
+      enum: [Leader, Follower, Candidate, Learner]
+
+    MemberStatus:
+      type: string
+      enum: [up, down, promoting, joining, unknown]
+
+    TokenName:
+      type: string
+      pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+
+    SecretDigest:
+      description: The SHA-256 of a token's secret, in hexadecimal.
+      type: string
+      pattern: ^[0-9a-f]{64}$
+
+    ApiError:
+      type: object
+      required: [error, code, request_id]
+      properties:
+        error:
+          type: string
+          description: A message for people. Its wording may change.
+        code: {$ref: '#/components/schemas/ErrorCode'}
+        request_id: {type: string}
+        revision:
+          type: integer
+          format: int64
+          description: >-
+            With `CONDITION_FAILED`, the key's current revision, or 0 if the key does not exist. With `COMPACTED`, the
+            oldest valid value of `after`.
+        current: {$ref: '#/components/schemas/KeyValue'}
+
+    KeyValue:
+      type: object
+      required: [key, value, encoding, revision]
+      properties:
+        key: {type: string}
+        key_encoding: {$ref: '#/components/schemas/Encoding'}
+        value: {type: string}
+        encoding: {$ref: '#/components/schemas/Encoding'}
+        revision: {type: integer, format: int64}
+        expires_in_ms:
+          type: integer
+          format: int64
+          description: The remaining TTL, if the key has one.
+        session: {$ref: '#/components/schemas/SessionId'}
+
+    KeyPage:
+      type: object
+      required: [keys, count, has_more]
+      properties:
+        keys: {type: array, items: {$ref: '#/components/schemas/ListedKey'}}
+        count:
+          type: integer
+          format: int32
+          description: The number of keys on this page.
+        has_more: {type: boolean}
+        next_cursor:
+          type: string
+          description: The `cursor` for the next page. Absent on the last page.
+        revision:
+          type: integer
+          format: int64
+          description: The revision at which the page was read. Absent if the range cannot contain a key.
+        percent_encoded:
+          type: array
+          items: {type: integer, format: int32}
+          description: The positions of the key names that are percent-encoded because they are not UTF-8.
+
+    ListedKey:
+      description: A key name, or an object if `values=true`.
+      oneOf:
+        - type: string
+        - $ref: '#/components/schemas/KeyValue'
+
+    WatchEvent:
+      description: One line of a watch stream, or the whole response to a long poll.
+      type: object
+      properties:
+        revision:
+          type: integer
+          format: int64
+          description: A bookmark. All changes up to this revision have been sent.
+        reset:
+          type: boolean
+          description: Discard your copy. The changes up to the next bookmark contain all current keys.
+        changes: {type: array, items: {$ref: '#/components/schemas/Change'}}
+        end: {$ref: '#/components/schemas/ErrorCode'}
+        error:
+          type: string
+          description: The reason why the stream ends. Sent together with `end`.
+
+    Change:
+      type: object
+      required: [op, key, revision]
+      properties:
+        op: {$ref: '#/components/schemas/KeyOperation'}
+        key: {type: string}
+        key_encoding: {$ref: '#/components/schemas/Encoding'}
+        value: {type: string}
+        encoding: {$ref: '#/components/schemas/Encoding'}
+        omitted:
+          type: boolean
+          description: The value exceeds 64 KiB and must be read separately.
+        revision: {type: integer, format: int64}
+        previous:
+          type: integer
+          format: int64
+          description: The key's previous revision. Absent for a new key and in the contents after a reset.
+        cause:
+          type: string
+          enum: [expired, session]
+          description: The reason for an automatic delete.
+
+    BatchRequest:
+      description: A batch needs at least one operation or condition.
+      type: object
+      additionalProperties: false
+      properties:
+        operations: {type: array, items: {$ref: '#/components/schemas/BatchOperation'}}
+        conditions: {type: array, items: {$ref: '#/components/schemas/BatchCondition'}}
+        show_current:
+          type: boolean
+          description: Include the key whose condition failed in the 412 response, as `current`.
+
+    BatchOperation:
+      description: A put requires `value` and may have either `ttl` or `session`. A delete has none of these.
+      type: object
+      additionalProperties: false
+      required: [op, key]
+      properties:
+        op: {$ref: '#/components/schemas/KeyOperation'}
+        key: {type: string, minLength: 1}
+        key_encoding: {$ref: '#/components/schemas/Encoding'}
+        value: {type: string}
+        encoding: {$ref: '#/components/schemas/Encoding'}
+        ttl:
+          type: string
+          description: A duration from `1s` to `366d`.
+        session: {$ref: '#/components/schemas/SessionId'}
+
+    BatchCondition:
+      description: Set exactly one of `revision`, `exists` and `value`.
+      type: object
+      additionalProperties: false
+      required: [key]
+      properties:
+        key: {type: string, minLength: 1}
+        key_encoding: {$ref: '#/components/schemas/Encoding'}
+        revision:
+          type: integer
+          format: int64
+          minimum: 0
+          description: The required revision. 0 requires that the key does not exist.
+        exists: {type: boolean}
+        value:
+          type: string
+          description: The required value. A batch can have at most 128 value conditions.
+        encoding: {$ref: '#/components/schemas/Encoding'}
+
+    BatchResponse:
+      type: object
+      required: [revision, results]
+      properties:
+        revision:
+          type: integer
+          format: int64
+          description: The cluster's revision after the batch.
+        results: {type: array, items: {$ref: '#/components/schemas/BatchResult'}}
+
+    BatchResult:
+      type: object
+      required: [op, revision, existed]
+      properties:
+        op: {$ref: '#/components/schemas/KeyOperation'}
+        revision:
+          type: integer
+          format: int64
+          description: The key's new revision, or 0 after a delete.
+        existed: {type: boolean}
+
+    Session:
+      description: Creating or renewing a session returns only `session` and `ttl_ms`.
+      type: object
+      required: [session, ttl_ms]
+      properties:
+        session: {$ref: '#/components/schemas/SessionId'}
+        ttl_ms: {type: integer, format: int64}
+        name: {type: string}
+        by:
+          type: string
+          description: The session's owner. Absent if the session was created without credentials.
+        expires_in_ms: {type: integer, format: int64}
+        keys:
+          type: array
+          items: {type: string}
+          description: The first 1,000 attached keys, percent-encoded if they are not UTF-8. Absent in lists.
+        has_more:
+          type: boolean
+          description: Whether more keys are attached.
+
+    SessionPage:
+      type: object
+      required: [sessions, has_more]
+      properties:
+        sessions: {type: array, items: {$ref: '#/components/schemas/Session'}}
+        has_more:
+          type: boolean
+          description: If true, pass the last session ID as `after`.
+
+    SessionOrPage:
+      oneOf:
+        - $ref: '#/components/schemas/Session'
+        - $ref: '#/components/schemas/SessionPage'
+
+    MemberList:
+      type: object
+      required: [nodes, count]
+      properties:
+        nodes: {type: array, items: {$ref: '#/components/schemas/Member'}}
+        count: {type: integer, format: int32}
+
+    Member:
+      type: object
+      required: [id, address, suffrage, role, status]
+      properties:
+        id: {type: string}
+        address:
+          type: string
+          description: The Raft address.
+        suffrage: {$ref: '#/components/schemas/Suffrage'}
+        http:
+          type: string
+          description: The base URL for clients.
+        role: {type: string, enum: [leader, follower, learner]}
+        status: {$ref: '#/components/schemas/MemberStatus'}
+        match_index:
+          type: integer
+          format: int64
+          description: The member's highest log index. Only the leader reports it.
+        lag:
+          type: integer
+          format: int64
+          description: The replication lag in entries. Only the leader reports it.
+        version: {type: string}
+
+    Leader:
+      type: object
+      required: [leader, state, term]
+      properties:
+        leader:
+          type: string
+          description: The leader's node ID, or an empty string if no leader is known.
+        state: {$ref: '#/components/schemas/RaftState'}
+        leader_address: {type: string}
+        leader_http: {type: string}
+        term: {type: integer, format: int64}
+
+    JoinRequest:
+      type: object
+      required: [node_id, addr]
+      properties:
+        node_id: {type: string}
+        addr:
+          type: string
+          description: The Raft address, as `host:port`.
+        http:
+          type: string
+          description: The node's base URL. Defaults to port 8080 on the host in `addr`.
+        nonvoter:
+          type: boolean
+          description: Do not promote the node after it has caught up.
+        cluster_id:
+          type: string
+          description: The cluster that the node's data belongs to.
+        auto:
+          type: boolean
+          description: Set only by a joining agent.
+        instance_id:
+          type: string
+          description: Set only by a joining agent.
+        boot_id:
+          type: string
+          description: Set only by a joining agent.
+        version:
+          type: string
+          description: Set only by a joining agent.
+        reads: {$ref: '#/components/schemas/ReadableFormats'}
+
+    ReadableFormats:
+      description: The format versions that a joining agent can read.
+      type: object
+      properties:
+        newest: {type: object, additionalProperties: {type: integer, format: int32}}
+        oldest: {type: object, additionalProperties: {type: integer, format: int32}}
+
+    JoinResponse:
+      type: object
+      required: [cluster_id, epoch, node_id, suffrage, already_member]
+      properties:
+        cluster_id: {type: string}
+        epoch: {type: integer, format: int64}
+        node_id: {type: string}
+        suffrage: {$ref: '#/components/schemas/Suffrage'}
+        already_member: {type: boolean}
+        warning: {type: string}
+
+    RemoveRequest:
+      type: object
+      additionalProperties: false
+      required: [node_id]
+      properties:
+        node_id: {type: string}
+        accept_data_loss:
+          type: string
+          description: Set this to the cluster ID to remove the member even if quorum would be lost.
+
+    RemoveResponse:
+      type: object
+      required: [removed, voters, tolerates]
+      properties:
+        removed: {type: string}
+        voters:
+          type: integer
+          format: int32
+          description: The number of remaining voters.
+        tolerates:
+          type: integer
+          format: int32
+          description: The number of reachable voters that can still fail.
+        warning: {type: string}
+
+    PromoteRequest:
+      type: object
+      additionalProperties: false
+      required: [node_id]
+      properties:
+        node_id: {type: string}
+
+    PromoteResponse:
+      type: object
+      required: [node_id, suffrage, status]
+      properties:
+        node_id: {type: string}
+        suffrage: {$ref: '#/components/schemas/Suffrage'}
+        status: {$ref: '#/components/schemas/MemberStatus'}
+
+    TransferRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        node_id:
+          type: string
+          description: The new leader. By default, the current leader chooses.
+
+    TransferResponse:
+      type: object
+      required: [leader, term, duration_ms]
+      properties:
+        leader: {type: string}
+        term: {type: integer, format: int64}
+        duration_ms: {type: integer, format: int64}
+
+    Health:
+      type: object
+      required: [status, reasons, problems]
+      properties:
+        status: {type: string, enum: [healthy, degraded, ready, not ready, joining, founding]}
+        node_id: {type: string}
+        reasons: {type: array, items: {type: string}}
+        votes:
+          type: boolean
+          description: Whether the node can vote. Absent from `/ready`, and while the health check hangs.
+        problems: {type: array, items: {$ref: '#/components/schemas/Problem'}}
+
+    Problem:
+      type: object
+      required: [code, message]
+      properties:
+        code:
+          type: string
+          description: A stable code, listed in api.md. Later versions may add codes.
+        message: {type: string}
+        remedy: {type: string}
+        details: {type: object, additionalProperties: {type: string}}
+
+    Version:
+      type: object
+      required: [version, revision, engine, java, node_id, cluster_id, epoch, formats, oldest]
+      properties:
+        version: {type: string}
+        revision:
+          type: string
+          description: The source revision of the build.
+        engine: {type: string}
+        java: {type: string}
+        node_id: {type: string}
+        cluster_id: {type: string}
+        epoch: {type: integer, format: int64}
+        formats:
+          type: object
+          additionalProperties: {type: integer, format: int32}
+          description: The version of each format that the cluster currently writes.
+        oldest:
+          type: object
+          additionalProperties: {type: integer, format: int32}
+          description: The oldest version of each format that the node can read.
+
+    Stats:
+      type: object
+      required: [node, store, cache, wal, raft, snapshot, disk]
+      properties:
+        node: {$ref: '#/components/schemas/NodeStats'}
+        store: {$ref: '#/components/schemas/StoreStats'}
+        cache: {$ref: '#/components/schemas/CacheStats'}
+        wal: {$ref: '#/components/schemas/WalStats'}
+        raft: {$ref: '#/components/schemas/RaftStats'}
+        snapshot: {$ref: '#/components/schemas/SnapshotStats'}
+        disk: {$ref: '#/components/schemas/DiskStats'}
+
+    NodeStats:
+      type: object
+      required: [id, version, cluster_id, epoch, uptime_seconds, boot_id, draining]
+      properties:
+        id: {type: string}
+        version: {type: string}
+        cluster_id: {type: string}
+        epoch: {type: integer, format: int64}
+        uptime_seconds: {type: integer, format: int64}
+        boot_id:
+          type: string
+          description: A decimal number that increases with each start.
+        draining: {type: boolean}
+
+    StoreStats:
+      type: object
+      required: [key_count, data_bytes, revision, state_hash]
+      properties:
+        key_count: {type: integer, format: int64}
+        data_bytes: {type: integer, format: int64}
+        revision: {type: integer, format: int64}
+        state_hash: {type: string}
+
+    CacheStats:
+      type: object
+      required: [enabled, entries, max_entries, bytes, hits, misses, hit_rate, evictions]
+      properties:
+        enabled: {type: boolean}
+        entries: {type: integer, format: int64}
+        max_entries: {type: integer, format: int64}
+        bytes: {type: integer, format: int64}
+        hits: {type: integer, format: int64}
+        misses: {type: integer, format: int64}
+        hit_rate: {type: number, format: double, minimum: 0, maximum: 1}
+        evictions: {type: integer, format: int64}
+
+    WalStats:
+      type: object
+      required: [size_bytes, segments, first_index, last_index, fsyncs, appended_entries, appended_bytes]
+      properties:
+        size_bytes: {type: integer, format: int64}
+        segments: {type: integer, format: int32}
+        first_index: {type: integer, format: int64}
+        last_index: {type: integer, format: int64}
+        fsyncs: {type: integer, format: int64}
+        appended_entries: {type: integer, format: int64}
+        appended_bytes: {type: integer, format: int64}
+
+    RaftStats:
+      type: object
+      required:
+        - state
+        - leader
+        - term
+        - commit_index
+        - applied_index
+        - last_index
+        - log_entries
+        - voters
+        - nonvoters
+        - tolerates
+      properties:
+        state: {$ref: '#/components/schemas/RaftState'}
+        leader: {type: string}
+        term: {type: integer, format: int64}
+        commit_index: {type: integer, format: int64}
+        applied_index: {type: integer, format: int64}
+        last_index: {type: integer, format: int64}
+        log_entries: {type: integer, format: int64}
+        voters: {type: integer, format: int32}
+        nonvoters: {type: integer, format: int32}
+        tolerates:
+          type: integer
+          format: int32
+          description: >-
+            The number of voters that can still fail. The leader counts reachable voters. Other nodes count all
+            configured voters.
+
+    SnapshotStats:
+      type: object
+      required: [count, last_index, last_size_bytes, last_timestamp_millis]
+      properties:
+        count: {type: integer, format: int32}
+        last_index: {type: integer, format: int64}
+        last_size_bytes: {type: integer, format: int64}
+        last_timestamp_millis: {type: integer, format: int64}
+
+    DiskStats:
+      type: object
+      required: [free_bytes, total_bytes, reserve_bytes]
+      properties:
+        free_bytes: {type: integer, format: int64}
+        total_bytes: {type: integer, format: int64}
+        reserve_bytes: {type: integer, format: int64}
+
+    Snapshot:
+      type: object
+      required: [snapshot, message, index, term, size_bytes, sha256, duration_ms]
+      properties:
+        snapshot:
+          type: string
+          description: The snapshot's path on the node.
+        message: {type: string}
+        index: {type: integer, format: int64}
+        term: {type: integer, format: int64}
+        size_bytes: {type: integer, format: int64}
+        sha256:
+          type: string
+          description: The digest of the snapshot's manifest.
+        duration_ms: {type: integer, format: int64}
+        warning: {type: string}
+
+    Compaction:
+      type: object
+      required: [node_id, free_bytes_before, free_bytes_after, duration_ms]
+      properties:
+        node_id: {type: string}
+        free_bytes_before: {type: integer, format: int64}
+        free_bytes_after: {type: integer, format: int64}
+        duration_ms: {type: integer, format: int64}
+        warning:
+          type: string
+          description: Names files that may still hold deleted values.
+
+    StateHash:
+      type: object
+      required: [node_id, index, term, revision, key_count, state_hash]
+      properties:
+        node_id: {type: string}
+        index: {type: integer, format: int64}
+        term: {type: integer, format: int64}
+        revision: {type: integer, format: int64}
+        key_count: {type: integer, format: int64}
+        state_hash: {type: string}
+
+    Wal:
+      type: object
+      required: [first_index, last_index, size_bytes, segments]
+      properties:
+        first_index: {type: integer, format: int64}
+        last_index: {type: integer, format: int64}
+        size_bytes: {type: integer, format: int64}
+        segments: {type: array, items: {$ref: '#/components/schemas/WalSegment'}}
+
+    WalSegment:
+      type: object
+      required: [file, first_index, last_index, size_bytes]
+      properties:
+        file: {type: string}
+        first_index: {type: integer, format: int64}
+        last_index: {type: integer, format: int64}
+        size_bytes: {type: integer, format: int64}
+
+    NodeConfig:
+      type: object
+      required: [node_id, settings, doubts]
+      properties:
+        node_id: {type: string}
+        file: {type: string}
+        settings: {type: array, items: {$ref: '#/components/schemas/Setting'}}
+        doubts:
+          type: array
+          items: {type: string}
+          description: Probable configuration mistakes that would prevent a new node from starting.
+
+    Setting:
+      type: object
+      required: [key, source, per_node]
+      properties:
+        key: {type: string}
+        value:
+          type: string
+          description: Secrets are masked.
+        source: {type: string, enum: [default, file, environment, flag]}
+        origin:
+          type: string
+          description: The file and line, the environment variable or the command line.
+        per_node:
+          type: boolean
+          description: Whether the value is expected to differ between nodes.
+
+    AccessStatus:
+      type: object
+      required: [node_id, certificates, unprotected, watched_ms]
+      properties:
+        node_id: {type: string}
+        certificates: {type: array, items: {$ref: '#/components/schemas/Certificate'}}
+        unprotected: {type: array, items: {$ref: '#/components/schemas/UnprotectedClient'}}
+        watched_ms:
+          type: integer
+          format: int64
+          description: How long the node has tracked unprotected clients, or 0 if it does not track them.
+
+    Certificate:
+      type: object
+      required: [port, file, sha256, issuer, names, not_after_ms, trusted, warnings]
+      properties:
+        port: {type: string, enum: [http, raft]}
+        file: {type: string}
+        sha256: {type: string}
+        issuer: {type: string}
+        names: {type: array, items: {type: string}}
+        not_after_ms: {type: integer, format: int64}
+        ca_file: {type: string}
+        trusted:
+          type: array
+          items: {type: string}
+          description: The fingerprint of each CA in `ca_file`.
+        problem:
+          type: string
+          description: The reason why changed certificate files cannot be loaded.
+        first_to_expire: {$ref: '#/components/schemas/CertificateValidity'}
+        warnings:
+          type: array
+          items: {type: string}
+          description: Reasons why peers may reject the certificate.
+
+    CertificateValidity:
+      type: object
+      required: [subject, not_before_ms, not_after_ms]
+      properties:
+        subject: {type: string}
+        not_before_ms: {type: integer, format: int64}
+        not_after_ms: {type: integer, format: int64}
+
+    UnprotectedClient:
+      description: A client that a secured node would reject.
+      type: object
+      required: [address, lacks, count, ago_ms]
+      properties:
+        address: {type: string}
+        lacks: {type: array, items: {type: string, enum: [tls, credentials, handshake]}}
+        route: {type: string}
+        program:
+          type: string
+          description: The beginning of the `User-Agent` header.
+        token:
+          type: string
+          description: The name of the token, or the JWT subject, that was sent in plaintext.
+        count: {type: integer, format: int64}
+        ago_ms:
+          type: integer
+          format: int64
+          description: The time since the last request.
+
+    LogLevel:
+      type: object
+      required: [level]
+      properties:
+        level: {type: string, enum: [trace, debug, info, warn, error]}
+        logger:
+          type: string
+          description: Either `io.raftkv`, which is the default, or a name that begins with `io.raftkv.`.
+
+    AuditPage:
+      type: object
+      required: [node_id, entries, more, damaged_lines]
+      properties:
+        node_id: {type: string}
+        entries: {type: array, items: {$ref: '#/components/schemas/AuditEntry'}}
+        more:
+          type: boolean
+          description: Whether older entries exist.
+        damaged_lines:
+          type: integer
+          format: int32
+          description: The number of corrupt lines that were skipped.
+
+    AuditEntry:
+      description: See formats/audit.md for the meaning of each field.
+      type: object
+      required: [v, time, node, request_id, principal, action, status, duration_ms]
+      properties:
+        v: {type: integer, format: int32}
+        time: {type: string, format: date-time}
+        node: {type: string}
+        request_id: {type: string}
+        principal: {type: string}
+        operator: {type: string}
+        address: {type: string}
+        forwarded_by: {type: string}
+        forwarded_for: {type: string}
+        forwarded: {type: boolean}
+        action: {type: string}
+        target: {type: object, additionalProperties: {type: string}}
+        lease: {type: integer, format: int64}
+        operation: {type: string}
+        status: {type: integer, format: int32}
+        code: {type: string}
+        duration_ms: {type: number, format: double}
+        suppressed: {type: integer, format: int32}
+
+    NodeHistory:
+      description: See formats/history.md for the columns and event codes.
+      type: object
+      required: [now_millis, step, columns, rows, events, damaged]
+      properties:
+        now_millis: {type: integer, format: int64}
+        oldest_millis: {type: integer, format: int64}
+        step: {type: string, enum: [minute, hour]}
+        columns: {type: array, items: {type: string}}
+        rows:
+          type: array
+          items: {type: array, items: {type: integer, format: int64}}
+          description: One row per minute or hour, oldest first, with one number per column.
+        events: {type: array, items: {$ref: '#/components/schemas/NodeEvent'}}
+        damaged:
+          type: integer
+          format: int32
+          description: The number of corrupt records that were skipped.
+
+    NodeEvent:
+      type: object
+      required: [time_millis, code, details]
+      properties:
+        time_millis: {type: integer, format: int64}
+        code: {type: string}
+        details: {type: object, additionalProperties: {type: string}}
+
+    Identity:
+      type: object
+      required: [name, kind, grants, superseded]
+      properties:
+        name: {type: string}
+        kind: {type: string, enum: [token, jwt, none]}
+        grants: {type: array, items: {$ref: '#/components/schemas/Grant'}}
+        expires_ms: {type: integer, format: int64}
+        superseded:
+          type: boolean
+          description: Whether the caller used the older of two secrets during a rotation.
+
+    Grant:
+      type: object
+      required: [role]
+      properties:
+        role: {type: string, enum: [monitor, read, backup, write, admin]}
+        prefix:
+          type: string
+          description: Limits a `read` or `write` grant to a key prefix of at most 256 bytes. Empty means all keys.
+
+    TokenList:
+      type: object
+      required: [node_id, cluster_id, revision, since_ms, tokens, denied]
+      properties:
+        node_id: {type: string}
+        cluster_id: {type: string}
+        revision:
+          type: integer
+          format: int64
+          description: A token change is active on this node once this revision has reached that of the change.
+        since_ms:
+          type: integer
+          format: int64
+          description: The time at which this node began to track token use.
+        tokens: {type: array, items: {$ref: '#/components/schemas/Token'}}
+        denied: {type: array, items: {$ref: '#/components/schemas/RevokedSubject'}}
+
+    Token:
+      type: object
+      required: [name, cluster, grants, created_ms, created_by]
+      properties:
+        name: {$ref: '#/components/schemas/TokenName'}
+        cluster: {type: string}
+        grants: {type: array, items: {$ref: '#/components/schemas/Grant'}}
+        created_ms: {type: integer, format: int64}
+        created_by: {type: string}
+        expires_ms: {type: integer, format: int64}
+        secrets:
+          type: array
+          items: {$ref: '#/components/schemas/SecretHash'}
+          description: Present only with `hashes=true`.
+        last_used_ms: {type: integer, format: int64}
+
+    SecretHash:
+      type: object
+      required: [sha256, since_ms]
+      properties:
+        sha256: {$ref: '#/components/schemas/SecretDigest'}
+        since_ms: {type: integer, format: int64}
+        until_ms: {type: integer, format: int64}
+
+    RevokedSubject:
+      description: JWTs with this subject are rejected unless they were issued after `before_ms`.
+      type: object
+      required: [name, before_ms]
+      properties:
+        name: {type: string}
+        before_ms: {type: integer, format: int64}
+
+    CreateTokenRequest:
+      type: object
+      additionalProperties: false
+      required: [name, sha256, grants]
+      properties:
+        name: {$ref: '#/components/schemas/TokenName'}
+        sha256: {$ref: '#/components/schemas/SecretDigest'}
+        grants: {type: array, items: {$ref: '#/components/schemas/Grant'}, minItems: 1, maxItems: 16}
+        expires_ms:
+          type: integer
+          format: int64
+          description: The expiry time in Unix milliseconds. By default, the token never expires.
+
+    RotateTokenRequest:
+      type: object
+      additionalProperties: false
+      required: [name, sha256, overlap_ms]
+      properties:
+        name: {$ref: '#/components/schemas/TokenName'}
+        sha256: {$ref: '#/components/schemas/SecretDigest'}
+        overlap_ms:
+          type: integer
+          format: int64
+          minimum: 0
+          description: How long the previous secret stays valid.
+        expires_ms:
+          type: integer
+          format: int64
+          description: The new expiry time in Unix milliseconds. By default, the token never expires.
+
+    TokenChange:
+      type: object
+      required: [name, revision]
+      properties:
+        name: {type: string}
+        revision: {type: integer, format: int64}
+
+    LeaseRequest:
+      type: object
+      additionalProperties: false
+      required: [holder, operation]
+      properties:
+        holder: {type: string}
+        operation: {type: string}
+        ttl_ms: {type: integer, format: int64, minimum: 1000, maximum: 600000, default: 60000}
+        take_over:
+          type: integer
+          format: int64
+          description: The number of another holder's lease to revoke.
+
+    Lease:
+      type: object
+      required: [lease, held]
+      properties:
+        lease:
+          type: integer
+          format: int64
+          description: The lease number, or 0 if the lease has never been acquired.
+        held: {type: boolean}
+        holder: {type: string}
+        operation: {type: string}
+        since: {type: string, format: date-time}
+        ttl_ms: {type: integer, format: int64}
+        expires_in_ms:
+          type: integer
+          format: int64
+          description: The remaining TTL. Only the leader reports it.
+
+    DrainStatus:
+      type: object
+      required: [node_id, status, leader, in_flight, duration_ms]
+      properties:
+        node_id: {type: string}
+        status: {type: string, enum: [serving, draining, drained]}
+        leader:
+          type: string
+          description: The leader's node ID, or an empty string if no leader is known.
+        in_flight:
+          type: integer
+          format: int32
+          description: The number of data requests that are still running.
+        duration_ms: {type: integer, format: int64}
