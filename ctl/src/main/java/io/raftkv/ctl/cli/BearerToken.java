@@ -53,7 +53,7 @@ public final class BearerToken {
         }
         String token = in(text).orElseThrow(() -> new CtlException(
                 ExitCode.ACCESS_DENIED, place
-                        + " does not contain a token: expected one line of printable characters"));
+                        + " does not contain a token; expected one line of printable characters"));
         if (TokenSecret.looksLikeOne(token) && !TokenSecret.isWhole(token)) {
             throw new CtlException(
                     ExitCode.ACCESS_DENIED, place
