@@ -67,9 +67,9 @@ public record AgentPackage(Path path, Kind kind) {
     private static CtlException unknown(Path given) {
         return new CtlException(
                 ExitCode.USAGE,
-                given + " is no package of the agent",
-                "give raftkv-agent as a .deb or .rpm, the single file kvstore, or a distribution directory"
-                        + " (agent/target/dist)");
+                given + " is not a raftkv-agent package",
+                "specify a .deb or .rpm package, the single-file binary kvstore, or a distribution"
+                        + " directory (agent/target/dist)");
     }
 
     public String name() {

@@ -24,7 +24,7 @@ public record ExitReason(String cause, Optional<String> remedy) {
                     + "|(?<link>Failed at step STATE_DIRECTORY )");
 
     private static final ExitReason LINK = new ExitReason(
-            "systemd cannot set up /var/lib/raftkv, most likely because it is a link",
+            "systemd cannot set up /var/lib/raftkv, most likely because it is a symbolic link",
             Optional.of("on its host, run systemctl edit raftkv, and add two lines under [Service]: StateDirectory= and"
                     + " ReadWritePaths=/var/lib/raftkv"));
 

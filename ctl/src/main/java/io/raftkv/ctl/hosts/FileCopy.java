@@ -26,7 +26,7 @@ public final class FileCopy {
             cat >"$part"
             case $(sha256sum <"$part") in
                 "$3 "*) ;;
-                *) echo 'the file did not arrive whole' >&2; exit 74 ;;
+                *) echo 'the file was not copied completely' >&2; exit 74 ;;
             esac
             [ -z "$4" ] || chown -- "$4" "$part"
             chmod -- "$2" "$part"

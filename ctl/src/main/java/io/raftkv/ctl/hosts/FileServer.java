@@ -120,7 +120,7 @@ public final class FileServer {
             if (said.contains("subsystem request failed") || status == CommandFailure.NOT_FOUND_STATUS) {
                 return new HostException(
                         HostProblem.COMMAND_NOT_FOUND,
-                        name + ": its ssh server offers no SFTP: " + CommandFailure.lastLine(said),
+                        name + ": the SSH server does not support SFTP: " + CommandFailure.lastLine(said),
                         "in sshd_config on the host: Subsystem sftp internal-sftp");
             }
             return ssh.failure(said);

@@ -29,7 +29,7 @@ public final class FreePorts {
             for (int attempt = 0; held.size() < count; attempt++) {
                 if (attempt == ATTEMPTS_MAX) {
                     throw new IOException(
-                            "no " + count + " free ports on loopback between " + LOWEST + " and " + BEYOND);
+                            "cannot find " + count + " free loopback ports between " + LOWEST + " and " + BEYOND);
                 }
                 tryToHold(random.nextInt(LOWEST, BEYOND), held);
             }

@@ -75,7 +75,7 @@ public final class Host {
         if (output.isOverflow()) {
             throw new HostException(
                     HostProblem.HOST_COMMAND_FAILED,
-                    node + ": more than " + HumanSize.of(outputBytesMax) + " from " + command.words(),
+                    node + ": more than " + HumanSize.of(outputBytesMax) + " of output from " + command.words(),
                     null);
         }
         return new CommandOutcome(ending.exitStatus(), output.bytes(), ending.errors());
@@ -138,7 +138,7 @@ public final class Host {
     private HostException failed(HostCommand command, CommandOutcome outcome) {
         return new HostException(
                 HostProblem.HOST_COMMAND_FAILED,
-                node + ": " + command.words() + " ended with " + outcome.exitStatus() + ": "
+                node + ": " + command.words() + " exited with code " + outcome.exitStatus() + ": "
                         + CommandFailure.lastLine(outcome.errors()),
                 null);
     }
@@ -155,7 +155,7 @@ public final class Host {
         if (outcome.exitStatus() == FileCopy.INCOMPLETE_STATUS) {
             throw new HostException(
                     HostProblem.COPY_INCOMPLETE,
-                    node + ": " + name + " did not arrive whole; " + target.path() + " is as before",
+                    node + ": " + name + " was not copied completely; " + target.path() + " is unchanged",
                     "it may have changed while it was copied: try again");
         }
         if (!outcome.isSuccess()) {

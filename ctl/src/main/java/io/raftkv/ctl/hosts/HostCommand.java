@@ -31,7 +31,7 @@ public record HostCommand(List<String> arguments, boolean asRoot, CommandInput i
         arguments.stream().filter(UnreadableText::isIn).findFirst().ifPresent(name -> {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    "the name '" + name + "' is not valid UTF-8, so a program would look for another one",
+                    "the name '" + name + "' is not valid UTF-8, so it cannot be passed to another program",
                     "rename the file or directory");
         });
     }

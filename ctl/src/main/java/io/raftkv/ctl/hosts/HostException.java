@@ -91,8 +91,9 @@ public final class HostException extends CtlException {
             if (command.asRoot() && SUDO_WANTS_TERMINAL.matcher(errors).find()) {
                 return problem(
                         HostProblem.SUDO_REFUSED,
-                        node + ": sudo works only in a terminal there: " + lastLine(errors),
-                        "allow it without one, in /etc/sudoers.d on the host: Defaults:USER !requiretty");
+                        node + ": sudo requires a terminal on the host: " + lastLine(errors),
+                        "allow sudo without a terminal, in /etc/sudoers.d on the host: Defaults:USER"
+                                + " !requiretty");
             }
             if (command.asRoot() && SUDO_REFUSED.matcher(errors).find()) {
                 return problem(
@@ -108,7 +109,7 @@ public final class HostException extends CtlException {
                         program.equals("sh")
                                 ? node + ": a program is missing on the host: " + lastLine(errors)
                                 : node + ": there is no " + program + " on the host",
-                        "install it, or add it to the PATH that ssh commands get on the host");
+                        "install it, or add it to the PATH for SSH commands on the host");
             }
             if (DISK_FULL.matcher(errors).find()) {
                 return problem(
@@ -133,7 +134,7 @@ public final class HostException extends CtlException {
             return errors.lines()
                     .filter(line -> !line.isBlank())
                     .reduce((first, second) -> second)
-                    .orElse("it gave no reason");
+                    .orElse("no error message");
         }
     }
 }

@@ -118,7 +118,7 @@ public final class HostFiles implements FileView {
         }
         if (!outcome.isSuccess()) {
             String reason = outcome.errors().strip();
-            throw new IOException(host.node() + ": cannot look at " + path + ": "
+            throw new IOException(host.node() + ": cannot inspect " + path + ": "
                     + (reason.isEmpty() ? "exit status " + outcome.exitStatus() : reason));
         }
         return Optional.of(outcome.text());

@@ -126,7 +126,7 @@ final class HostSoftware implements Software {
                     .within(TIMEOUT);
             if (!host.pipe(command, out).isSuccess()) {
                 throw new HostException(
-                        HostProblem.COPY_INCOMPLETE, host.node() + ": its program did not arrive whole", "try again");
+                        HostProblem.COPY_INCOMPLETE, host.node() + ": the agent package was not copied completely", "try again");
             }
             return AgentPackage.of(file);
         } catch (IOException e) {
@@ -261,13 +261,14 @@ final class HostSoftware implements Software {
                 mkdir -p "$home/part/tree"
                 problems=$(unpack "$1" "$home/incoming" "$home/part/tree" 2>&1) || {
                     echo "$problems" >&2 # a full disk is known by its words
-                    refuse "$2 cannot be unpacked: $(echo "$problems" | head -n 1)" "it may be damaged: fetch it again"
+                    refuse "$2 cannot be unpacked: $(echo "$problems" | head -n 1)" \\
+                        "the package may be corrupt: download it again"
                 }
                 [ -d "$home/part/tree$agent/lib" ] || [ -e "$home/part/tree$single" ] ||
-                    refuse "$2 does not contain raftkv-agent" "give the package of the agent"
+                    refuse "$2 does not contain raftkv-agent" "use the raftkv-agent package"
                 case $(uname -m)/$(echo "$home/part/tree$agent"/native/*) in
                     x86_64/*aarch64* | aarch64/*linux64*)
-                        refuse "$2 is for another processor than $(uname -m)" "give the package for $(uname -m)" ;;
+                        refuse "$2 was not built for $(uname -m)" "use the package for $(uname -m)" ;;
                 esac
                 require_space "$home/part/tree"
                 echo "$1" >"$home/part/kind"
@@ -278,23 +279,24 @@ final class HostSoftware implements Software {
                 now=$(starts)
                 case $1/$now in
                     deb/*)
-                        [ -s /var/lib/dpkg/status ] || refuse "$2 is a .deb, and this is no Debian" "give the .rpm"
-                        ! is_rpm || refuse "$2 is a .deb, but the agent there is installed from an .rpm" "give the .rpm" ;;
+                        [ -s /var/lib/dpkg/status ] ||
+                            refuse "$2 is a .deb, but the host is not Debian-based" "use the .rpm"
+                        ! is_rpm || refuse "$2 is a .deb, but the agent was installed from an .rpm" "use the .rpm" ;;
                     rpm/*)
-                        ! is_deb || refuse "$2 is an .rpm, but the agent there is installed from a .deb" "give the .deb"
+                        ! is_deb || refuse "$2 is an .rpm, but the agent was installed from a .deb" "use the .deb"
                         is_rpm || [ ! -s /var/lib/dpkg/status ] ||
-                            refuse "$2 is an .rpm, and this is a Debian" "give the .deb" ;;
+                            refuse "$2 is an .rpm, but the host is Debian-based" "use the .deb" ;;
                     file/"$single" | file/*/start-service) ;;
                     tree/"$single" | file/?*)
                         refuse "its service '$unit' starts $now, which $2 would not replace" \\
-                            "give raftkv-agent as a .deb or .rpm, or in the form in which it is installed" ;;
+                            "use a .deb or .rpm package, or the format that is currently installed" ;;
                 esac
             }
             require_space() { # require_space TREE
                 needs=$(du -sk "$1" | cut -f1)
                 free=$(df -Pk /usr | awk 'NR == 2 { print $4 }')
                 [ "$free" -gt "$((needs * 3 / 2))" ] ||
-                    refuse "/usr has only $((free / 1024)) MiB left for the agent" "make room on the host: df -h /usr"
+                    refuse "/usr has only $((free / 1024)) MiB left for the agent" "free up disk space: df -h /usr"
             }
             settle() { # settle MARK
                 sync -f "$home"
@@ -351,7 +353,7 @@ final class HostSoftware implements Software {
                     -type f \\( -name 'raftkv-agent*.rpm' -o -name package \\) 2>/dev/null | while read -r file; do
                     [ "$(rpm -qp --qf "$identity" "$file" 2>/dev/null)" != "$is" ] || { cp "$file" "$1"; break; }
                 done
-                [ -e "$1" ] || refuse "there would be no way back: ${is% *}.rpm, which is installed, is not on this host" \\
+                [ -e "$1" ] || refuse "rollback would be impossible: the installed ${is% *}.rpm is not on this host" \\
                     "copy that file to $home on the host, then try again"
             }
             keep_tree() {
@@ -383,7 +385,7 @@ final class HostSoftware implements Software {
             )
             complaints() { # complaints PROGRAM FILE [USER]: about that configuration
                 problems=$(as_service "${3:-}" "$1" --config "$2" --validate 2>&1 >/dev/null) ||
-                    echo "${problems:-it does not say why}" | sed 's/^raftkv-agent: //'
+                    echo "${problems:-no error message}" | sed 's/^raftkv-agent: //'
             }
             program() { if is_single; then echo "$single"; else echo "$agent/bin/raftkv-agent"; fi; }
             validate() { # validate FILE
@@ -396,11 +398,11 @@ final class HostSoftware implements Software {
             }
             sign_token() { # sign_token NAME LIFE
                 "$(program)" --help | grep -q '^ *token ' ||
-                    refuse "its agent is too old to sign tokens" "upgrade it, or give a JWT with --token-file"
+                    refuse "its agent is too old to sign tokens" "upgrade it, or pass a JWT with --token-file"
                 as_service "" "$(program)" token --config "$(configuration)" --role admin --expires "$2" -- "$1"
             }
             examine() { # examine MARK
-                [ -d "$home/$1" ] || fail "nothing with the mark $1 was brought here"
+                [ -d "$home/$1" ] || fail "no package with checksum $1 was copied to this host"
                 tree=$home/$1/tree
                 [ -d "$tree" ] || { mkdir -p "$tree" && unpack "$(cat "$home/$1/kind")" "$home/$1/package" "$tree"; }
                 program=$tree$agent/bin/raftkv-agent
@@ -431,14 +433,14 @@ final class HostSoftware implements Software {
             exceptions() { # exceptions MARK: to the rules of this host, which installing it would make
                 case $(cat "$home/$1/kind") in
                     deb) [ -z "$(apt-mark showhold raftkv-agent 2>/dev/null)" ] ||
-                        echo "the hold on raftkv-agent is set aside for this change, and set again" ;;
-                    rpm) echo "rpm is told not to check the package's signature; its SHA-256 was checked after the copy" ;;
+                        echo "the hold on raftkv-agent is lifted for this change and restored afterward" ;;
+                    rpm) echo "rpm does not check the package's signature; its SHA-256 was checked after the copy" ;;
                 esac
             }
             install_agent() { # install_agent MARK
                 now=$(installed)
                 if ! is_installed "$1"; then
-                    [ -d "$home/$1" ] || fail "nothing with the mark $1 was brought here"
+                    [ -d "$home/$1" ] || fail "no package with checksum $1 was copied to this host"
                     # Back to the one before leaves nothing to go back to.
                     [ -z "$now" ] || [ "$(cat "$home/previous" 2>/dev/null)" = "$1" ] || echo "$now" >"$home/previous"
                     kind=$(cat "$home/$1/kind")

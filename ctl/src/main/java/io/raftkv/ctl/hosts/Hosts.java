@@ -70,8 +70,8 @@ public final class Hosts implements AutoCloseable {
         return (command, output) -> {
             throw new HostException(
                     HostProblem.HOST_UNREACHABLE,
-                    node.id() + ": the context names no host for ssh, and " + node.http()
-                            + " does not lead to this machine",
+                    node.id() + ": the context has no SSH host for this node, and " + node.http()
+                            + " is not a local address",
                     "raftkvctl context add NAME --replace, with ssh=HOST for each node (runbook page hosts)");
         };
     }

@@ -29,8 +29,8 @@ final class LocalCommands implements CommandRunner {
         }
         return ending.orElseThrow(() -> new HostException(
                 HostProblem.HOST_TIMEOUT,
-                node + ": not finished within " + HumanDuration.of(command.timeout()) + ": " + command.words()
-                        + "; it was stopped, unless it belongs to root",
+                node + ": timed out after " + HumanDuration.of(command.timeout()) + ": " + command.words()
+                        + "; the command was stopped, unless it runs as root",
                 "check what it did before you retry"));
     }
 

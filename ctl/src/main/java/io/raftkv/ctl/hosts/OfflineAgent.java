@@ -180,7 +180,7 @@ public final class OfflineAgent {
                 .filter(line -> line.startsWith(NAME))
                 .findFirst()
                 .map(OfflineAgent::withoutName)
-                .orElse(program + " offline ended with " + exitCode.value()
+                .orElse(program + " offline exited with code " + exitCode.value()
                         + (errors.isEmpty() ? "" : ": " + errors.get(0)));
         String remedy = errors.stream()
                 .filter(line -> line.startsWith(REMEDY))
@@ -244,8 +244,8 @@ public final class OfflineAgent {
                     .findFirst()
                     .orElseThrow(() -> new CtlException(
                             ExitCode.REFUSED,
-                            NAME + " was not found, neither beside this program nor on PATH",
-                            "install it, or give its path in " + VARIABLE));
+                            NAME + " was not found next to this program or on PATH",
+                            "install it, or set " + VARIABLE + " to its path"));
         }
 
         private static List<Path> besideInstallation() {

@@ -73,8 +73,8 @@ final class OpenSsh implements CommandRunner {
         if (ending.isEmpty()) {
             throw new HostException(
                     HostProblem.HOST_TIMEOUT,
-                    node + ": not finished within " + HumanDuration.of(command.timeout()) + ": " + command.words()
-                            + "; this program stopped waiting, but the command may still be running on " + host,
+                    node + ": timed out after " + HumanDuration.of(command.timeout()) + ": " + command.words()
+                            + "; the command may still be running on " + host,
                     "check what it did before you retry");
         }
         int exitStatus = ending.get().exitStatus();
@@ -88,8 +88,8 @@ final class OpenSsh implements CommandRunner {
         if (exitStatus == 0) {
             throw new HostException(
                     HostProblem.HOST_COMMAND_FAILED,
-                    node + ": the login shell on " + host + " ended before it ran " + command.words(),
-                    "look for an exit in what that shell reads when it starts, e.g. ~/.bashrc");
+                    node + ": the login shell on " + host + " exited before it ran " + command.words(),
+                    "look for an exit command in the shell's startup files, such as ~/.bashrc");
         }
         // Not even a shell for the command: what the login shell says is the reason, wherever it says it.
         return new Ending(exitStatus, errors.isBlank() ? answer.precedingText() : errors);
@@ -291,10 +291,10 @@ final class OpenSsh implements CommandRunner {
 
         private static String what(HostProblem problem, String host) {
             return switch (problem) {
-                case HOST_KEY_CHANGED -> host + " shows a different host key than before";
+                case HOST_KEY_CHANGED -> "the host key of " + host + " has changed";
                 case HOST_KEY_UNKNOWN -> "the host key of " + host + " is not known on this machine";
-                case HOST_ACCESS_DENIED -> host + " does not let this user log in";
-                case HOST_UNREACHABLE -> host + " cannot be reached by ssh";
+                case HOST_ACCESS_DENIED -> "SSH authentication to " + host + " failed";
+                case HOST_UNREACHABLE -> host + " is unreachable over SSH";
                 default -> "ssh " + host + " failed";
             };
         }
@@ -302,9 +302,9 @@ final class OpenSsh implements CommandRunner {
         private static String remedy(HostProblem problem, String host, String typed) {
             return switch (problem) {
                 case HOST_KEY_CHANGED ->
-                    "if the host was reinstalled: compare the fingerprint on its console, then run ssh-keygen -R "
-                            + host + " and ssh " + typed
-                            + ". If it was not, another machine may be answering in its place";
+                    "if the host was reinstalled: compare the fingerprint on its console, then run"
+                            + " ssh-keygen -R " + host + " and ssh " + typed
+                            + ". Otherwise, another machine may be impersonating the host";
                 case HOST_KEY_UNKNOWN -> "run ssh " + typed + " once, and compare the fingerprint that it shows";
                 case HOST_ACCESS_DENIED ->
                     "ssh-add -l shows the keys that are offered; one of them must be in ~/.ssh/authorized_keys on the host";

@@ -124,7 +124,9 @@ public interface Software {
             } catch (JsonProcessingException e) {
                 throw new HostException(
                         HostProblem.HOST_COMMAND_FAILED,
-                        node + ": the new program does not run there" + (first.isEmpty() ? "" : "; it says: " + first),
+                        node + ": the new binary does not run on the host"
+                                + (first.isEmpty() ? "" : "; its output: "
+                                + first),
                         "it needs Java 17 or later: java -version",
                         e);
             }

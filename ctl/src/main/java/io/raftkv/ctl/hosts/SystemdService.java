@@ -62,9 +62,9 @@ public final class SystemdService implements Service {
         throw new HostException(
                 HostProblem.SERVICE_FAILED,
                 host.node() + ": systemctl " + verb + " " + unit + " failed: "
-                        + outcome.errors().lines().findFirst().orElse("it gave no reason") + evidence(),
+                        + outcome.errors().lines().findFirst().orElse("no error message") + evidence(),
                 outcome.errors().contains(" is masked")
-                        ? "somebody has masked it; on its host: systemctl unmask " + unit
+                        ? "the service is masked; on its host: systemctl unmask " + unit
                         : "raftkvctl node logs " + host.node());
     }
 
@@ -72,7 +72,7 @@ public final class SystemdService implements Service {
         return new HostException(
                 HostProblem.SERVICE_UNKNOWN,
                 host.node() + ": systemd on the host has no service '" + unit + "'",
-                "install the package, or give the service's name with service=NAME in the inventory");
+                "install the package, or set service=NAME in the inventory");
     }
 
     private String evidence() {
@@ -184,7 +184,7 @@ public final class SystemdService implements Service {
         if (!outcome.isSuccess()) {
             throw new HostException(
                     HostProblem.HOST_COMMAND_FAILED,
-                    host.node() + ": journalctl ended with " + outcome.exitStatus() + ": "
+                    host.node() + ": journalctl exited with code " + outcome.exitStatus() + ": "
                             + CommandFailure.lastLine(outcome.errors()),
                     null);
         }

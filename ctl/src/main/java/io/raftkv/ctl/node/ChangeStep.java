@@ -80,7 +80,7 @@ record ChangeStep(
         if (life.isDown()) {
             return;
         }
-        listener.note("checking whether the others can do without it");
+        listener.note("checking that the cluster keeps quorum without this node");
         QuorumGate.require(cluster, id(), outageAccepted);
         if (isUp()) {
             new NodeDrain(cluster, id(), edit.favoursLeading() ? before : Set.of()).run(listener::note);
@@ -99,12 +99,12 @@ record ChangeStep(
         Deadline end = Deadline.in(edit.trial());
         Deadline patienceEnds = Deadline.in(patience.progress().plus(edit.trial()));
         while (!end.isOver()) {
-            listener.note("watching whether it serves well");
+            listener.note("checking that the node stays healthy");
             Optional<Missing> missing = life.missing(cluster.status());
             if (missing.isPresent() && patienceEnds.isOver()) {
                 throw new CtlException(
                         ExitCode.TIMEOUT,
-                        id() + " does not serve steadily: " + missing.get().words(),
+                        id() + " did not stay healthy: " + missing.get().words(),
                         remedy());
             }
             if (missing.isPresent()) {
@@ -135,7 +135,7 @@ record ChangeStep(
         });
         if (first[0] != null) {
             throw new CtlException(
-                    ExitCode.FAILURE, id() + " has logged an error since its start: " + first[0], remedy());
+                    ExitCode.FAILURE, id() + " has logged an error since it started: " + first[0], remedy());
         }
     }
 
@@ -156,15 +156,15 @@ record ChangeStep(
         }
         return new CtlException(
                 ExitCode.ROLLED_BACK,
-                id() + " did not do well after '" + name + "', and has what it had before again: " + reason,
-                remedy() + "; the nodes before it stay as they are until you roll the operation back",
+                id() + " was unhealthy after '" + name + "' and was rolled back: " + reason,
+                remedy() + "; nodes that were changed earlier keep the change until you roll back the operation",
                 failure);
     }
 
     private void restore(ProgressListener listener) {
         if (!edit.isTakenBack(id())) {
             stop(listener);
-            listener.note("giving it back what it had");
+            listener.note("rolling back the node");
             edit.takeBack(id());
         }
         if (!life.isAsBefore()) {

@@ -53,7 +53,8 @@ final class NodeChange {
     Interruption interruption() {
         return Interruption.tell(
                 invocation.output(),
-                () -> "interrupted: the change continues by itself; to wait for it, run the same command again");
+                () -> "interrupted: the change continues in the background; to wait for it, run the same"
+                        + " command again");
     }
 
     Duration left() {
@@ -97,7 +98,10 @@ final class NodeChange {
             name = "start",
             description = {
                 "Start a node's service, and wait until the node has caught up.",
-                "Without a majority, there is no leader to catch up with: then it only waits until the agent answers."
+                "If the cluster has no quorum, the command waits only until the agent responds."
+            },
+            footer = {
+                "raftkvctl node start node2"
             })
     static final class NodeStartCommand extends CtlCommand {
         private static final Duration TIMEOUT = Duration.ofMinutes(5);
@@ -129,7 +133,7 @@ final class NodeChange {
                         "raftkvctl node logs " + node.id());
                 if (!hasCaughtUp(after)) {
                     invocation.warn(
-                            "no majority of the voters is up: " + node.id() + " answers, but cannot catch up yet");
+                            "the cluster has no quorum: " + node.id() + " is reachable but cannot catch up yet");
                 }
                 invocation.print(procedure.report(after, node.id(), service.status()));
             }
@@ -144,7 +148,7 @@ final class NodeChange {
                     .node(node.id())
                     .filter(NodeStatus::isUp)
                     .isPresent();
-            return answers ? "" : ", but does not answer; if that lasts: raftkvctl node restart " + node.id();
+            return answers ? "" : ", but does not respond; if this continues: raftkvctl node restart " + node.id();
         }
 
         /**
@@ -183,8 +187,13 @@ final class NodeChange {
     @Command(
             name = "stop",
             description = {
-                "Stop a node's service, and return when it is down and another node leads.",
-                "The node remains a member; raftkvctl node start brings it back. Exit 6 if the cluster would stop without it."
+                "Stop a node's service.",
+                "Waits until the node is down and another node is the leader. The node remains a"
+                        + " member, and raftkvctl node start brings it back. Exits with code 6 if stopping the"
+                        + " node would cause an outage."
+            },
+            footer = {
+                "raftkvctl node stop node2"
             })
     static final class NodeStopCommand extends CtlCommand {
         private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -197,7 +206,7 @@ final class NodeChange {
         @Mixin
         private ChangeOptions change;
 
-        @Option(names = "--accept-outage", description = "Stop it even if the cluster stops without it.")
+        @Option(names = "--accept-outage", description = "Stop the node even if that causes an outage.")
         private boolean acceptOutage;
 
         @Override
@@ -256,14 +265,14 @@ final class NodeChange {
         private Optional<String> refusal(ClusterStatus clusterStatus) {
             return clusterStatus.voters() == 0
                     ? Optional.of(
-                            "no agent answers with the list of members, so it is unknown whether the cluster would keep running without "
-                                    + node.id())
+                            "no node returned the member list, so it is unknown whether the cluster"
+                                    + " would keep running without " + node.id())
                     : QuorumGate.refusal(clusterStatus, node.id());
         }
 
         private static CtlException refused(String refusal) {
             return new CtlException(
-                    ExitCode.REFUSED, refusal, "bring the others back first, or accept the outage: --accept-outage");
+                    ExitCode.REFUSED, refusal, "bring the other nodes back first, or accept the outage: --accept-outage");
         }
 
         private ExitCode awaitAndPrint(Invocation invocation, NodeChange procedure, Service service, boolean outage) {
@@ -276,9 +285,9 @@ final class NodeChange {
                         "check whether something else starts it");
             }
             ClusterStatus last = procedure.await(
-                    node.id() + " to be down" + (outage ? "" : " and another node to lead"),
+                    node.id() + " to be down" + (outage ? "" : " and another node to be the leader"),
                     node.id() + " is stopped, but"
-                            + (outage ? " something answers in its place" : " no other node leads"),
+                            + (outage ? " another process responds at its address" : " no other node is the leader"),
                     now -> isDown(now) && (outage || now.hasLeader()),
                     "raftkvctl status");
             invocation.print(procedure.report(last, node.id(), after));
@@ -294,9 +303,9 @@ final class NodeChange {
             List<String> steps = new ArrayList<>();
             steps.add(
                     "stop service " + entry.serviceName() + " on " + entry.ssh().orElse("this machine")
-                            + (node.id().equals(clusterStatus.leader()) ? "; it hands leadership over" : ""));
-            steps.add("wait until it is down" + (refusal.isPresent() ? "" : " and another node leads"));
-            List<String> consequences = new ArrayList<>(List.of("it stays a member; its data stays where it is"));
+                            + (node.id().equals(clusterStatus.leader()) ? "; the node transfers leadership first" : ""));
+            steps.add("wait until it is down" + (refusal.isPresent() ? "" : " and another node is the leader"));
+            List<String> consequences = new ArrayList<>(List.of("the node remains a member and keeps its data"));
             refusal.filter(words -> acceptOutage).ifPresent(words -> consequences.add("OUTAGE ACCEPTED: " + words));
             return new Plan("Stop " + node.id() + " of " + invocation.context().name(), steps, consequences);
         }

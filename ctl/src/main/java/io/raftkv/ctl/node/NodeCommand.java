@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 /** {@code raftkvctl node}. */
 @Command(
         name = "node",
-        description = "Show, start, stop, restart and drain single nodes.",
+        description = "Inspect, start, stop, restart and drain nodes.",
         subcommands = {
             NodeListCommand.class,
             NodeDescribeCommand.class,

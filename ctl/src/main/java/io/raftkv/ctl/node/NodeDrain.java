@@ -47,7 +47,7 @@ final class NodeDrain {
             if (deadline.isOver()) {
                 throw new CtlException(
                         ExitCode.TIMEOUT,
-                        node + " is drained, but some work did not end in time: " + remaining(answer),
+                        node + " is drained, but some work did not finish in time: " + remaining(answer),
                         "raftkvctl node drain " + node + " to keep waiting, or raftkvctl node undrain " + node);
             }
             deadline.pause(cluster.patience().look());
@@ -95,7 +95,7 @@ final class NodeDrain {
 
     /** What is left, in figures, such as {@code 3 requests under way, node1 leads}. */
     public static String remaining(DrainResponse drain) {
-        String requests = drain.inFlight() + (drain.inFlight() == 1 ? " request" : " requests") + " under way";
-        return requests + ", " + (drain.leader().isEmpty() ? "nobody leads" : drain.leader() + " leads");
+        String requests = drain.inFlight() + (drain.inFlight() == 1 ? " request" : " requests") + " in progress";
+        return requests + ", " + (drain.leader().isEmpty() ? "no leader" : drain.leader() + " is the leader");
     }
 }

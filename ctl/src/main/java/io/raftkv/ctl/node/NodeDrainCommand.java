@@ -33,14 +33,19 @@ import picocli.CommandLine.Parameters;
         name = "drain",
         description = {
             "Take a node out of service without stopping it.",
-            "It hands leadership over, refuses new requests, and answers those in progress. It still votes and stores data.",
-            "Exit 6 if no other node would serve clients, 8 if it is not finished within --timeout (default: 2m)."
+            "The node transfers leadership, rejects new requests and finishes those in progress. It"
+                    + " still votes and stores data.",
+            "Exits with code 6 if no other node would serve clients, or 8 if draining does not finish"
+                    + " within --timeout (default: 2m)."
+        },
+        footer = {
+            "raftkvctl node drain node2 --timeout 5m"
         })
 final class NodeDrainCommand extends CtlCommand {
-    @Parameters(paramLabel = "ID", description = "Id of the node.")
+    @Parameters(paramLabel = "ID", description = "Node ID.")
     private String id;
 
-    @Option(names = "--accept-outage", description = "Drain it even if no other node serves clients.")
+    @Option(names = "--accept-outage", description = "Drain the node even if no other node serves clients.")
     private boolean acceptOutage;
 
     @Mixin
@@ -53,11 +58,11 @@ final class NodeDrainCommand extends CtlCommand {
         NodeStatus node = clusterStatus.require(id);
         if (!node.isUp()) {
             throw new CtlException(
-                    ExitCode.REFUSED, id + " is down, so it serves no clients anyway", "raftkvctl node start " + id);
+                    ExitCode.REFUSED, id + " is down, so there is nothing to drain", "raftkvctl node start " + id);
         }
         Optional<String> refusal = refusal(clusterStatus);
         if (refusal.isPresent() && !acceptOutage) {
-            throw new CtlException(ExitCode.REFUSED, refusal.get(), "to accept that: --accept-outage");
+            throw new CtlException(ExitCode.REFUSED, refusal.get(), "to drain it anyway: --accept-outage");
         }
         Confirmation confirmation = new Confirmation(invocation, change);
         Plan plan = plan(invocation, clusterStatus, refusal);
@@ -77,7 +82,8 @@ final class NodeDrainCommand extends CtlCommand {
         String what = "drain " + id + " of " + invocation.context().name();
         try (Interruption ignored = Interruption.tell(
                         invocation.output(),
-                        () -> "interrupted; " + id + " may be drained, and stays so: raftkvctl node undrain " + id);
+                        () -> "interrupted; " + id + " may remain drained until you run raftkvctl node undrain "
+                                + id);
                 Progress progress = invocation.output().waiting(what)) {
             if (outage) { // perhaps there is nobody to give a lease
                 return drain.run(progress::note);
@@ -95,14 +101,15 @@ final class NodeDrainCommand extends CtlCommand {
     private Optional<String> refusal(ClusterStatus clusterStatus) {
         long serving = serving(clusterStatus);
         if (!clusterStatus.hasLeader()) {
-            return Optional.of("no node leads, so no other node could serve clients");
+            return Optional.of("there is no leader, so no other node could serve clients");
         }
         if (serving == 0) {
             return Optional.of("no other node serves clients");
         }
         boolean leads = clusterStatus.leader().equals(id);
         return leads && QuorumGate.isAlone(clusterStatus, id)
-                ? Optional.of("no other voter can lead: " + id + " would remain the leader, and no client could write")
+                ? Optional.of("no other voter can become leader: " + id
+                        + " would remain the leader, and no client could write")
                 : Optional.empty();
     }
 
@@ -115,14 +122,14 @@ final class NodeDrainCommand extends CtlCommand {
     private Plan plan(Invocation invocation, ClusterStatus clusterStatus, Optional<String> refusal) {
         List<String> steps = new ArrayList<>();
         if (clusterStatus.leader().equals(id) && !QuorumGate.isAlone(clusterStatus, id)) {
-            steps.add("hand leadership over to another voter");
+            steps.add("transfer leadership to another voter");
         }
-        steps.add(id + ": refuse new requests from clients");
-        steps.add("wait until the requests in progress are answered");
+        steps.add(id + ": reject new requests from clients");
+        steps.add("wait for the requests in progress to finish");
         List<String> consequences = new ArrayList<>();
         refusal.ifPresent(words -> consequences.add("OUTAGE ACCEPTED: " + words));
-        consequences.add("it still votes and stores data; it serves again after raftkvctl node undrain " + id
-                + ", or when it is restarted");
+        consequences.add("the node still votes and stores data; it serves clients again after raftkvctl node undrain "
+                + id + " or a restart");
         consequences.add("nodes that will serve clients: " + serving(clusterStatus) + " of "
                 + clusterStatus.nodes().size());
         if (clusterStatus.tolerates() == 0 && clusterStatus.voters() > 1) {
@@ -141,13 +148,16 @@ final class NodeDrainCommand extends CtlCommand {
     @Command(
             name = "undrain",
             description = {
-                "Let a drained node serve clients again, and wait until it is ready.",
-                "Exit 8 if it is not ready within --timeout (default: 1m)."
+                "Return a drained node to service, and wait until it is ready.",
+                "Exits with code 8 if the node is not ready within --timeout (default: 1m)."
+            },
+            footer = {
+                "raftkvctl node undrain node2"
             })
     static final class NodeUndrainCommand extends CtlCommand {
         private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-        @Parameters(paramLabel = "ID", description = "Id of the node.")
+        @Parameters(paramLabel = "ID", description = "Node ID.")
         private String id;
 
         @Mixin
@@ -163,11 +173,12 @@ final class NodeDrainCommand extends CtlCommand {
             if (!node.isUp()) {
                 throw new CtlException(
                         ExitCode.REFUSED,
-                        id + " is down. It will serve again once it is started: a drain ends with the process",
+                        id + " is down. It will serve clients once it is started, because a restart clears"
+                                + " the drain",
                         "raftkvctl node start " + id);
             }
             Plan plan = new Plan(
-                    "Let " + id + " of " + invocation.context().name() + " serve again",
+                    "Undrain " + id + " of " + invocation.context().name(),
                     List.of(id + ": accept client requests", "wait until it is ready"),
                     List.of());
             if (!new Confirmation(invocation, change).permitsUnasked(plan)) {

@@ -24,8 +24,11 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "list",
         description = {
-            "List the nodes: what the agents report, and how each host is reached.",
-            "This asks only the agents. To ask the host of a node too, use raftkvctl node describe."
+            "List the nodes with their state and host.",
+            "Only the agents are queried. To query a node's host as well, use raftkvctl node describe."
+        },
+        footer = {
+            "raftkvctl node list"
         })
 final class NodeListCommand extends CtlCommand {
     /** @param host as ssh takes it; {@code local} for this machine, {@code null} for a node that the inventory lacks */
@@ -80,8 +83,11 @@ final class NodeListCommand extends CtlCommand {
     @Command(
             name = "describe",
             description = {
-                "Show everything known about one node, from the agents and from its host.",
-                "Exit 3 if the host could not be asked."
+                "Show details about a node, from the agents and from its host.",
+                "Exits with code 3 if the host could not be queried."
+            },
+            footer = {
+                "raftkvctl node describe node2"
             })
     static final class NodeDescribeCommand extends CtlCommand {
         @Mixin

@@ -31,15 +31,20 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "logs",
         description = {
-            "Show the log of a node, oldest line first. Secrets are masked.",
-            "With several nodes, or none for all, their lines are merged by time, and each begins with its node.",
+            "Show node logs, oldest line first.",
+            "Logs from several nodes are merged by time, and each line is prefixed with its node ID."
+                    + " Secrets are masked.",
             "With -o json, each line is one object."
+        },
+        footer = {
+            "raftkvctl node logs node2 --follow",
+            "raftkvctl node logs --since 1h --level warn"
         })
 final class NodeLogsCommand extends CtlCommand {
     /** How far back from --until lines are looked for, without --since. */
     private static final Duration BEFORE_UNTIL = Duration.ofHours(24);
 
-    @Parameters(arity = "0..*", paramLabel = "ID", description = "Ids of the nodes (default: all).")
+    @Parameters(arity = "0..*", paramLabel = "ID", description = "Node IDs (default: all nodes).")
     private List<String> ids = List.of();
 
     @Option(
@@ -57,14 +62,14 @@ final class NodeLogsCommand extends CtlCommand {
     @Option(
             names = "--until",
             paramLabel = "TIME",
-            description = "Show only lines before this time; without --since, those of the 24 hours before it.")
+            description = "Show only lines before this time. Without --since, the preceding 24 hours are shown.")
     private String until;
 
     @Option(
             names = "--level",
             paramLabel = "LEVEL",
-            description = "Show only lines of this level or a more serious one: error, warn, info, debug or lib"
-                    + " (default: debug). lib adds what the libraries log.")
+            description = "Minimum level to show: error, warn, info, debug or lib (default: debug). The lib level"
+                    + " adds messages from libraries.")
     private String level = "debug";
 
     @Option(
@@ -133,7 +138,7 @@ final class NodeLogsCommand extends CtlCommand {
             throw new CtlException(ExitCode.USAGE, "--lines must not be negative");
         }
         if (until != null && follow) {
-            throw new CtlException(ExitCode.USAGE, "--follow has no end, so it cannot be used with --until");
+            throw new CtlException(ExitCode.USAGE, "--follow cannot be used with --until");
         }
         int linesMax = lines != null ? lines : since == null ? 100 : LogQuery.ALL;
         Instant now = Instant.now();

@@ -21,14 +21,20 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "restart",
         description = {
-            "Restart a node, or all nodes one after another, while the cluster keeps serving.",
-            "Each node is drained, stopped and started, and must catch up before the next one is touched. The leader is the last.",
-            "If it is interrupted, resume it or roll it back: raftkvctl op resume, raftkvctl op abort.",
-            "Exit 6 if the cluster would stop without a node. With one or two voters it always does: then you confirm the"
-                    + " outage with the name of the context."
+            "Restart one node, or perform a rolling restart of all nodes.",
+            "Each node is drained and restarted, and must catch up before the next node is restarted."
+                    + " The leader is restarted last.",
+            "If the command is interrupted, continue with raftkvctl op resume or roll back with"
+                    + " raftkvctl op abort.",
+            "Exits with code 6 if a restart would cause an outage. With only one or two voters, an"
+                    + " outage is unavoidable, and you confirm it by typing the context's name."
+        },
+        footer = {
+            "raftkvctl node restart node2",
+            "raftkvctl node restart --all"
         })
 final class NodeRestartCommand extends CtlCommand {
-    @Parameters(paramLabel = "ID", arity = "0..1", description = "Id of the node.")
+    @Parameters(paramLabel = "ID", arity = "0..1", description = "Node ID.")
     private String id;
 
     @Option(names = "--all", description = "Restart all nodes: first the followers, then the leader.")
@@ -40,7 +46,7 @@ final class NodeRestartCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         if (all == (id != null)) {
-            throw new CtlException(ExitCode.USAGE, "give the ID of a node, or --all");
+            throw new CtlException(ExitCode.USAGE, "specify a node ID or --all");
         }
         ClusterStatus status = invocation.survey().take();
         List<String> ids = RollingChange.chosen(invocation, status, all ? List.of() : List.of(id));

@@ -21,7 +21,7 @@ final class QuorumGate {
             return Optional.of("there is no node '" + node + "'");
         }
         if (!status.hasLeader()) {
-            return Optional.of("no node leads");
+            return Optional.of("there is no leader");
         }
         if (!away.get().isVoter()) {
             return Optional.empty();
@@ -29,12 +29,12 @@ final class QuorumGate {
         Quorum quorum = new Quorum(status.voters());
         long others = status.others(node, NodeStatus::isAble);
         if (!quorum.isReachedBy(others)) {
-            return Optional.of("without " + node + " the cluster would stop: it needs " + quorum.majority() + " of its "
-                    + status.voters() + (status.voters() == 1 ? " voter" : " voters") + ", and "
+            return Optional.of("without " + node + " the cluster would lose quorum: it needs " + quorum.majority()
+                    + " of its " + status.voters() + (status.voters() == 1 ? " voter" : " voters") + ", and "
                     + (others == 0 ? "none" : "only " + others) + " would be left" + missing(status, node));
         }
         return isAlone(status, node)
-                ? Optional.of("all other voters are drained: without " + node + " nobody would serve clients")
+                ? Optional.of("all other voters are drained: without " + node + " no node would serve clients")
                 : Optional.empty();
     }
 
@@ -52,9 +52,9 @@ final class QuorumGate {
             return "is down";
         }
         if (!voter.votes()) {
-            return "answers, but does not vote";
+            return "is reachable but does not vote";
         }
-        return voter.lag() == null ? "does not tell how far behind it is" : "is " + voter.lag() + " entries behind";
+        return voter.lag() == null ? "does not report its replication lag" : "is " + voter.lag() + " entries behind";
     }
 
     /**
@@ -89,7 +89,7 @@ final class QuorumGate {
                         },
                         words -> {},
                         words -> new CtlException(
-                                ExitCode.REFUSED, node + " is not touched: " + words, "raftkvctl status"));
+                                ExitCode.REFUSED, node + " was not changed: " + words, "raftkvctl status"));
     }
 
     /** With two voters the other one has to be there: it could not be told what became of this one otherwise. */

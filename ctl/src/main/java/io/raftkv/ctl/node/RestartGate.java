@@ -79,9 +79,10 @@ final class RestartGate {
             if (!fits) {
                 throw new CtlException(
                         ExitCode.REFUSED,
-                        next.nodeId() + " would start with another " + key
-                                + " than the cluster has: nodes and clients would refuse each other",
-                        "change it in three rounds, with both valid in between: raftkvctl runbook show secret");
+                        next.nodeId() + " would start with a different " + key
+                                + " than the cluster uses, so nodes and clients would fail to authenticate",
+                        "rotate it in three rolling restarts, so that both values are valid in"
+                                + " between: raftkvctl runbook show secret");
             }
         }
     }
@@ -91,7 +92,7 @@ final class RestartGate {
         if (next.value(JWT_SECRET + SECOND).isEmpty() && isSignedWithSecondSecret(invocation)) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    "your token is signed with the old secret, which " + next.nodeId() + " would not take any more",
+                    "your token is signed with the old secret, which " + next.nodeId() + " would no longer accept",
                     "raftkvctl login --host " + next.nodeId());
         }
     }

@@ -79,8 +79,8 @@ final class RestartProgress {
                         this::told,
                         () -> new CtlException(
                                 ExitCode.TIMEOUT,
-                                id() + " does not answer, although its service is running",
-                                "raftkvctl node logs " + id() + " shows what it does; if it hangs: raftkvctl node stop "
+                                id() + " does not respond, although its service is running",
+                                "check raftkvctl node logs " + id() + "; if the node hangs: raftkvctl node stop "
                                         + id() + ", then resume"));
     }
 
@@ -153,7 +153,7 @@ final class RestartProgress {
     Optional<Missing> missing(ClusterStatus clusterStatus) {
         NodeStatus seen = clusterStatus.node(id()).orElse(null);
         if (seen == null || !seen.isUp() || seen.bootId() == null) {
-            return lacks(0, "its agent does not answer yet");
+            return lacks(0, "its agent does not respond yet");
         }
         requireSameCluster(seen.cluster());
         long applied = seen.appliedIndex() == null ? 0 : seen.appliedIndex();
@@ -164,7 +164,7 @@ final class RestartProgress {
             return lacks(applied, "it is drained");
         }
         if (!clusterStatus.hasLeader()) {
-            return lacks(applied, "no node leads");
+            return lacks(applied, "there is no leader");
         }
         if (seen.isVoter() && !seen.votes()) {
             return lacks(applied, "it does not vote yet");
@@ -203,7 +203,7 @@ final class RestartProgress {
                         listener,
                         words -> new CtlException(
                                 ExitCode.TIMEOUT,
-                                id() + " was started, but is not ready in time: " + words,
+                                id() + " was started, but did not become ready in time: " + words,
                                 "raftkvctl node logs " + id()));
     }
 
@@ -229,8 +229,7 @@ final class RestartProgress {
             Optional<ExitReason> reason = ExitReason.of(node.service());
             throw new CtlException(
                     ExitCode.FAILURE,
-                    id() + " ends at each start"
-                            + reason.map(why -> ": " + why.cause()).orElse(""),
+                    id() + " exits on every start" + reason.map(why -> ": " + why.cause()).orElse(""),
                     reason.flatMap(ExitReason::remedy).orElse("raftkvctl node logs " + id()));
         }
         if (status.isDown()) {

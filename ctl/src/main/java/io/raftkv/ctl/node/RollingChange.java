@@ -91,8 +91,8 @@ public record RollingChange(
                 ExitCode.REFUSED,
                 silent.isEmpty()
                         ? context + " has no leader: a restarted node would not be able to serve"
-                        : "no leader of " + context + " answers, and without one a restarted node would not be able"
-                                + " to serve. " + String.join("; ", silent),
+                        : context + " has no reachable leader, so a restarted node would not be able to serve. "
+                                + String.join("; ", silent),
                 "raftkvctl status; without a leader, use raftkvctl node stop and raftkvctl node start (runbook"
                         + " page restart)");
     }
@@ -116,7 +116,7 @@ public record RollingChange(
         if (node.isUp() && node.bootId() == null) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    node.id() + " does not show its boot id, which is needed to detect a restart",
+                    node.id() + " does not report its boot ID, which is needed to detect a restart",
                     "use a token that may read /stats: --token-file FILE; or restart an agent of an older version with"
                             + " node stop and node start");
         }
@@ -133,7 +133,7 @@ public record RollingChange(
         List<String> ids = new ArrayList<>();
         for (NodeStatus node : status.nodes()) {
             if (only.isEmpty() && node.suffrage() == null) {
-                invocation.warn(node.id() + " is not a member of the cluster and is left alone");
+                invocation.warn(node.id() + " is not a member of the cluster and is skipped");
             } else if (only.isEmpty() || only.contains(node.id())) {
                 ids.add(node.id());
             }
@@ -190,15 +190,17 @@ public record RollingChange(
     public List<String> consequences(Duration trial) {
         List<String> words = new ArrayList<>();
         if (outageAccepted) {
-            words.add("OUTAGE: " + cluster + " has too few voters to do without one: nothing can be written,"
-                    + " and only stale reads are answered, while a voter is down");
+            words.add("OUTAGE: " + cluster
+                    + " has too few voters to keep quorum during a restart; while a voter is down, writes fail"
+                    + " and only stale reads succeed");
         } else {
-            words.add("the other nodes keep serving; this is checked before each node is touched");
+            words.add("the other nodes keep serving; this is checked before each restart");
             words.add("writes pause for a moment while leadership is transferred");
         }
         if (!trial.isZero()) {
-            words.add("each node has to serve well for " + HumanDuration.of(trial) + " before the next one is touched");
-            words.add("a node that does not gets back what it had, and the operation stops there");
+            words.add("each node must stay healthy for " + HumanDuration.of(trial)
+                    + " before the next node is changed");
+            words.add("if a node is unhealthy, it is rolled back and the operation stops");
         }
         return words;
     }

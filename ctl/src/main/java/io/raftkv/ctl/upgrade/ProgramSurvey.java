@@ -76,14 +76,14 @@ final class ProgramSurvey {
     Findings ofPackage(List<String> nodes, AgentPackage brought) {
         Duration timeout = invocation.givenTimeout().orElse(COPY_MAX);
         return look(
-                nodes, "bringing " + brought.name() + " to the nodes", software -> software.bring(brought, timeout));
+                nodes, "copying " + brought.name() + " to the nodes", software -> software.bring(brought, timeout));
     }
 
     /** Of the programs that the nodes had before their last upgrade. */
     Findings ofPrevious(List<String> nodes) {
         return look(
                 nodes,
-                "looking at the programs of before",
+                "checking the previous versions",
                 software -> software.previous().orElse(""));
     }
 
@@ -101,8 +101,8 @@ final class ProgramSurvey {
         Optional<String> oneWay = unreadable.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
-                        "NO WAY BACK: once a node has written with the new program, the one of before cannot read its "
-                                + String.join(", ", unreadable.values()));
+                        "NO ROLLBACK: once the new version has written data on a node, the previous"
+                                + " version cannot read the node's " + String.join(", ", unreadable.values()));
         return new Findings(exchanges, oneWay, onRequest, exceptions(exchanges));
     }
 
@@ -134,16 +134,15 @@ final class ProgramSurvey {
         String from = software.installed()
                 .orElseThrow(() -> new CtlException(
                         ExitCode.REFUSED,
-                        node + ": no agent is installed where upgrades look for it, in /usr/lib/raftkv-agent or"
-                                + " /usr/local/bin/kvstore",
+                        node + ": no agent is installed in /usr/lib/raftkv-agent or /usr/local/bin/kvstore",
                         "install the package there first (agent/docs/install.md)"));
         String to = target.apply(software);
         Optional<NodeStatus> seen = status.node(node).filter(NodeStatus::isUp);
         if (to.isEmpty()) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    node + " has no earlier program to go back to",
-                    "give it as a package: raftkvctl upgrade run --package FILE " + node);
+                    node + " has no previous version to roll back to",
+                    "install that version from a package: raftkvctl upgrade run --package FILE " + node);
         }
         software.keep();
         ProgramReport report = software.examine(to);
@@ -151,9 +150,9 @@ final class ProgramSurvey {
         if (!report.problems().isEmpty()) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    node + ": raftkv-agent " + program.version() + " would not start with the configuration there: "
-                            + report.problems().get(0),
-                    "mend the configuration first: it has to be valid for both versions");
+                    node + ": raftkv-agent " + program.version()
+                            + " would not start with the node's configuration: " + report.problems().get(0),
+                    "fix the configuration first: it must be valid for both versions");
         }
         Optional<VersionResponse> running =
                 seen.map(each -> invocation.client().at(each.http()).version());
@@ -193,10 +192,11 @@ final class ProgramSurvey {
             if (now.formats().getOrDefault(format, 0) >= timed && !isRead.test(format, timed)) {
                 throw new CtlException(
                         ExitCode.REFUSED,
-                        "a ttl or a session has been used in this cluster, so " + program + " cannot read what " + node
-                                + " has written; deleting those keys does not change that",
-                        "stay with this version, or make a new cluster of the earlier one and fill it with kv export and"
-                                + " kv import, or from a backup made before the first use (runbook page upgrade)");
+                        "a TTL or a session has been used in this cluster, so " + program
+                                + " cannot read the data on " + node + ", even if you delete those keys",
+                        "stay on this version, or create a new cluster with the earlier version and"
+                                + " load it with kv export and kv import, or from a backup taken before the"
+                                + " first TTL or session was used (runbook page upgrade)");
             }
         });
     }
@@ -211,12 +211,14 @@ final class ProgramSurvey {
                         node + " writes version " + written + " of the format '" + format + "', which raftkv-agent "
                                 + next.version() + " cannot read",
                         format.equals(TokenApi.FORMAT)
-                                ? "that version knows no tokens: raftkvctl token list, and token revoke for each (runbook page access)"
-                                : "use a version in between, or restore a backup with the other version (runbook page restore)");
+                                ? "that version does not support tokens: run raftkvctl token list, then"
+                                        + " token revoke for each token (runbook page access)"
+                                : "use an intermediate version, or restore a backup with the target"
+                                        + " version (runbook page restore)");
             }
             int writes = next.formats().get(format);
             if (writes > written) {
-                unreadable.put(format, format + " (version " + writes + " of its format)");
+                unreadable.put(format, format + " (format version " + writes + ")");
             }
         });
     }

@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
 /** {@code raftkvctl upgrade}. */
 @Command(
         name = "upgrade",
-        description = "Change the version of the agents, one node after another, while the cluster keeps serving.",
+        description = "Plan, run or roll back a rolling upgrade of the agents.",
         subcommands = {UpgradePlanCommand.class, UpgradeRunCommand.class, UpgradeRollbackCommand.class})
 public final class UpgradeCommand extends GroupCommand {
     /** Which agents get what. */
@@ -48,10 +48,11 @@ public final class UpgradeCommand extends GroupCommand {
                 required = true,
                 paramLabel = "FILE",
                 description =
-                        "What to install: raftkv-agent as .deb or .rpm, the single file kvstore, or a distribution directory.")
+                        "The raftkv-agent to install: a .deb or .rpm package, the single-file binary"
+                                + " kvstore, or a distribution directory.")
         private Path file;
 
-        @Parameters(arity = "0..*", paramLabel = "NODE", description = "Only these nodes (default: all members).")
+        @Parameters(arity = "0..*", paramLabel = "NODE", description = "Nodes to upgrade (default: all members).")
         private List<String> nodes = List.of();
 
         AgentPackage agent() throws IOException {
@@ -63,8 +64,12 @@ public final class UpgradeCommand extends GroupCommand {
     @Command(
             name = "plan",
             description = {
-                "Copy the package to the nodes, check there whether it fits, and show what an upgrade would do.",
-                "Nothing that runs is touched. Exit 6 if a node could not run the new version."
+                "Check a package on each node and show what an upgrade would do.",
+                "The package is copied to the hosts, but the running agents are not affected. Exits"
+                        + " with code 6 if a node could not run the new version."
+            },
+            footer = {
+                "raftkvctl upgrade plan --package raftkv-agent.deb"
             })
     static final class UpgradePlanCommand extends CtlCommand {
         @Mixin
@@ -86,7 +91,7 @@ public final class UpgradeCommand extends GroupCommand {
                             each.node(),
                             each.running(),
                             each.version() + " (" + each.revision() + ")",
-                            each.isNeeded() ? "yes" : "no, it is installed already"));
+                            each.isNeeded() ? "yes" : "no, already installed"));
             Plan steps = DueCertificates.of(invocation)
                     .addedTo(Plan.of(new UpgradeKind(invocation).procedure(rolling, findings)));
             Report report = Report.of("UpgradePlan", new NodePlan(findings.exchanges(), steps))
@@ -101,11 +106,18 @@ public final class UpgradeCommand extends GroupCommand {
     @Command(
             name = "run",
             description = {
-                "Install another version on all nodes, one after another, and restart each. The leader is the last.",
-                "Each node must serve well for ten seconds before the next one is touched. A node that does not gets its old"
-                        + " version back, and the upgrade stops there.",
-                "If it is interrupted, resume it or roll it back: raftkvctl op resume, raftkvctl op abort.",
-                "Exit 6 if a node could not run the new version, 12 if a node was given its old version back."
+                "Install another version with a rolling restart.",
+                "Nodes are upgraded one at a time, the leader last. Each node must stay healthy for"
+                        + " ten seconds. Otherwise, that node is rolled back to its previous version and the"
+                        + " upgrade stops.",
+                "If the command is interrupted, continue with raftkvctl op resume or roll back with"
+                        + " raftkvctl op abort.",
+                "Exits with code 6 if a node could not run the new version, or 12 if a node was rolled back."
+            },
+            footer = {
+                "raftkvctl upgrade run --package raftkv-agent.deb",
+                "# Upgrade only one node",
+                "raftkvctl upgrade run --package raftkv-agent.deb node3"
             })
     static final class UpgradeRunCommand extends CtlCommand {
         @Mixin
@@ -126,7 +138,7 @@ public final class UpgradeCommand extends GroupCommand {
             Optional<FreshBackup.Need> need = backup.need(invocation, status);
             Findings findings = new ProgramSurvey(invocation, status).ofPackage(rolling.ids(), agent);
             if (findings.exchanges().stream().noneMatch(Exchange::isNeeded)) {
-                invocation.say("every node has exactly this program already; they are restarted all the same");
+                invocation.say("this build is already installed on every node; the nodes are restarted anyway");
             }
             return carryOut(invocation, change, rolling, findings, need, Optional.of(DueCertificates.of(invocation)));
         }
@@ -136,13 +148,17 @@ public final class UpgradeCommand extends GroupCommand {
     @Command(
             name = "rollback",
             description = {
-                "Give the nodes back the version that they had before their last upgrade, one after another.",
-                "An upgrade that is not finished is rolled back as a whole, like with raftkvctl op abort.",
-                "Exit 6 if the earlier version could not read what the nodes have written since: for version 1.1, from the first use"
-                        + " of a ttl or a session on."
+                "Roll the nodes back to their previous version, one at a time.",
+                "An unfinished upgrade is rolled back as a whole, as with raftkvctl op abort.",
+                "Exits with code 6 if the previous version cannot read the current data. Version 1.1"
+                        + " cannot read the data once a TTL or a session has been used."
+            },
+            footer = {
+                "raftkvctl upgrade rollback --dry-run",
+                "raftkvctl upgrade rollback"
             })
     static final class UpgradeRollbackCommand extends CtlCommand {
-        @Parameters(arity = "0..*", paramLabel = "NODE", description = "Only these nodes (default: all members).")
+        @Parameters(arity = "0..*", paramLabel = "NODE", description = "Nodes to roll back (default: all members).")
         private List<String> nodes = List.of();
 
         @Mixin
@@ -181,14 +197,14 @@ public final class UpgradeCommand extends GroupCommand {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         "the upgrade " + id + " is not finished, and can only be rolled back as a whole",
-                        "raftkvctl upgrade rollback, or go on with it: raftkvctl op resume " + id);
+                        "raftkvctl upgrade rollback, or continue the upgrade: raftkvctl op resume " + id);
             }
             UpgradeKind kind = new UpgradeKind(invocation);
             try (OpenOperation open = operations.store().open(id, invocation::warn)) {
                 kind.requireWayBack(open.operation());
                 Plan plan = new Plan(
                         "Roll back " + id + ": " + open.operation().begun().title(),
-                        List.of("give each node that was changed its earlier program back, the last one first"),
+                        List.of("reinstall the previous version on each upgraded node, in reverse order"),
                         List.of());
                 if (!new Confirmation(invocation, change).permits(plan)) {
                     return ExitCode.OK;

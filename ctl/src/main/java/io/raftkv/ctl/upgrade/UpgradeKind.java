@@ -35,8 +35,9 @@ public final class UpgradeKind implements OperationKind {
     private static final Duration PACKAGES_MAX = Duration.ofMinutes(5);
 
     private static final String CLOSING =
-            "the way back closes when a program first uses a ttl or a session. Before that,"
-                    + " on the hosts that make backups, update raftkvctl: its version 1.1 cannot read the backups from then on";
+            "rollback becomes impossible once a client uses a TTL or a session. Before that happens,"
+                    + " update the CLI on the hosts that create backups, because its version 1.1 cannot read the"
+                    + " later backups";
 
     private final Invocation invocation;
 
@@ -93,7 +94,7 @@ public final class UpgradeKind implements OperationKind {
         List<String> consequences = new ArrayList<>(rolling.consequences(edit));
         consequences.addAll(exceptions);
         if (parameters.oneWay() == null) {
-            consequences.add("the configuration stays; the way back: raftkvctl upgrade rollback");
+            consequences.add("the configuration is not changed; to roll back: raftkvctl upgrade rollback");
         } else {
             consequences.add(parameters.oneWay());
         }
@@ -137,7 +138,7 @@ public final class UpgradeKind implements OperationKind {
                         invocation.client().at(node.http()).version(),
                         (format, version) ->
                                 !version.equals(parameters.onRequest().get(format)),
-                        "the program of before");
+                        "the previous version");
             }
         }
     }
@@ -231,8 +232,9 @@ public final class UpgradeKind implements OperationKind {
                 throw new CtlException(
                         ExitCode.FAILURE,
                         node + " runs raftkv-agent " + runs.version() + " (" + runs.revision()
-                                + ") and not the installed " + exchange.version() + " (" + exchange.revision() + ")",
-                        "systemctl cat raftkv on its host shows which program the service starts");
+                                + ") instead of the installed " + exchange.version() + " (" + exchange.revision()
+                                + ")",
+                        "run systemctl cat raftkv on its host to see which binary the service starts");
             }
         }
     }

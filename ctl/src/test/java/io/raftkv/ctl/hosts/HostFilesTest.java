@@ -93,7 +93,7 @@ final class HostFilesTest {
         try (Hosts hosts = new Hosts(Map.of(Hosts.SSH_PROGRAM, ssh.toString()), node -> Optional.empty())) {
             FileView there = new HostFiles(hosts.host(new NodeEntry(
                     "node1", "http://node1", Optional.of("host1"), Optional.empty(), Optional.empty(), false)));
-            assertThatThrownBy(() -> there.exists(data)).hasMessageContaining("node1: cannot look at " + data);
+            assertThatThrownBy(() -> there.exists(data)).hasMessageContaining("node1: cannot inspect " + data);
         }
     }
 }

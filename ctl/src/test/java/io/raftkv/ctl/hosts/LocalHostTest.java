@@ -60,8 +60,8 @@ final class LocalHostTest {
                         HostException.class,
                         failure -> assertThat(failure.problem()).isEqualTo(HostProblem.HOST_UNREACHABLE))
                 .hasMessage(
-                        "node2: the context names no host for ssh, and http://198.51.100.7:8080 does not lead to this"
-                                + " machine");
+                        "node2: the context has no SSH host for this node, and http://198.51.100.7:8080 is not a"
+                                + " local address");
     }
 
     @Test
@@ -74,7 +74,7 @@ final class LocalHostTest {
         assertThatThrownBy(() -> host.run(command)).isInstanceOfSatisfying(HostException.class, failure -> {
             assertThat(failure.problem()).isEqualTo(HostProblem.HOST_TIMEOUT);
             assertThat(failure.exitCode().value()).isEqualTo(8);
-            assertThat(failure).hasMessageStartingWith("here: not finished within 2.0s: wait for children");
+            assertThat(failure).hasMessageStartingWith("here: timed out after 2.0s: wait for children");
         });
 
         for (String pid : Files.readString(pids).strip().split(" ")) {

@@ -57,7 +57,7 @@ final class LoginShellTest {
     void shouldNotTakeSilenceForAnAnswer() {
         assertThatThrownBy(() -> run("exit 0", "echo answer"))
                 .isInstanceOf(HostException.class)
-                .hasMessageStartingWith("node1: the login shell on host1 ended before it ran sh -c echo answer");
+                .hasMessageStartingWith("node1: the login shell on host1 exited before it ran sh -c echo answer");
     }
 
     @Test

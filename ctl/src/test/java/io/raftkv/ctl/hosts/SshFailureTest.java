@@ -67,7 +67,7 @@ final class SshFailureTest {
     @Test
     void shouldTakeSilenceForALostConnection() {
         assertThat(SshFailure.of("node1", "n1", "n1", ""))
-                .hasMessage("node1: n1 cannot be reached by ssh: the connection was lost");
+                .hasMessage("node1: n1 is unreachable over SSH: the connection was lost");
     }
 
     @Test

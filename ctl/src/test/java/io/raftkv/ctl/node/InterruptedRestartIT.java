@@ -146,7 +146,7 @@ final class InterruptedRestartIT {
 
             CtlRun run = program.ctl("node", "restart", "node2", "--context", "playground", "--yes");
             assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.FAILURE);
-            assertThat(run.err()).contains("node2 ended instead of serving", "no_such_section", "raftkvctl op resume");
+            assertThat(run.err()).contains("node2 exited during startup", "no_such_section", "raftkvctl op resume");
             String id = program.operations().get(0);
             assertThat(program.ctl(RESTART).code())
                     .as("another restart beside the unfinished one")

@@ -130,7 +130,7 @@ final class NodeCommandTest {
         assertThat(run.out()).contains("state     up\n").contains("service   raftkv  not known\n");
         assertThat(run.err())
                 .startsWith(
-                        "warning: node2: host2 cannot be reached by ssh: ssh: connect to host host2 port 22: Connection"
+                        "warning: node2: host2 is unreachable over SSH: ssh: connect to host host2 port 22: Connection"
                                 + " refused\n  try: check that the host is up");
     }
 
@@ -211,7 +211,7 @@ final class NodeCommandTest {
         }
         Files.writeString(home.resolve("state"), "active\n");
         assertThat(run("node", "start", "node3", "--timeout", "1s").err())
-                .contains("already running, but does not answer; if that lasts: raftkvctl node restart node3");
+                .contains("already running, but does not respond; if this continues: raftkvctl node restart node3");
 
         Files.writeString(home.resolve("state"), "inactive\n");
         assertThat(run("node", "restart", "node3", "--dry-run").out())
@@ -254,7 +254,7 @@ final class NodeCommandTest {
         assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
         assertThat(run.err())
                 .contains(
-                        "without node3 the cluster would stop: it needs 2 of its 3 voters, and only 1 would be left (node2 is"
+                        "without node3 the cluster would lose quorum: it needs 2 of its 3 voters, and only 1 would be left (node2 is"
                                 + " down)")
                 .contains("--accept-outage");
         assertThat(calls()).doesNotContain("stop --");
@@ -272,10 +272,10 @@ final class NodeCommandTest {
         assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
         assertThat(run.err())
                 .contains(
-                        "without node1 the cluster would stop",
-                        "only 1 would be left (node3 answers, but does not vote)");
+                        "without node1 the cluster would lose quorum",
+                        "only 1 would be left (node3 is reachable but does not vote)");
         assertThat(calls()).doesNotContain("stop --");
-        assertThat(run("node", "restart", "node2", "--yes").err()).contains("without node2 the cluster would stop");
+        assertThat(run("node", "restart", "node2", "--yes").err()).contains("without node2 the cluster would lose quorum");
         assertThat(run("node", "stop", "node3", "--dry-run").code())
                 .as("itself it is not needed")
                 .isEqualTo(ExitCode.OK);

@@ -51,7 +51,7 @@ final class NodeDrainCommandTest {
         CtlRun run = run("node", "drain", "node1");
 
         assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
-        assertThat(run.out()).isEqualTo("node1  drained  0 requests under way, node2 leads\n");
+        assertThat(run.out()).isEqualTo("node1  drained  0 requests in progress, node2 is the leader\n");
         assertThat(cluster.node(1).isDraining()).isTrue();
         List<String> changes = cluster.node(1).requests().stream()
                 .filter(request -> request.startsWith("POST"))
@@ -64,7 +64,7 @@ final class NodeDrainCommandTest {
     void shouldHandLeadershipToTheNodeThatHasRunLongest() {
         cluster.node(2).uptimeSeconds(5);
 
-        assertThat(run("node", "drain", "node1").out()).endsWith("node3 leads\n");
+        assertThat(run("node", "drain", "node1").out()).endsWith("node3 is the leader\n");
     }
 
     @Test
@@ -95,7 +95,7 @@ final class NodeDrainCommandTest {
 
         assertThat(run.code()).isEqualTo(ExitCode.TIMEOUT);
         assertThat(run.err())
-                .contains("node2 is drained, but some work did not end in time: 3 requests under way, node1 leads")
+                .contains("node2 is drained, but some work did not finish in time: 3 requests in progress, node1 is the leader")
                 .contains("raftkvctl node undrain node2");
         assertThat(cluster.node(2).isDraining()).isTrue();
         assertThat(cluster.lease().isHeld()).isFalse();
@@ -106,12 +106,12 @@ final class NodeDrainCommandTest {
         CtlRun run = run("node", "drain", "node1", "--dry-run");
 
         assertThat(run.out())
-                .startsWith("PLAN  Drain node1 of prod\n  1. hand leadership over to another voter\n")
+                .startsWith("PLAN  Drain node1 of prod\n  1. transfer leadership to another voter\n")
                 .contains("nodes that will serve clients: 2 of 3");
         assertThat(run.err()).isEqualTo("DRY RUN: nothing changed\n");
         assertThat(cluster.node(1).isDraining()).isFalse();
         assertThat(run("node", "undrain", "node1", "--dry-run").out())
-                .startsWith("PLAN  Let node1 of prod serve again");
+                .startsWith("PLAN  Undrain node1 of prod");
     }
 
     @Test
@@ -166,7 +166,7 @@ final class NodeDrainCommandTest {
         CtlRun run = run("node", "restart", "node2", "--yes");
 
         assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(run.err()).contains("without node2 the cluster would stop", "only 1 would be left (node3 is down)");
+        assertThat(run.err()).contains("without node2 the cluster would lose quorum", "only 1 would be left (node3 is down)");
         assertThat(run("node", "restart", "--all", "--dry-run").outLines().get(1))
                 .as("what is down comes first")
                 .isEqualTo("  1. node3: start service raftkv on host3, which is down, let it catch up");
@@ -187,7 +187,7 @@ final class NodeDrainCommandTest {
         assertThat(run("node", "restart", "node1", "--all").code()).isEqualTo(ExitCode.USAGE);
         assertThat(run("node", "restart", "node9", "--yes").code()).isEqualTo(ExitCode.NOT_FOUND);
         cluster.node(2).withoutBootId();
-        assertThat(run("node", "restart", "node2", "--yes").err()).contains("node2 does not show its boot id");
+        assertThat(run("node", "restart", "node2", "--yes").err()).contains("node2 does not report its boot ID");
 
         assertThat(run(
                                 "context",

@@ -42,6 +42,6 @@ final class RestartGateTest {
     @ParameterizedTest
     @CsvSource({"A A A, B", "A A A, BA", "AB AB AB, B", "A, B"})
     void shouldRefuseToSkipARound(String running, String next) {
-        assertThatThrownBy(() -> restart(running, next)).hasMessageContaining("another auth.jwt_secret");
+        assertThatThrownBy(() -> restart(running, next)).hasMessageContaining("a different auth.jwt_secret");
     }
 }

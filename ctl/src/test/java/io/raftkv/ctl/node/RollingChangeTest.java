@@ -198,7 +198,7 @@ final class RollingChangeTest {
                         CtlException.class,
                         failure -> assertThat(failure.exitCode()).isEqualTo(ExitCode.ROLLED_BACK))
                 .hasMessageContaining("node3")
-                .hasMessageContaining("has what it had before again");
+                .hasMessageContaining("and was rolled back");
 
         assertThat(cluster.nodes()).extracting(SimulatedNode::program).containsExactly("1", "2", "1");
         assertThat(node3.isUp()).isTrue();

@@ -37,10 +37,10 @@ final class ProgramSurveyTest {
 
         assertThatExceptionOfType(CtlException.class)
                 .isThrownBy(() -> ProgramSurvey.compare("node1", used, EARLIER, unreadable))
-                .withMessageContaining("a ttl or a session has been used")
+                .withMessageContaining("a TTL or a session has been used")
                 .satisfies(refusal -> {
                     assertThat(refusal.exitCode()).isEqualTo(ExitCode.REFUSED);
-                    assertThat(refusal.remedy().orElseThrow()).contains("kv export", "before the first use");
+                    assertThat(refusal.remedy().orElseThrow()).contains("kv export", "before the first TTL or session was used");
                 });
     }
 }

@@ -141,18 +141,18 @@ final class RollingUpgradeIT {
     void shouldGiveANodeItsProgramBackThatDoesNotDoWellWithTheNewOne() throws Exception {
         CtlRun plan = program.succeed(
                 "upgrade", "plan", "--package", MortalProgram.AGENT.toString(), "--context", "playground", "node2");
-        assertThat(plan.out()).contains("the way back closes when a program first uses a ttl or a session");
+        assertThat(plan.out()).contains("rollback becomes impossible once a client uses a TTL or a session");
 
         CtlRun ended = program.ctl(upgrade(build("exit 1"), "node2"));
         assertThat(ended.code()).as(ended.err()).isEqualTo(ExitCode.ROLLED_BACK);
-        assertThat(ended.err()).contains("node2 did not do well", "has what it had before again");
+        assertThat(ended.err()).contains("node2 was unhealthy", "and was rolled back");
         assertThat(versions()).containsExactly(OLD);
         program.succeed("upgrade", "rollback", "--context", "playground", "--yes");
 
         CtlRun sick =
                 program.ctl(upgrade(build("echo \"$(date -u -d '1 minute' +%FT%T.000Z) ERROR  it hurts\""), "node2"));
         assertThat(sick.code()).as(sick.err()).isEqualTo(ExitCode.ROLLED_BACK);
-        assertThat(sick.err()).contains("has logged an error since its start", "it hurts");
+        assertThat(sick.err()).contains("has logged an error since it started", "it hurts");
         assertThat(versions()).containsExactly(OLD);
         program.succeed("upgrade", "rollback", "--context", "playground", "--yes");
 
