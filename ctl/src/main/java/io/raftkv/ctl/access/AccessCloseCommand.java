@@ -20,35 +20,47 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code raftkvctl access close}. */
+/** {@code raftkvctl access enable}. */
 @Command(
-        name = "close",
+        name = "enable",
+        aliases = "close",
         description = {
-            "Switch on TLS and tokens while the cluster serves. It makes the certificates and the secret, and logs you in.",
-            "It first stops where clients are served with and without them, and lists those without (exit 3). Run it again when"
-                    + " they have changed over: then it closes.",
-            "If it is interrupted: raftkvctl op resume, then this command again."
+            "Enable TLS and authentication on a running cluster.",
+            "The first run creates the certificates and the JWT secret, and logs you in. It leaves TLS"
+                    + " and tokens optional, lists the clients that do not use them yet, and exits with code 3."
+                    + " After you have migrated those clients, run the command again to make TLS and tokens"
+                    + " mandatory.",
+            "If the command is interrupted, run raftkvctl op resume and then repeat the command."
+        },
+        footer = {
+            "raftkvctl access enable --dry-run",
+            "raftkvctl access enable",
+            "# Finish if all clients have used TLS and a token for the last hour",
+            "raftkvctl access enable --quiet-for 1h"
         })
 final class AccessCloseCommand extends CtlCommand {
-    @Option(names = "--anyway", description = "Close now, and lock out the clients that have not changed over.")
+    @Option(names = "--anyway", description = "Secure the cluster now, and lock out clients that have not migrated.")
     private boolean anyway;
 
     @Option(
             names = "--quiet-for",
             paramLabel = "TIME",
             description =
-                    "Close only if no client has come unprotected for this long (default: 25h, to include nightly jobs).")
+                    "Finish only if no client has connected without TLS or a token for this long"
+                            + " (default: 25h, to include nightly jobs).")
     private String quietFor = "25h";
 
     @Option(
             names = "--plain",
-            description = "Only tokens, no TLS: for a network that encrypts, and keeps strangers from the Raft port.")
+            description = "Enable authentication without TLS. Use this only if the network encrypts traffic and"
+                    + " restricts access to the Raft port.")
     private boolean plain;
 
     @Option(
             names = "--peer-name",
             paramLabel = "NAME",
-            description = "With certificates of your company's CA: a DNS name that only those of the members have.")
+            description = "DNS name that appears only in the members' certificates. Required if your"
+                    + " organization's CA issued them.")
     private String peerName;
 
     @Mixin
@@ -92,8 +104,8 @@ final class AccessCloseCommand extends CtlCommand {
         Report report = AccessCommand.report(invocation, cluster, stragglers);
         if (exposed) {
             report.line(
-                    "the token of the members has crossed the network unencrypted; replace it",
-                    waits ? " after closing" : "",
+                    "the cluster token was sent over the network in plaintext; rotate it",
+                    waits ? " after the cluster is secured" : "",
                     ": raftkvctl access rotate");
         }
         invocation.print(waits ? whatIsLeft(invocation, report, stragglers, wanted) : report);
@@ -105,7 +117,8 @@ final class AccessCloseCommand extends CtlCommand {
             Duration wanted = HumanDuration.parse(quietFor);
             if (wanted.compareTo(Stragglers.KEPT) > 0) {
                 throw new CtlException(
-                        ExitCode.USAGE, "--quiet-for: nodes remember clients for " + HumanDuration.of(Stragglers.KEPT));
+                        ExitCode.USAGE, "--quiet-for: nodes keep track of clients for only "
+                                + HumanDuration.of(Stragglers.KEPT));
             }
             return wanted;
         } catch (IllegalArgumentException e) {
@@ -124,16 +137,16 @@ final class AccessCloseCommand extends CtlCommand {
                 outfit.steps(invocation).stream().map(Step::name).toList());
         rounds.forEach(round -> steps.add(RestartPlan.step(cluster, round.words())));
         String name = invocation.context().name();
-        String needs = plain ? "a token" : "https, the CA and a token";
+        String needs = plain ? "a token" : "HTTPS, the CA certificate and a token";
         List<String> consequences = new ArrayList<>();
         consequences.add(
                 waits
-                        ? "no client is locked out yet: that takes this command once more"
-                        : "LOCKED OUT from then on: every client without " + needs);
+                        ? "no client is locked out until you run this command again"
+                        : "LOCKED OUT afterward: every client without " + needs);
         if (rounds.get(0).stage() != Stage.CLOSED) {
-            consequences.add("context " + name + " gets " + needs);
+            consequences.add("context " + name + " is updated to use " + needs);
         }
-        return new Plan("Close " + name, steps, consequences);
+        return new Plan("Secure " + name, steps, consequences);
     }
 
     /**
@@ -164,12 +177,12 @@ final class AccessCloseCommand extends CtlCommand {
         report.line("give each client a token: raftkvctl token create NAME --role write");
         if (!plain) {
             report.line(
-                    "let it use https",
+                    "configure each client to use HTTPS",
                     invocation
                             .context()
                             .tls()
                             .ca()
-                            .map(ca -> ", and trust " + ca)
+                            .map(ca -> " and to trust " + ca)
                             .orElse(""));
         }
         Duration left = wanted.minus(stragglers.quiet());
@@ -178,6 +191,6 @@ final class AccessCloseCommand extends CtlCommand {
                 left.isNegative()
                         ? ""
                         : ", not before " + Lifetime.shown(System.currentTimeMillis() + left.toMillis())
-                                + "; or close now, with --anyway");
+                                + "; to secure the cluster now, add --anyway");
     }
 }

@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 /** {@code raftkvctl access}. */
 @Command(
         name = "access",
-        description = "Close a running cluster to strangers, open it again, or change its secret.",
+        description = "Enable or disable TLS and authentication, or rotate the JWT secret.",
         subcommands = {
             AccessShowCommand.class,
             AccessCloseCommand.class,
@@ -59,15 +59,15 @@ public final class AccessCommand extends GroupCommand {
                     node.raft() == null ? "-" : portWords(node.raft()),
                     tokenWords(node.tokens()));
         }
-        cluster.silent().forEach(id -> table.row(id, "no answer", "", ""));
+        cluster.silent().forEach(id -> table.row(id, "unreachable", "", ""));
         report.line(
                         name,
                         " is ",
                         switch (state) {
-                            case "open" -> "open: whoever reaches it can read and change everything";
-                            case "closed" -> "closed: both ports take only TLS, and clients need a token";
-                            case "changing" -> "changing over, and not closed yet";
-                            default -> "partly closed";
+                            case "open" -> "unsecured: any client that can connect can read and change everything";
+                            case "closed" -> "secured: both ports require TLS, and clients need a token";
+                            case "changing" -> "migrating and not secured yet";
+                            default -> "partly secured";
                         })
                 .table(table);
         return all.stream().anyMatch(Protection::isLenient) ? stragglers.addTo(report) : report;
@@ -85,9 +85,9 @@ public final class AccessCommand extends GroupCommand {
     private static String portWords(Stage port) {
         return switch (port) {
             case OPEN -> "no TLS";
-            case ABLE -> "both, calls without TLS";
-            case CHANGING -> "both, calls with TLS";
-            case CLOSED -> "only TLS";
+            case ABLE -> "TLS optional, outbound plaintext";
+            case CHANGING -> "TLS optional, outbound TLS";
+            case CLOSED -> "TLS required";
         };
     }
 
@@ -95,15 +95,20 @@ public final class AccessCommand extends GroupCommand {
         return switch (tokens) {
             case OPEN -> "ignored";
             case ABLE, CHANGING -> "optional";
-            case CLOSED -> "needed";
+            case CLOSED -> "required";
         };
     }
 
     /** {@code raftkvctl access show}. */
     @Command(
             name = "show",
-            description =
-                    "Show how far each node is closed and, while it changes over, which clients still come without TLS or a token.")
+            description = {
+                "Show each node's TLS and authentication settings.",
+                "During an access migration, also lists the clients that still connect without TLS or a token."
+            },
+            footer = {
+                "raftkvctl access show"
+            })
     static final class AccessShowCommand extends CtlCommand {
         @Override
         protected ExitCode run(Invocation invocation) {

@@ -13,18 +13,25 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code raftkvctl access open}. */
+/** {@code raftkvctl access disable}. */
 @Command(
-        name = "open",
+        name = "disable",
+        aliases = "open",
         description = {
-            "Switch off TLS and tokens while the cluster serves. Certificates, secret and tokens are kept for the next closing.",
-            "If it is interrupted: raftkvctl op resume, then this command again."
+            "Disable TLS and authentication on a running cluster.",
+            "The certificates, the JWT secret and the tokens are kept so that you can secure the"
+                    + " cluster again. If the command is interrupted, run raftkvctl op resume and then repeat"
+                    + " the command."
+        },
+        footer = {
+            "raftkvctl access disable --halfway",
+            "raftkvctl access disable"
         })
 final class AccessOpenCommand extends CtlCommand {
     @Option(
             names = "--halfway",
-            description = "Stop after the first round: clients are served with and without TLS and tokens. This lets in"
-                    + " whoever was locked out, and gives the others time to change to http.")
+            description = "Stop after the first rolling restart, which makes TLS and tokens optional. Clients that"
+                    + " were locked out can connect again, and other clients have time to switch to HTTP.")
     private boolean halfway;
 
     @Mixin
@@ -51,19 +58,21 @@ final class AccessOpenCommand extends CtlCommand {
         Report report = AccessCommand.report(invocation, after, Stragglers.of(after));
         invocation.print(
                 halfway
-                        ? report.line("go on with raftkvctl access open, or back with raftkvctl access close")
+                        ? report.line("to finish: raftkvctl access disable; to secure the cluster again: raftkvctl"
+                                + " access enable")
                         : report);
         return ExitCode.OK;
     }
 
     private Plan plan(Invocation invocation, ClusterAccess cluster, List<Round> rounds) {
         List<String> consequences =
-                new ArrayList<>(List.of("OPEN TO ALL: whoever reaches a node can read and change everything"));
+                new ArrayList<>(List.of("UNSECURED: any client that can connect to a node can read and change everything"));
         if (!halfway && cluster.protections().stream().anyMatch(node -> node.http() != Stage.OPEN)) {
-            consequences.add("clients that use https fail from the last round on; --halfway gives them time to change");
+            consequences.add("HTTPS clients fail once the last rolling restart begins; --halfway gives them time"
+                    + " to switch to HTTP");
         }
         return new Plan(
-                "Open " + invocation.context().name(),
+                "Disable TLS and authentication on " + invocation.context().name(),
                 rounds.stream()
                         .map(round -> RestartPlan.step(cluster, round.words()))
                         .toList(),

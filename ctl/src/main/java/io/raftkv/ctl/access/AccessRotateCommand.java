@@ -26,16 +26,24 @@ import picocli.CommandLine.Option;
 @Command(
         name = "rotate",
         description = {
-            "Give the cluster a new secret while it serves. The secret signs JWTs, and lets members know each other.",
-            "JWTs of the old secret stay valid until you add --finish (exit 3 until then). Stored tokens are not touched.",
-            "If it is interrupted: raftkvctl op resume, then this command again."
+            "Rotate the JWT secret on a running cluster.",
+            "The secret signs JWTs, and the cluster token is derived from it. Until you run the"
+                    + " command with --finish, JWTs signed with the old secret stay valid and the exit code is"
+                    + " 3. Tokens from raftkvctl token create are not affected.",
+            "If the command is interrupted, run raftkvctl op resume and then repeat the command."
+        },
+        footer = {
+            "raftkvctl access rotate",
+            "# After all JWTs have been reissued",
+            "raftkvctl access rotate --finish"
         })
 final class AccessRotateCommand extends CtlCommand {
-    private static final String BY_HAND = "change it by hand: raftkvctl runbook show secret";
+    private static final String BY_HAND = "rotate it manually: raftkvctl runbook show secret";
 
     @Option(
             names = "--finish",
-            description = "End the old secret and its JWTs. If no change was begun, make a whole one.")
+            description = "Revoke the old secret and its JWTs. If no rotation is in progress, perform a complete"
+                    + " rotation.")
     private boolean finish;
 
     @Mixin
@@ -68,14 +76,16 @@ final class AccessRotateCommand extends CtlCommand {
         String name = invocation.context().name();
         Report report = Report.of("SecretRotated", new Rotated(name, finish)).name(name);
         if (finish) {
-            report.line(name, " has a new secret; the old one and its JWTs are worthless");
+            report.line(name, " has a new secret; the old secret and its JWTs are no longer valid");
         } else {
-            report.line(name, " uses a new secret, and still accepts JWTs of the old one")
-                    .line("sign new ones on a node's host: sudo raftkv-agent token NAME --role ROLE")
-                    .line("then, or at once if nobody uses JWTs: raftkvctl access rotate --finish");
+            report.line(name, " uses a new secret, and still accepts JWTs signed with the old secret")
+                    .line("sign new JWTs on a node's host: sudo raftkv-agent token NAME --role ROLE")
+                    .line("then finish the rotation (now, if no client uses JWTs): raftkvctl access rotate"
+                            + " --finish");
         }
         if (cluster.members().stream().anyMatch(AccessRotateCommand::hasOwnClusterToken)) {
-            invocation.warn("auth.cluster_token is set, so it does not follow the secret; " + BY_HAND);
+            invocation.warn("auth.cluster_token is set explicitly, so it is not rotated with the JWT secret; "
+                    + BY_HAND);
         }
         invocation.print(report);
         return finish ? ExitCode.OK : ExitCode.PARTIAL;
@@ -84,15 +94,14 @@ final class AccessRotateCommand extends CtlCommand {
     private static void requireSecretInFile(Invocation invocation, Member member) {
         if (member.config().value(SecretChange.KEY).isEmpty()) {
             throw new CtlException(
-                    ExitCode.REFUSED, member.id() + " has no secret", "raftkvctl access close gives it one");
+                    ExitCode.REFUSED, member.id() + " has no JWT secret", "to create one: raftkvctl access enable");
         }
         String origin = member.setting(SecretChange.KEY).orElseThrow().origin();
         SecretsFile file = new SecretChange(invocation).fileOf(member.id());
         if (!origin.equals(SECRET) || file.value(SECRET).isEmpty()) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    member.id() + " has its secret from " + origin + ", and not from "
-                            + file.file().path(),
+                    member.id() + " reads its JWT secret from " + origin + " instead of " + file.file().path(),
                     BY_HAND);
         }
     }
@@ -125,22 +134,23 @@ final class AccessRotateCommand extends CtlCommand {
         if (!ours) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    "somebody is changing the secret by hand, so it is not known which of the two is the new one",
-                    "finish that first: raftkvctl runbook show secret");
+                    "a manual rotation is in progress, so it is not known which of the two secrets is new",
+                    "finish that rotation first: raftkvctl runbook show secret");
         }
         return highest;
     }
 
     private Plan plan(Invocation invocation, ClusterAccess cluster, List<Turn> turns) {
         return new Plan(
-                "Change the secret of " + invocation.context().name(),
+                "Rotate the JWT secret of " + invocation.context().name(),
                 turns.stream()
                         .map(turn -> RestartPlan.step(cluster, turn.words()))
                         .toList(),
                 List.of(
                         finish
-                                ? "LOCKED OUT from then on: every client with a JWT of the old secret"
-                                : "JWTs of the old secret stay valid until: raftkvctl access rotate --finish",
+                                ? "LOCKED OUT afterward: every client whose JWT is signed with the old secret"
+                                : "JWTs signed with the old secret stay valid until you run raftkvctl"
+                                        + " access rotate --finish",
                         "stored tokens stay valid"));
     }
 }

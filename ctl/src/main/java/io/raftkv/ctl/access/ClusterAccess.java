@@ -72,14 +72,14 @@ record ClusterAccess(ClusterStatus status, List<Member> members, List<String> si
             String node = cluster.silent.get(0);
             throw new CtlException(
                     ExitCode.REFUSED,
-                    node + " does not answer, and would be cut off if the others changed without it",
-                    "raftkvctl node start " + node + "; if it is gone for good: raftkvctl remove " + node);
+                    node + " is unreachable, and would be cut off if the other nodes were changed without it",
+                    "raftkvctl node start " + node + "; if the node is permanently lost: raftkvctl remove " + node);
         }
         for (Member member : cluster.members) {
             if (member.config().value(Protection.ANONYMOUS).isEmpty()) {
                 throw new CtlException(
                         ExitCode.REFUSED,
-                        "the agent of " + member.id() + " is too old to change over while the cluster serves",
+                        "the agent on " + member.id() + " is too old for an access migration on a running cluster",
                         "upgrade all nodes first: raftkvctl runbook show upgrade");
             }
         }
@@ -93,8 +93,9 @@ record ClusterAccess(ClusterStatus status, List<Member> members, List<String> si
             if (!Login.stored(invocation).endpoints().equals(context.endpoints())) {
                 throw new CtlException(
                         ExitCode.USAGE,
-                        "this changes the addresses in context " + context.name() + ", and has to use them",
-                        "leave out --endpoints and RAFTKVCTL_ENDPOINTS");
+                        "this command updates the endpoints of context " + context.name()
+                                + ", so they cannot be overridden",
+                        "omit --endpoints and unset RAFTKVCTL_ENDPOINTS");
             }
         }
         if (members.size() == 1 && context.nodes().isEmpty()) {

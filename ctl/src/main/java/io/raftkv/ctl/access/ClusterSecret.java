@@ -72,7 +72,7 @@ public final class ClusterSecret {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         "the hosts have different values of " + SecretsFile.SECRET + " in raftkv.env",
-                        "remove that line from the files in which it is wrong, or from all");
+                        "remove that line from the files that have the wrong value, or from all files");
             }
         }
 
@@ -90,7 +90,7 @@ public final class ClusterSecret {
         @Override
         public UndoResult undo(ProgressListener listener) {
             return UndoResult.undone(
-                    "the secret stays on the hosts for the next attempt; by itself it locks nobody out");
+                    "the JWT secret stays on the hosts for the next attempt; it does not lock out any client");
         }
     }
 }

@@ -67,7 +67,7 @@ final class ContextTls {
                         endpoints.isEmpty()
                                 ? nodes.stream().map(NodeEntry::http).toList()
                                 : endpoints));
-        invocation.say("context " + now.name() + " now uses https"
+        invocation.say("context " + now.name() + " now uses HTTPS"
                 + ca.map(path -> ", and trusts " + path).orElse(""));
     }
 
@@ -100,7 +100,7 @@ final class ContextTls {
         if (failure.filter(Requests::isMistrust).isPresent()) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    node.id() + " cannot be reached with TLS: " + failure.get().getMessage(),
+                    node.id() + " is unreachable over TLS: " + failure.get().getMessage(),
                     "raftkvctl tls add " + node.id() + " --name "
                             + Endpoint.parse(secure).host(),
                     failure.get());
@@ -118,7 +118,7 @@ final class ContextTls {
         String secure = withScheme(url, true);
         Optional<CtlException> failure = failure(trying, secure);
         failure.ifPresent(why -> invocation.warn(url
-                + " is no longer an endpoint of the context, because it does not work with TLS: " + why.getMessage()));
+                + " was removed from the context's endpoints because it does not work with TLS: " + why.getMessage()));
         return failure.isPresent() ? Optional.empty() : Optional.of(secure);
     }
 
@@ -149,7 +149,7 @@ final class ContextTls {
                 stored.prometheus());
         if (!open.equals(stored)) {
             save(open);
-            invocation.say("context " + open.name() + " now uses http, and no token");
+            invocation.say("context " + open.name() + " now uses HTTP without a token");
         }
     }
 

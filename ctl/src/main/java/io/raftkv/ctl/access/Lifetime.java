@@ -21,7 +21,7 @@ final class Lifetime {
     @Option(
             names = "--expires",
             paramLabel = "TIME",
-            description = "When it ends, counted from now: 12h, 90d, 2y, or never (default: 1y).")
+            description = "Time until the token expires, such as 12h, 90d, 2y or never (default: 1y).")
     private String text = "1y";
 
     /** @return {@code null} for never */
@@ -40,7 +40,7 @@ final class Lifetime {
         } catch (IllegalArgumentException refusedBelow) {
             // Its message does not know years and never.
         }
-        throw new CtlException(ExitCode.USAGE, "--expires: '" + text + "' is not a lifetime", "12h, 90d, 2y, or never");
+        throw new CtlException(ExitCode.USAGE, "--expires: '" + text + "' is not a valid duration", "use a value such as 12h, 90d, 2y or never");
     }
 
     /** The day, and the time too where it is near. @param millis {@code null} for never */
@@ -56,6 +56,6 @@ final class Lifetime {
 
     /** {@code until 2027-12-22}, or {@code for ever}. */
     static String until(Long millis) {
-        return millis == null ? "for ever" : "until " + shown(millis);
+        return millis == null ? "with no expiration" : "until " + shown(millis);
     }
 }

@@ -53,7 +53,7 @@ public final class Login {
                 .findFirst()
                 .orElseThrow(() -> new CtlException(
                         ExitCode.USAGE,
-                        "a token is stored for a context, and none is chosen",
+                        "tokens are stored per context, but no context is selected",
                         "raftkvctl context add NAME --endpoints URL"));
     }
 
@@ -92,8 +92,9 @@ public final class Login {
         if (!isAdministrator()) {
             throw new CtlException(
                     ExitCode.ACCESS_DENIED,
-                    "the token that was given would not be taken after the next round",
-                    "the context has a good one now: leave out --token-file, RAFTKVCTL_TOKEN_FILE and RAFTKVCTL_TOKEN");
+                    "the token that you specified would be rejected after the next rolling restart",
+                    "the context now has a valid token: omit --token-file, and unset"
+                            + " RAFTKVCTL_TOKEN_FILE and RAFTKVCTL_TOKEN");
         }
         invocation.say("you are logged in as " + who.name() + ", " + Lifetime.until(who.expiresMs()));
     }
@@ -168,7 +169,7 @@ public final class Login {
             if (!NO_TOKENS_NOW.contains(e.errorCode())) {
                 throw e;
             }
-            invocation.warn("you get a JWT for " + MEANWHILE.toHours()
+            invocation.warn("using a JWT that is valid for " + MEANWHILE.toHours()
                     + " hours, because the cluster cannot store a token now: " + e.getMessage());
             return Optional.empty();
         }

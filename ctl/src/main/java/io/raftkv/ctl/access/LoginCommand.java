@@ -19,16 +19,20 @@ import picocli.CommandLine.Option;
 @Command(
         name = "login",
         description = {
-            "Store a token for this context, so that later commands need no option for it.",
-            "It is read from --token-file, from the standard input, or asked for without being shown. --ca, --cert and --key"
-                    + " are stored with it.",
-            "With --host you need none: whoever is root on a node's host gets an administrator's token for 30 days, also when"
-                    + " all others are lost."
+            "Store a token in the current context for later commands to use.",
+            "The token is read from --token-file, standard input or a hidden prompt. The values of"
+                    + " --ca, --cert and --key are stored with it.",
+            "With --host, you need root access to a node's host instead of a token. You receive an"
+                    + " admin token that is valid for 30 days, even if all other tokens are lost."
+        },
+        footer = {
+            "raftkvctl login --token-file alice.token --ca ca.pem",
+            "raftkvctl login --host node1"
         })
 public final class LoginCommand extends CtlCommand {
     private static final int TOKEN_BYTES_MAX = 8192;
 
-    @Option(names = "--host", paramLabel = "NODE", description = "Get a token through the host of this node, over ssh.")
+    @Option(names = "--host", paramLabel = "NODE", description = "Obtain an admin token from this node's host over SSH.")
     private String node;
 
     @Override
@@ -37,7 +41,7 @@ public final class LoginCommand extends CtlCommand {
         WhoAmI who = node == null ? login.with(given(invocation)) : login.throughHostOf(node);
         Report report = WhoAmICommand.report(invocation, who);
         invocation.print(
-                who.isAnybody() ? report.line("nothing was stored") : report.line("the token is in ", login.file()));
+                who.isAnybody() ? report.line("nothing was stored") : report.line("the token is stored in ", login.file()));
         return ExitCode.OK;
     }
 

@@ -39,19 +39,21 @@ record Outfit(List<String> certified, List<String> moreNames, String peerName, L
             return new Outfit(cluster.ids(), balancers(invocation), peerName.orElse(NONE.peerName), withSecret);
         }
         NodeEntry first = entries.get(foreign.indexOf(true));
-        String theirs = first.id() + " has a certificate of another CA than that of this context, in "
-                + certificates.nodeFile(first);
+        String theirs = first.id() + " has a certificate in " + certificates.nodeFile(first)
+                + " that was not issued by this context's CA";
         if (foreign.contains(false)) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    theirs + ", and " + entries.get(foreign.indexOf(false)).id() + " has none",
-                    "put node.pem and ca.pem of that CA on every host, or move them away on all");
+                    theirs + ", and " + entries.get(foreign.indexOf(false)).id()
+                            + " has no certificate from the same CA",
+                    "install node.pem and ca.pem from that CA on every host, or move them away on every host");
         }
         if (peerName.isEmpty() && nodes.stream().anyMatch(node -> node.raft() == Stage.OPEN)) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    theirs + ". Whoever else has one of that CA could act as a member",
-                    "--peer-name NAME, with a name that only the certificates of the members have, such as '*.db.corp'");
+                    theirs + ". Anyone with a certificate from the same CA could impersonate a member",
+                    "add --peer-name NAME, with a name that appears only in the members' certificates,"
+                            + " such as '*.db.corp'");
         }
         return new Outfit(List.of(), List.of(), peerName.orElse(NONE.peerName), withSecret);
     }
@@ -124,7 +126,7 @@ record Outfit(List<String> certified, List<String> moreNames, String peerName, L
 
         @Override
         public UndoResult undo(ProgressListener listener) {
-            return UndoResult.undone("the CA and the certificates stay for the next attempt");
+            return UndoResult.undone("the CA and the certificates are kept for the next attempt");
         }
     }
 }

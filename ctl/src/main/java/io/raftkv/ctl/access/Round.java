@@ -95,7 +95,8 @@ record Round(boolean closing, boolean withTls, Stage stage) {
         if (!List.of("default", "file").contains(setting.source())) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    member.id() + " has " + setting.key() + " from " + setting.origin() + ", which wins over its file",
+                    member.id() + " reads " + setting.key() + " from " + setting.origin()
+                            + ", which overrides its configuration file",
                     "move that setting into its configuration file, then: raftkvctl node restart " + member.id());
         }
     }

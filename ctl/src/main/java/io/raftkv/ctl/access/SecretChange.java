@@ -109,8 +109,7 @@ public final class SecretChange implements OperationKind {
         Files edit = new Files(parameters);
         return Procedure.ofContext(
                 name(),
-                "Change the secret of " + rolling.cluster() + ": "
-                        + parameters.turn().words(),
+                "Rotate the JWT secret of " + rolling.cluster() + ": " + parameters.turn().words(),
                 rolling.cluster(),
                 rolling.clusterId(),
                 parameters,
@@ -148,7 +147,7 @@ public final class SecretChange implements OperationKind {
                         parameters.turn().words())
                 .names(rolling.ids());
         return switch (parameters.turn()) {
-            case ACCEPT -> report.line("go on with: raftkvctl access rotate");
+            case ACCEPT -> report.line("continue with: raftkvctl access rotate");
             case USE -> report.line("when all JWTs are renewed: raftkvctl access rotate --finish");
             case FORGET -> report;
         };
@@ -209,7 +208,8 @@ public final class SecretChange implements OperationKind {
             if (parameters.turn() != Turn.ACCEPT) {
                 throw new CtlException(
                         ExitCode.REFUSED,
-                        "no host has the new secret any more: somebody has changed raftkv.env",
+                        "the new secret is no longer on any host: raftkv.env was modified outside this"
+                                + " operation",
                         "raftkvctl op abort ID, then raftkvctl access rotate");
             }
             return ClusterSecret.random(parameters.number());

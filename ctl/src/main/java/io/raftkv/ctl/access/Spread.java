@@ -97,16 +97,16 @@ record Spread(List<String> inForce, List<String> behind) {
      */
     ExitCode conclude(Invocation invocation, boolean ends) {
         for (String node : behind) {
-            invocation.warn(node + " does not answer, or has not heard of it. "
+            invocation.warn(node + " is unreachable or has not applied the change yet. "
                     + (ends
-                            ? "Until it has caught up, it may show old data to the old secret. To be sure: raftkvctl node stop "
-                                    + node
-                            : "It takes the new secret once it has caught up"));
+                            ? "Until it has caught up, it may accept the old secret for stale reads. To"
+                                    + " prevent that: raftkvctl node stop " + node
+                            : "It accepts the new secret once it has caught up"));
         }
         return ends && !behind.isEmpty() ? ExitCode.PARTIAL : ExitCode.OK;
     }
 
     String words() {
-        return inForce.isEmpty() ? "no node has confirmed it" : "in force on " + String.join(", ", inForce);
+        return inForce.isEmpty() ? "no node has confirmed the change" : "applied on " + String.join(", ", inForce);
     }
 }

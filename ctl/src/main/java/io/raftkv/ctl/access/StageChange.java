@@ -94,8 +94,8 @@ public final class StageChange implements OperationKind {
                         .filter(member -> member.id().equals(listed.id()))
                         .flatMap(member -> member.config().value("server.advertise_http").stream())
                         .filter(own -> own.startsWith("https:") != listed.http().startsWith("https:"))
-                        .map(own -> new Missing(asked.id() + " still calls " + listed.id() + " at " + listed.http()
-                                + ", and not at " + own)));
+                        .map(own -> new Missing(asked.id() + " still connects to " + listed.id() + " at "
+                                + listed.http() + " instead of " + own)));
     }
 
     private Procedure procedure(Parameters parameters) {
@@ -106,7 +106,7 @@ public final class StageChange implements OperationKind {
         steps.addAll(rolling.steps(invocation.cluster(), edit));
         return Procedure.ofContext(
                 name(),
-                (parameters.round().closing() ? "Close " : "Open ") + rolling.cluster() + ": "
+                (parameters.round().closing() ? "Secure " : "Disable TLS and authentication on ") + rolling.cluster() + ": "
                         + parameters.round().words(),
                 rolling.cluster(),
                 rolling.clusterId(),
@@ -138,7 +138,9 @@ public final class StageChange implements OperationKind {
             return report;
         }
         return report.line(
-                "go on with: raftkvctl access ", round.closing() ? "close" : "open", round.withTls() ? "" : " --plain");
+                "continue with: raftkvctl access ",
+                round.closing() ? "enable" : "disable",
+                round.withTls() ? "" : " --plain");
     }
 
     private final class Files extends EditedFiles {
@@ -174,7 +176,8 @@ public final class StageChange implements OperationKind {
                     .equals(parameters.moves().get(node).to())) {
                 throw new CtlException(
                         ExitCode.FAILURE,
-                        node + " does not run with what its file says now: a variable or an option of its service wins",
+                        node + " is not using the new settings in its configuration file: an environment"
+                                + " variable or option of its service overrides them",
                         "raftkvctl config diff");
             }
         }

@@ -92,9 +92,9 @@ record Stragglers(List<Unprotected> clients, long watchedMs) {
 
     Report addTo(Report report) {
         if (clients.isEmpty()) {
-            return report.line("no client has come unprotected in the last ", HumanDuration.of(quiet()));
+            return report.line("no client has connected without TLS or a token in the last ", HumanDuration.of(quiet()));
         }
-        Table table = Table.withHeadings("CLIENT", "LAST", "CAME WITH", "REQUEST", "PROGRAM");
+        Table table = Table.withHeadings("CLIENT", "LAST SEEN", "PROBLEM", "REQUEST", "USER AGENT");
         for (Unprotected client : clients) {
             table.row(
                     client.address(),
@@ -104,10 +104,10 @@ record Stragglers(List<Unprotected> clients, long watchedMs) {
                     Objects.requireNonNullElse(client.route(), "-"),
                     Objects.requireNonNullElse(client.program(), "-"));
         }
-        report.line("closing would lock these clients out:").table(table);
+        report.line("securing the cluster would lock these clients out:").table(table);
         exposedTokens()
                 .forEach(name -> report.line(
-                        "the token of ", name, " crossed the network unencrypted: raftkvctl token rotate ", name));
+                        "token ", name, " was sent over the network in plaintext: raftkvctl token rotate ", name));
         return report;
     }
 

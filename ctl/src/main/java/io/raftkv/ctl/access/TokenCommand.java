@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
 /** {@code raftkvctl token}. */
 @Command(
         name = "token",
-        description = "Give a person or a program access, and take it back.",
+        description = "Create, list, rotate and revoke client tokens.",
         subcommands = {
             TokenCreateCommand.class,
             TokenListCommand.class,
@@ -57,7 +57,7 @@ public final class TokenCommand extends GroupCommand {
     private static String checked(String name) {
         if (TokenSecret.isWhole(name) || name.matches("eyJ[^.]*\\.[^.]+\\..*")) {
             throw new CtlException(
-                    ExitCode.USAGE, "this is the secret of a token: give its name", "raftkvctl token list");
+                    ExitCode.USAGE, "this is a token's secret; specify the token's name instead", "raftkvctl token list");
         }
         return name;
     }
@@ -67,7 +67,7 @@ public final class TokenCommand extends GroupCommand {
         @Option(
                 names = "--out",
                 paramLabel = "FILE",
-                description = "Write the secret into this file instead of printing it. Only you can read a new file.")
+                description = "Write the secret to this file instead of printing it. A new file is readable only by you.")
         private Path out;
 
         @Mixin
@@ -108,7 +108,7 @@ public final class TokenCommand extends GroupCommand {
             invocation.done(summary + "; " + spread.words());
             String shown = out == null ? secret : null;
             Report report = Report.of("Token", new Issued(name, shown, out, end, spread.inForce(), spread.behind()));
-            invocation.print((out == null ? report.line(secret) : report.line("its secret is in ", out)).name(name));
+            invocation.print((out == null ? report.line(secret) : report.line("the secret was written to ", out)).name(name));
             return spread.conclude(invocation, endsAnother);
         }
     }
@@ -117,23 +117,29 @@ public final class TokenCommand extends GroupCommand {
     @Command(
             name = "create",
             description = {
-                "Make a token. Its secret is shown only now: the cluster stores a hash of it.",
-                "Give it a role for all keys, or rights below some prefixes."
+                "Create a token for a user or application.",
+                "Grant either a role, which applies to all keys, or access to specific key prefixes."
+                        + " The token's secret is shown only once, because the cluster stores only its hash."
+            },
+            footer = {
+                "raftkvctl token create alice --role admin --expires 90d",
+                "raftkvctl token create billing --read config/ --write billing/ --out billing.token"
             })
     static final class TokenCreateCommand extends CtlCommand {
-        @Parameters(paramLabel = "NAME", description = "Of the person or program; the audit trail shows it.")
+        @Parameters(paramLabel = "NAME", description = "Name of the user or application, as shown in the audit log.")
         private String name;
 
         @Option(
                 names = "--role",
                 paramLabel = "ROLE",
-                description = "monitor (figures only), read, write, backup (read, and make backups), or admin.")
+                description = "Role to grant: monitor (status and metrics only), read, write, backup (read keys"
+                        + " and create backups) or admin.")
         private List<String> roles = List.of();
 
-        @Option(names = "--read", paramLabel = "PREFIX", description = "It may read the keys that begin with this.")
+        @Option(names = "--read", paramLabel = "PREFIX", description = "Allow reading keys with this prefix.")
         private List<String> readable = List.of();
 
-        @Option(names = "--write", paramLabel = "PREFIX", description = "It may read, write and delete them.")
+        @Option(names = "--write", paramLabel = "PREFIX", description = "Allow reading, writing and deleting keys with this prefix.")
         private List<String> writable = List.of();
 
         @Mixin
@@ -147,11 +153,11 @@ public final class TokenCommand extends GroupCommand {
             writable.forEach(prefix -> KeyPrefix.warnIfPattern(invocation, prefix));
             Long end = secret.lifetime.endMillis();
             if (secret.out != null && Files.exists(secret.out)) {
-                throw new CtlException(ExitCode.REFUSED, secret.out + " exists already", "name another file");
+                throw new CtlException(ExitCode.REFUSED, secret.out + " already exists", "specify another file");
             }
             String rights = words(grants) + ", " + Lifetime.until(end);
             Plan plan = new Plan(
-                    "Make the token " + name + " in " + invocation.context().name(),
+                    "Create the token " + name + " in " + invocation.context().name(),
                     List.of("grant " + rights),
                     List.of());
             String summary = "token " + name + ": " + rights;
@@ -167,7 +173,7 @@ public final class TokenCommand extends GroupCommand {
             readable.forEach(prefix -> grants.add(below(Role.READ, prefix)));
             if (grants.isEmpty()) {
                 throw new CtlException(
-                        ExitCode.USAGE, "say what the token may do", "--role ROLE, --read PREFIX or --write PREFIX");
+                        ExitCode.USAGE, "specify the token's permissions", "--role ROLE, --read PREFIX or --write PREFIX");
             }
             return grants;
         }
@@ -189,13 +195,13 @@ public final class TokenCommand extends GroupCommand {
             if (prefix.isBlank() || prefix.equals("*")) {
                 throw new CtlException(
                         ExitCode.USAGE,
-                        option + " needs the beginning of some keys",
+                        option + " needs a key prefix",
                         "for all keys: --role " + role.label());
             }
             if (prefix.endsWith("*") || !prefix.strip().equals(prefix)) {
                 throw new CtlException(
                         ExitCode.USAGE,
-                        option + " takes the beginning of keys as it is, with every star and blank",
+                        option + " matches the prefix literally, including asterisks and spaces",
                         option + " " + prefix.strip().replaceFirst("\\*+$", ""));
             }
             return new Grant(role, prefix);
@@ -206,9 +212,15 @@ public final class TokenCommand extends GroupCommand {
     @Command(
             name = "rotate",
             description = {
-                "Give a token a new secret and a new lifetime. Its rights stay.",
-                "The secret before stays valid for a while, so that its users can change over.",
-                "Exit 3 if that secret has ended, but a node has not confirmed it."
+                "Replace a token's secret and renew its expiration time.",
+                "The token keeps its permissions. The previous secret stays valid for the --overlap"
+                        + " period so that clients have time to switch.",
+                "Exits with code 3 if the previous secret was revoked but a node has not confirmed the change."
+            },
+            footer = {
+                "raftkvctl token rotate billing --out billing.token",
+                "# Replace a leaked secret",
+                "raftkvctl token rotate billing --overlap 0"
             })
     static final class TokenRotateCommand extends CtlCommand {
         @Parameters(paramLabel = "NAME", description = "Name of the token.")
@@ -217,7 +229,7 @@ public final class TokenCommand extends GroupCommand {
         @Option(
                 names = "--overlap",
                 paramLabel = "TIME",
-                description = "For how long the secret before stays valid; 0 if it has leaked (default: 7d).")
+                description = "How long the previous secret stays valid. Use 0 if it has leaked (default: 7d).")
         private String overlapText = "7d";
 
         @Mixin
@@ -229,12 +241,13 @@ public final class TokenCommand extends GroupCommand {
             Long end = secret.lifetime.endMillis();
             Duration overlap = GivenValue.parse("--overlap", () -> HumanDuration.parse(overlapText));
             String before =
-                    "the one before ends " + (overlap.isZero() ? "at once" : "within " + HumanDuration.of(overlap));
+                    "the previous secret expires "
+                            + (overlap.isZero() ? "immediately" : "within " + HumanDuration.of(overlap));
             Plan plan = new Plan(
                     "Rotate the token " + name + " in " + invocation.context().name(),
-                    List.of("give it a new secret, valid " + Lifetime.until(end)),
-                    List.of(before + ", and any still older one at once"));
-            String summary = "token " + name + " has a new secret " + Lifetime.until(end) + ", and " + before;
+                    List.of("issue a new secret, valid " + Lifetime.until(end)),
+                    List.of(before + "; any older secret expires immediately"));
+            String summary = "token " + name + " has a new secret, valid " + Lifetime.until(end) + "; " + before;
             Function<String, TokenChange> request =
                     hash -> invocation.client().rotateToken(new RotateRequest(name, hash, overlap.toMillis(), end));
             return secret.issue(invocation, name, end, plan, summary, overlap.isZero(), request);
@@ -245,14 +258,19 @@ public final class TokenCommand extends GroupCommand {
     @Command(
             name = "revoke",
             description = {
-                "End a token on all nodes, for good.",
-                "Exit 3 if a node has not confirmed it: one that is cut off goes on taking the token for reads of old data."
+                "Revoke a token permanently on all nodes.",
+                "Exits with code 3 if a node has not confirmed the change. A node that is cut off from"
+                        + " the cluster continues to accept the token for stale reads."
+            },
+            footer = {
+                "raftkvctl token revoke billing",
+                "raftkvctl token revoke alice --jwt"
             })
     static final class TokenRevokeCommand extends CtlCommand {
         @Parameters(paramLabel = "NAME", description = "Name of the token.")
         private String name;
 
-        @Option(names = "--jwt", description = "Revoke the JWTs that were issued so far with this name as their sub.")
+        @Option(names = "--jwt", description = "Revoke all JWTs issued so far whose subject (sub) is NAME.")
         private boolean jwt;
 
         @Mixin
@@ -262,14 +280,14 @@ public final class TokenCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            String what = (jwt ? "every JWT of " : "the token ") + checked(name);
-            List<String> consequences = new ArrayList<>(List.of("whoever uses it is refused from now on"));
+            String what = (jwt ? "every JWT for " : "the token ") + checked(name);
+            List<String> consequences = new ArrayList<>(List.of("clients that use it are rejected from now on"));
             if (invocation.client().whoAmI().name().equals(name)) {
-                consequences.add("it may be your own; the way back in: raftkvctl login --host NODE");
+                consequences.add("this may be your own token; to regain access: raftkvctl login --host NODE");
             }
             Plan plan = new Plan(
                     "Revoke " + what + " in " + invocation.context().name(),
-                    List.of("end it on all nodes"),
+                    List.of("revoke it on all nodes"),
                     consequences);
             if (!new Confirmation(invocation, change).permits(plan)) {
                 return ExitCode.OK;

@@ -26,8 +26,11 @@ import picocli.CommandLine.Command;
 @Command(
         name = "list",
         description = {
-            "List the tokens: what each may do, when it expires, and when it was last used.",
-            "Nodes remember a use only until they restart."
+            "List tokens with their permissions, expiration time and last use.",
+            "Each node tracks token use in memory, so a restart clears its record."
+        },
+        footer = {
+            "raftkvctl token list"
         })
 final class TokenListCommand extends CtlCommand {
     private static final Duration SOON = Duration.ofDays(14);
@@ -43,7 +46,7 @@ final class TokenListCommand extends CtlCommand {
         AtOnce.each(nodes.keySet(), id -> nodes.get(id).flatMap(node -> answer(invocation, id, node)))
                 .forEach(answer -> answer.ifPresent(answers::add));
         Tokens all = merged(answers);
-        Table table = Table.withHeadings("NAME", "MAY", "EXPIRES", "LAST USED", "MADE BY");
+        Table table = Table.withHeadings("NAME", "PERMISSIONS", "EXPIRES", "LAST USED", "CREATED BY");
         for (Token token : all.tokens()) {
             table.row(
                     token.name(),
@@ -57,7 +60,7 @@ final class TokenListCommand extends CtlCommand {
         Report report = Report.of("TokenList", all).table(table, "there are no tokens");
         all.revokedJwts()
                 .forEach(denial -> report.line(
-                        "JWTs of ",
+                        "JWTs for ",
                         denial.name(),
                         " are revoked, unless issued after ",
                         Lifetime.shown(denial.beforeMs())));
@@ -69,7 +72,7 @@ final class TokenListCommand extends CtlCommand {
         try {
             return Optional.of(node.tokens(false));
         } catch (CtlException e) {
-            invocation.warn(id + " does not tell which tokens it has seen: " + e.getMessage());
+            invocation.warn("cannot get token usage from " + id + ": " + e.getMessage());
             return Optional.empty();
         }
     }

@@ -10,7 +10,11 @@ import picocli.CommandLine.Command;
 /** {@code raftkvctl whoami}. */
 @Command(
         name = "whoami",
-        description = {"Try your token, and show what it may do.", "Exit 5 if the cluster does not take it."})
+        description = {"Verify your token and show its permissions.", "Exits with code 5 if the cluster rejects the token."},
+        footer = {
+            "raftkvctl whoami",
+            "raftkvctl whoami --token-file billing.token"
+        })
 public final class WhoAmICommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) {
@@ -22,7 +26,7 @@ public final class WhoAmICommand extends CtlCommand {
         String cluster = invocation.context().name();
         Report report = Report.of("WhoAmI", who).name(who.name());
         if (who.isAnybody()) {
-            return report.line(cluster, " is open: it asks nobody for a token, and everybody may do everything");
+            return report.line(cluster, " is unsecured: no token is required, and every client has full access");
         }
         report.line(
                 "you are ",
@@ -33,6 +37,6 @@ public final class WhoAmICommand extends CtlCommand {
                 TokenCommand.words(who.grants()),
                 ", ",
                 Lifetime.until(who.expiresMs()));
-        return who.superseded() ? report.line("your token was replaced by a newer one, and is about to end") : report;
+        return who.superseded() ? report.line("your token was rotated, and the secret that you are using expires soon") : report;
     }
 }

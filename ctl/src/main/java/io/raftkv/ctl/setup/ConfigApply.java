@@ -78,7 +78,7 @@ public final class ConfigApply implements OperationKind {
         List<String> consequences = new ArrayList<>(
                 parameters.edits().stream().map(ConfigEdit::words).toList());
         consequences.addAll(rolling.consequences(edit));
-        consequences.add("each file is kept as it was, beside the new one: "
+        consequences.add("each node's previous file is kept next to the new file: "
                 + parameters.files().get(0).path() + EditedFiles.BEFORE);
         return new Procedure(
                 name(),

@@ -33,11 +33,16 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "apply",
         description = {
-            "Change settings in the configuration files of all nodes, and restart one after another while the cluster serves.",
-            "All other lines of the files stay as they are. Each agent checks its new file first; nothing is changed if one"
-                    + " would not start.",
-            "A node that does not serve well afterwards gets its old file back, and the change stops there.",
-            "If it is interrupted, resume it or roll it back: raftkvctl op resume, raftkvctl op abort."
+            "Change the nodes' configuration files and perform a rolling restart.",
+            "Only the specified settings are changed. Each agent validates its new file first, and"
+                    + " nothing is changed if any file is invalid.",
+            "If a node is unhealthy after its restart, its previous file is restored and the operation stops.",
+            "If the command is interrupted, continue with raftkvctl op resume or roll back with"
+                    + " raftkvctl op abort."
+        },
+        footer = {
+            "raftkvctl config apply --set cache.max_size=100000",
+            "raftkvctl config apply config.yaml --dry-run"
         })
 final class ConfigApplyCommand extends CtlCommand {
     /** Nodes that differ in these may not understand each other. */
@@ -48,16 +53,17 @@ final class ConfigApplyCommand extends CtlCommand {
             arity = "0..1",
             paramLabel = "FILE",
             description =
-                    "Set what this file sets, except for what belongs to one node, such as its id. Other settings stay.")
+                    "Apply the settings in this file, except node-specific ones such as the node ID."
+                            + " Other settings are not changed.")
     private Path file;
 
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Set this, e.g. cache.max_size=100000.")
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Set a key, for example cache.max_size=100000.")
     private List<String> set = List.of();
 
     @Option(names = "--unset", paramLabel = "KEY", description = "Remove this key, so that its default applies.")
     private List<String> unset = List.of();
 
-    @Option(names = "--node", paramLabel = "ID", description = "Only on this node (default: all members).")
+    @Option(names = "--node", paramLabel = "ID", description = "Change only this node (default: all members).")
     private List<String> nodes = List.of();
 
     @Mixin
@@ -90,8 +96,8 @@ final class ConfigApplyCommand extends CtlCommand {
                 .ifPresent(node -> {
                     throw new CtlException(
                             ExitCode.REFUSED,
-                            node.id() + " is down, so it cannot say which file it uses",
-                            "raftkvctl node start " + node.id() + ", or name the others with --node");
+                            node.id() + " is down, so its configuration file cannot be located",
+                            "raftkvctl node start " + node.id() + ", or select the other nodes with --node");
                 });
     }
 
@@ -110,7 +116,7 @@ final class ConfigApplyCommand extends CtlCommand {
         unset.forEach(key -> edits.add(new ConfigEdit(key.strip(), null)));
         if (edits.isEmpty() && file == null) {
             throw new CtlException(
-                    ExitCode.USAGE, "nothing was given to change", "--set KEY=VALUE, --unset KEY, or a FILE");
+                    ExitCode.USAGE, "no changes were specified", "--set KEY=VALUE, --unset KEY, or a FILE");
         }
         edits.forEach(edit -> requireFit(edit, ids));
         boolean closes = edits.stream()
@@ -121,9 +127,9 @@ final class ConfigApplyCommand extends CtlCommand {
         if (closes && !invocation.hasToken()) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    "with auth.enabled, every request needs a token from then on, and this context has none: neither you"
-                            + " nor your clients could use the cluster",
-                    "raftkvctl access close does all that is needed; with --plain it leaves out TLS");
+                    "with auth.enabled, every request needs a token, and this context has none: you"
+                            + " and your clients would be locked out",
+                    "use raftkvctl access enable instead; add --plain for authentication without TLS");
         }
         return edits;
     }
@@ -132,13 +138,13 @@ final class ConfigApplyCommand extends CtlCommand {
         if (OF_STAGES.contains(edit.key())) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    edit.key() + " cannot be changed by itself: nodes or clients would not understand each other",
-                    "raftkvctl access close, or raftkvctl access open");
+                    edit.key() + " cannot be changed on its own: nodes or clients could no longer communicate",
+                    "raftkvctl access enable, or raftkvctl access disable");
         }
         if (ConfigFile.isSecret(edit.key())) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    edit.key() + " is a secret, which must not stand on a command line",
+                    edit.key() + " is a secret and must not be passed on the command line",
                     "it is set in /etc/raftkv/raftkv.env on each host, and changed with: raftkvctl access rotate");
         }
         boolean perNode = ConfigFile.read("", new byte[0]).settings().stream()
@@ -146,7 +152,7 @@ final class ConfigApplyCommand extends CtlCommand {
         if (perNode && ids.size() > 1) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    edit.key() + " belongs to one node: " + ids.size() + " nodes cannot have the same",
+                    edit.key() + " is node-specific: " + ids.size() + " nodes cannot share one value",
                     "--node ID");
         }
     }
@@ -172,7 +178,7 @@ final class ConfigApplyCommand extends CtlCommand {
                 continue;
             }
             if (ConfigFile.isSecret(setting.key())) {
-                invocation.warn(setting.key() + " is a secret, and is left as it is on the nodes");
+                invocation.warn(setting.key() + " is a secret and is not changed on the nodes");
                 continue;
             }
             String wanted = setting.value().orElse("");

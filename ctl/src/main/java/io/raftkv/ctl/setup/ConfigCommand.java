@@ -29,15 +29,20 @@ import picocli.CommandLine.Parameters;
 /** {@code raftkvctl config}. */
 @Command(
         name = "config",
-        description = "Check configuration files, compare the nodes' settings, and change them.",
+        description = "Validate, compare and change the nodes' configuration.",
         subcommands = {ConfigValidateCommand.class, ConfigDiffCommand.class, ConfigApplyCommand.class})
 public final class ConfigCommand extends GroupCommand {
     /** {@code raftkvctl config validate}. */
     @Command(
             name = "validate",
             description = {
-                "Check an agent's config.yaml as the agent itself reads it, and show every problem with its line.",
-                "RAFTKV_ variables in this shell apply as they would for the agent. Exit 1 if the file cannot be used."
+                "Validate an agent's configuration file.",
+                "Reads the file as the agent would, including RAFTKV_ environment variables from this"
+                        + " shell, and reports each problem with its line number. Exits with code 1 if the file"
+                        + " is invalid."
+            },
+            footer = {
+                "raftkvctl config validate /etc/raftkv/config.yaml"
             })
     static final class ConfigValidateCommand extends CtlCommand {
         @Parameters(paramLabel = "FILE", description = "The file to check.")

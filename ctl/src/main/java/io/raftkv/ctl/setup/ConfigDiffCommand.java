@@ -40,9 +40,14 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "diff",
         description = {
-            "Compare the settings that the nodes run with: with each other or with a file, and with the files on their"
-                    + " hosts.",
-            "Exit 0 if nothing differs, 1 if something does (like diff), 3 if a node could not be compared."
+            "Compare the nodes' active settings with each other or with a file.",
+            "Each node's active settings are also compared with the configuration file on its host."
+                    + " Exits with code 0 if nothing differs, 1 if there are differences, or 3 if a node could"
+                    + " not be compared."
+        },
+        footer = {
+            "raftkvctl config diff",
+            "raftkvctl config diff config.yaml --node node2"
         })
 public final class ConfigDiffCommand extends CtlCommand {
     @Parameters(paramLabel = "FILE", arity = "0..1", description = "A config.yaml on this machine to compare with.")
@@ -51,10 +56,10 @@ public final class ConfigDiffCommand extends CtlCommand {
     @Option(
             names = "--node",
             paramLabel = "ID",
-            description = "Compare only this node. With a FILE, also compare its id, addresses and directories.")
+            description = "Compare only this node. With FILE, also compare its ID, addresses and directories.")
     private String only;
 
-    @Option(names = "--all", description = "Also show what is expected to differ: ids, addresses, directories.")
+    @Option(names = "--all", description = "Also show settings that are expected to differ: IDs, addresses and directories.")
     private boolean all;
 
     @Option(names = "--no-hosts", description = "Do not read the files on the hosts.")
@@ -76,7 +81,7 @@ public final class ConfigDiffCommand extends CtlCommand {
         if (views.stream().noneMatch(NodeView::compared)) {
             throw refusal != null
                     ? refusal
-                    : new CtlException(ExitCode.UNHEALTHY, "no node answers", "raftkvctl status");
+                    : new CtlException(ExitCode.UNHEALTHY, "no node is reachable", "raftkvctl status");
         }
         boolean ownKeysCount = file != null && only != null;
         List<KeyDifference> shown = table.differences().stream()
@@ -118,7 +123,7 @@ public final class ConfigDiffCommand extends CtlCommand {
     private Optional<ConfigResponse> look(Invocation invocation, NodeStatus node) {
         try {
             if (!node.isUp()) {
-                return missed(invocation, node, "it does not answer");
+                return missed(invocation, node, "it is unreachable");
             }
             ConfigResponse config = invocation.client().at(node.http()).config();
             String fileProblem = noHosts || config.file() == null
@@ -203,7 +208,7 @@ public final class ConfigDiffCommand extends CtlCommand {
                 report.line(
                                 Cell.of(each.node(), Style.STRONG),
                                 ": " + each.file()
-                                        + " on its host differs from what the node runs with; a restart would change:")
+                                        + " on its host differs from the active settings; a restart would change:")
                         .table(table(List.of(each.node(), ConfigTable.FILE), each.changes()));
             }
             differences.forEach(each -> report.name(each.key()));

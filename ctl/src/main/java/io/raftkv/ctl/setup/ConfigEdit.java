@@ -208,7 +208,7 @@ public record ConfigEdit(String key, String value) {
         if (!after.problems().isEmpty()) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    "an agent would not start with that: " + after.problems().get(0));
+                    "an agent would not start with this change: " + after.problems().get(0));
         }
         Map<String, EffectiveSetting> before = new HashMap<>();
         read(name, text).settings().forEach(setting -> before.put(setting.key(), setting));
@@ -218,8 +218,9 @@ public record ConfigEdit(String key, String value) {
             if (!meant && !same) {
                 throw new CtlException(
                         ExitCode.REFUSED,
-                        name + " is written in a way that this cannot change: " + setting.key() + " would change, too",
-                        "edit the file by hand, then: raftkvctl node restart --all");
+                        name + " cannot be edited automatically because of its YAML structure: " + setting.key()
+                                + " would change, too",
+                        "edit the file manually, then: raftkvctl node restart --all");
             }
         }
     }

@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
 /** {@code raftkvctl context}. */
 @Command(
         name = "context",
-        description = "Manage the known clusters, and choose the one to talk to.",
+        description = "Manage contexts, which store each cluster's endpoints and credentials.",
         subcommands = {
             ContextListCommand.class,
             ContextShowCommand.class,
@@ -48,43 +48,48 @@ public final class ContextCommand extends GroupCommand {
     @Command(
             name = "add",
             description = {
-                "Add a cluster, or replace its entry.",
-                "Give its agents with --endpoints, or with --node for each."
+                "Add or replace the context for a cluster.",
+                "Specify the cluster's nodes with --endpoints, or with one --node option per node."
+            },
+            footer = {
+                "raftkvctl context add prod --endpoints https://kv1:8080,https://kv2:8080 --ca ca.pem --protect",
+                "raftkvctl context add dev --node id=node1,http=http://kv1:8080,ssh=admin@kv1,sudo=true"
             })
     static final class ContextAddCommand extends CtlCommand {
         @Parameters(paramLabel = "NAME", description = "Name of the context.")
         private String name;
 
-        @Option(names = "--protect", description = "Ask for this name before every change.")
+        @Option(names = "--protect", description = "Require typing the context's name to confirm every change.")
         private boolean isProtected;
 
-        @Option(names = "--cluster-id", paramLabel = "UUID", description = "Refuse agents of any other cluster.")
+        @Option(names = "--cluster-id", paramLabel = "UUID", description = "Reject nodes that report a different cluster ID.")
         private String clusterId;
 
         @Option(
                 names = "--node",
                 paramLabel = "id=ID,http=URL[,ssh=HOST][,service=NAME][,data_dir=DIR][,sudo=true]",
                 description = {
-                    "A node for the inventory. Repeat the option for each node. ssh: its host, as you would give it to ssh"
-                            + " (default: this machine).",
-                    "service: default raftkv. data_dir: default /var/lib/raftkv. sudo: true if the user on the host is not root"
-                            + " but can use sudo without a password."
+                    "Add a node to the inventory. Repeat the option for each node. Set ssh to the"
+                            + " host's SSH destination (default: this machine).",
+                    "The default service is raftkv, and the default data_dir is /var/lib/raftkv. Set"
+                            + " sudo=true if the user on the host is not root but has passwordless sudo."
                 })
         private List<String> nodes = List.of();
 
         @Option(
                 names = "--prometheus",
                 paramLabel = "URL",
-                description = "The Prometheus server that watches the cluster. timeline and report show its alerts.")
+                description = "Prometheus server that monitors the cluster. The timeline and report commands show"
+                        + " its alerts.")
         private String prometheus;
 
         @Option(
                 names = "--login-file",
                 paramLabel = "FILE",
-                description = "File with USER:PASSWORD, if Prometheus wants a login.")
+                description = "File containing USER:PASSWORD, if Prometheus requires authentication.")
         private Path loginFile;
 
-        @Option(names = "--replace", description = "Replace a context of this name.")
+        @Option(names = "--replace", description = "Replace an existing context with the same name.")
         private boolean replace;
 
         @Override
@@ -157,7 +162,7 @@ public final class ContextCommand extends GroupCommand {
                         || !List.of("id", "http", "ssh", "service", "data_dir", "sudo")
                                 .contains(key)) {
                     throw new CtlException(
-                            ExitCode.USAGE, "--node: cannot read '" + part + "'", "id=node1,http=http://node1:8080");
+                            ExitCode.USAGE, "--node: cannot parse '" + part + "'", "id=node1,http=http://node1:8080");
                 }
                 fields.put(key, part.substring(equals + 1).strip());
             }
@@ -180,7 +185,10 @@ public final class ContextCommand extends GroupCommand {
     }
 
     /** {@code raftkvctl context list}. */
-    @Command(name = "list", description = "List the known clusters.")
+    @Command(name = "list", description = "List the contexts.",
+            footer = {
+                "raftkvctl context list"
+            })
     static final class ContextListCommand extends CtlCommand {
 
         private record Item(
@@ -225,13 +233,17 @@ public final class ContextCommand extends GroupCommand {
     }
 
     /** {@code raftkvctl context show}. */
-    @Command(name = "show", description = "Show the context that commands use now, or the one given.")
+    @Command(name = "show", description = "Show the current context or a named context.",
+            footer = {
+                "raftkvctl context show",
+                "raftkvctl context show prod"
+            })
     static final class ContextShowCommand extends CtlCommand {
         @Parameters(
                 arity = "0..1",
                 paramLabel = "NAME",
                 completionCandidates = ContextNames.class,
-                description = "Name of the context (default: the one in use).")
+                description = "Name of the context (default: the current context).")
         private String name;
 
         private record Node(String id, String http, String ssh, String service, String dataDir, boolean sudo) {}
@@ -261,7 +273,7 @@ public final class ContextCommand extends GroupCommand {
             Report report = Report.of("Context", shown)
                     .line("name        ", shown.name())
                     .line("protected   ", shown.isProtected() ? "yes" : "no")
-                    .line("cluster id  ", context.clusterId().orElse("any"))
+                    .line("cluster ID  ", context.clusterId().orElse("any"))
                     .line("endpoints   ", String.join(", ", shown.endpoints()))
                     .line(
                             "token file  ",
@@ -300,7 +312,10 @@ public final class ContextCommand extends GroupCommand {
     }
 
     /** {@code raftkvctl context use}. */
-    @Command(name = "use", description = "Choose the cluster that commands talk to from now on.")
+    @Command(name = "use", description = "Set the current context.",
+            footer = {
+                "raftkvctl context use prod"
+            })
     static final class ContextUseCommand extends CtlCommand {
         @Parameters(
                 paramLabel = "NAME",
@@ -319,8 +334,8 @@ public final class ContextCommand extends GroupCommand {
             for (String variable : List.of("RAFTKVCTL_CONTEXT", "RAFTKVCTL_ENDPOINTS")) {
                 String value = invocation.environment().getOrDefault(variable, "");
                 if (!value.isBlank() && !value.equals(name)) {
-                    invocation.warn("commands in this shell still talk to " + value + ", because " + variable
-                            + " is set; to end that: unset " + variable);
+                    invocation.warn("commands in this shell still use " + value + ", because " + variable
+                            + " is set; to switch: unset " + variable);
                 }
             }
             return ExitCode.OK;
@@ -328,7 +343,10 @@ public final class ContextCommand extends GroupCommand {
     }
 
     /** {@code raftkvctl context remove}. */
-    @Command(name = "remove", description = "Remove a cluster from the known ones. The cluster itself is not touched.")
+    @Command(name = "remove", description = "Remove a context without changing its cluster.",
+            footer = {
+                "raftkvctl context remove staging"
+            })
     static final class ContextRemoveCommand extends CtlCommand {
         @Parameters(
                 paramLabel = "NAME",

@@ -69,7 +69,7 @@ public abstract class EditedFiles implements NodeEdit {
         RemoteFile file = file(node);
         Software agent = invocation.hosts().service(entry(node)).software();
         return file.problemsWith(changed(begunWith(node), file.text()), file.rights(), agent).stream()
-                .map(problem -> node + " would not start with that: " + problem)
+                .map(problem -> node + " would not start with this change: " + problem)
                 .toList();
     }
 
@@ -121,9 +121,9 @@ public abstract class EditedFiles implements NodeEdit {
         if (!isOfBefore(node, before)) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    node + ": somebody has changed " + file.path() + BEFORE
-                            + ", which held the configuration of before",
-                    "put the configuration right by hand, then: raftkvctl node restart " + node);
+                    node + ": the saved configuration in " + file.path() + BEFORE
+                            + " was modified outside this operation",
+                    "fix the configuration manually, then: raftkvctl node restart " + node);
         }
         file.followed().write(before, file.rights());
     }

@@ -72,7 +72,7 @@ record Authority(Path directory, Issued own, List<X509Certificate> chain) {
             new LocalDisk().syncDirectory(all.getParent());
         } catch (IOException e) {
             throw new CtlException(
-                    ExitCode.NOT_WRITABLE, "cannot make " + directory + ": " + ProblemWords.reason(e), null, e);
+                    ExitCode.NOT_WRITABLE, "cannot create " + directory + ": " + ProblemWords.reason(e), null, e);
         }
         return new Authority(directory, own, List.of());
     }
@@ -133,8 +133,9 @@ record Authority(Path directory, Issued own, List<X509Certificate> chain) {
         if (!Files.exists(directory)) {
             throw new CtlException(
                     ExitCode.NOT_FOUND,
-                    "context " + context + " has no CA on this machine: there is no " + directory,
-                    "copy that directory from the machine that has it; for a first CA: raftkvctl tls init; if it is lost: raftkvctl tls init --replace");
+                    "context " + context + " has no CA on this machine: " + directory + " does not exist",
+                    "copy that directory from the machine that has it; to create the first CA:"
+                            + " raftkvctl tls init; if the CA is lost: raftkvctl tls init --replace");
         }
         try {
             new Succession(directory).settle();
@@ -144,7 +145,7 @@ record Authority(Path directory, Issued own, List<X509Certificate> chain) {
             requireUsable(own);
             if (!PosixFilePermissions.toString(Files.getPosixFilePermissions(key))
                     .endsWith("------")) {
-                invocation.warn("others may read the key of the CA: chmod 600 " + key);
+                invocation.warn("other users can read the CA's private key: chmod 600 " + key);
             }
             return new Authority(
                     directory, own, chainOf(own.certificate(), certificatesIfAny(directory.resolve(CROSS))));
@@ -152,7 +153,7 @@ record Authority(Path directory, Issued own, List<X509Certificate> chain) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "the CA in " + directory + " cannot be used: " + ProblemWords.of(e),
-                    "put your copy of that directory back, or make another CA: raftkvctl tls init --replace",
+                    "restore that directory from your copy, or create a new CA: raftkvctl tls init --replace",
                     e);
         }
     }
@@ -177,10 +178,10 @@ record Authority(Path directory, Issued own, List<X509Certificate> chain) {
 
     private static void requireUsable(Issued own) throws IOException {
         if (!PemFiles.isPair(own.certificate(), own.key())) {
-            throw new IOException(KEY + " does not belong to " + CERTIFICATE);
+            throw new IOException(KEY + " does not match " + CERTIFICATE);
         }
         if (!CertificateMaker.hasMade(own.certificate())) {
-            throw new IOException("raftkvctl tls init has not made it");
+            throw new IOException("it was not created by raftkvctl tls init");
         }
         Instant end = own.certificate().getNotAfter().toInstant();
         if (end.isBefore(Instant.now())) {

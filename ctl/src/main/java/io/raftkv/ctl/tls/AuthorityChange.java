@@ -83,8 +83,9 @@ public final class AuthorityChange implements OperationKind {
             rolling.ids().forEach(id -> steps.add(parts.certificate(id)));
             consequences.add(
                     change.crossSigned()
-                            ? "clients that know only the old CA go on, because it signs the new one"
-                            : "clients that lack the new " + caFile() + " refuse the nodes from then on");
+                            ? "clients that trust only the old CA keep working, because it cross-signs"
+                                    + " the new CA"
+                            : "clients without the new " + caFile() + " will reject the nodes' certificates");
         }
         if (change.reach() == Reach.END) {
             NodeEdit forgetting = parts.forgetting();
@@ -92,14 +93,15 @@ public final class AuthorityChange implements OperationKind {
             steps.add(parts.ending());
             consequences.addAll(rolling.consequences(forgetting));
             if (change.clientCertificates()) {
-                consequences.add("clients with a certificate of the old CA are refused from then on");
+                consequences.add("clients with a certificate from the old CA will be rejected");
             }
         } else {
-            consequences.add("no node is restarted; it stops there with exit code 3, because " + needs(change));
+            consequences.add("no node is restarted; the command stops after these steps with exit code 3, because "
+                    + needs(change));
         }
         return Procedure.ofContext(
                 name(),
-                "Change the CA of " + rolling.cluster(),
+                "Rotate the CA of " + rolling.cluster(),
                 rolling.cluster(),
                 rolling.clusterId(),
                 change,
@@ -110,10 +112,10 @@ public final class AuthorityChange implements OperationKind {
     private String needs(Parameters change) {
         List<String> needs = new ArrayList<>();
         if (!change.crossSigned()) {
-            needs.add(caFile() + ", which has the old and the new CA");
+            needs.add(caFile() + ", which contains the old and the new CA");
         }
         if (change.clientCertificates()) {
-            needs.add("a certificate of the new CA (raftkvctl tls add --client NAME --out FILE)");
+            needs.add("a certificate from the new CA (raftkvctl tls add --client NAME --out FILE)");
         }
         return "every client needs " + String.join(", and ", needs);
     }
@@ -134,14 +136,15 @@ public final class AuthorityChange implements OperationKind {
         if (ends && operation.steps().get(operation.steps().size() - 1).mayHaveActed()) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    "all nodes have forgotten the old CA, and only this machine is left to do",
+                    "the old CA was already removed from all nodes; only this machine still needs to"
+                            + " be updated",
                     "raftkvctl op resume " + operation.id());
         }
     }
 
     @Override
     public List<String> lossOfAbort(Operation operation) {
-        return List.of("clients that know only the new CA refuse a node that gets its old certificate back");
+        return List.of("clients that trust only the new CA will reject a node whose old certificate is restored");
     }
 
     @Override
@@ -160,19 +163,19 @@ public final class AuthorityChange implements OperationKind {
             throw new CtlException(
                     ExitCode.PARTIAL,
                     "the nodes of " + rolling.cluster()
-                            + " trust the old and the new CA. Before they forget the old one, " + needs(change),
-                    "when all clients have that, this context too: " + GO_ON);
+                            + " trust the old and the new CA. Before the old CA is removed, " + needs(change),
+                    "after you have updated all clients, including this context: " + GO_ON);
         }
         Report report = Report.of(
                         "AuthorityChanged",
                         new Changed(rolling.cluster(), rolling.ids(), caFile(), change.crossSigned()))
-                .line("no node of ", rolling.cluster(), " trusts the old CA any more")
+                .line("no node of ", rolling.cluster(), " trusts the old CA anymore")
                 .line("the new CA: ", caFile())
-                .line("give that file to every client, context and Prometheus that has a copy of the old one");
+                .line("copy that file to every client, context and Prometheus server that uses the old file");
         if (change.crossSigned()) {
-            report.line("those that keep the old file go on until that CA expires");
+            report.line("clients with the old file keep working until the old CA expires");
         }
-        return report.line("whoever has the old key can pose as a node to clients that still trust the old CA")
+        return report.line("anyone with the old CA's key can impersonate a node to clients that still trust the old CA")
                 .line("keep a new copy of ", caFile().getParent(), " in a safe place")
                 .name(caFile().toString());
     }

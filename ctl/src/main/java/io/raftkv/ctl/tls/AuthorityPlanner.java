@@ -86,10 +86,10 @@ final class AuthorityPlanner {
             if (isOn(settings, section + "enabled") && !fits) {
                 throw new CtlException(
                         ExitCode.REFUSED,
-                        node.id() + " has only one of " + section + "certificate and " + section
-                                + "ca in the files that this command changes",
+                        node.id() + ": only one of " + section + "certificate and " + section
+                                + "ca points to a file that this command manages",
                         "set them to " + own.get() + " and " + ca.get()
-                                + ", or change the CA by hand: raftkvctl runbook show certificates");
+                                + ", or rotate the CA manually: raftkvctl runbook show certificates");
             }
         }
         return isOn(settings, "tls.enabled")
@@ -146,7 +146,8 @@ final class AuthorityPlanner {
         String split = key.equals(own) ? "" : "sed '/BEGIN PRIVATE KEY/,$d' " + next + " >" + own + " && ";
         throw new CtlException(
                 ExitCode.REFUSED,
-                "the certificate of this context, " + own + ", is from the old CA, which the nodes would forget",
+                "this context's client certificate, " + own
+                        + ", is from the old CA, which the nodes would no longer trust",
                 "raftkvctl tls add --client operator --out " + next + " && " + split + "mv " + next + " " + key
                         + "; then: " + AuthorityChange.GO_ON);
     }

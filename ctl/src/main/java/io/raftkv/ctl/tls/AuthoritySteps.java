@@ -21,7 +21,7 @@ import java.util.Optional;
 
 /** The steps of a change of the CA. Their proofs are the files, here and on the hosts, and what the agents say of them. */
 final class AuthoritySteps {
-    private static final UndoResult STILL_NEEDED = UndoResult.impossible("a node has a certificate of the new CA");
+    private static final UndoResult STILL_NEEDED = UndoResult.impossible("a node has a certificate from the new CA");
 
     private final Invocation invocation;
     private final Parameters change;
@@ -234,7 +234,7 @@ final class AuthoritySteps {
                     .ifPresent(member -> {
                         throw new CtlException(
                                 ExitCode.REFUSED,
-                                member.id() + " has no certificate of the new CA, and would be cut off",
+                                member.id() + " has no certificate from the new CA, and would be cut off",
                                 "end this operation with raftkvctl op abort --as-it-stands ID; then: "
                                         + AuthorityChange.COMMAND);
                     });
@@ -279,7 +279,7 @@ final class AuthoritySteps {
 
         @Override
         public UndoResult undo(ProgressListener listener) {
-            return UndoResult.impossible("the old CA is forgotten");
+            return UndoResult.impossible("the old CA was already removed");
         }
     }
 }

@@ -77,7 +77,7 @@ public final class DueCertificates {
         return ids.isEmpty()
                 ? Optional.empty()
                 : Optional.of("the certificates of " + String.join(", ", ids)
-                        + " are renewed too: less than a third of their time is left");
+                        + " are renewed too: less than a third of their validity period is left");
     }
 
     public Plan addedTo(Plan plan) {

@@ -26,31 +26,37 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "add",
         description = {
-            "Give a node or a client a certificate of this context's CA, valid for 825 days.",
-            "That of a node goes to /etc/raftkv/tls on its host, over ssh, and keeps the names of the one that it replaces."
-                    + " The configuration stays as it is."
+            "Issue a node or client certificate from this context's CA.",
+            "The certificate is valid for 825 days. A node's certificate is copied over SSH to"
+                    + " /etc/raftkv/tls on its host, and keeps the host names of the certificate that it"
+                    + " replaces. The node's configuration is not changed."
+        },
+        footer = {
+            "raftkvctl tls add node1 --name kv.example.com",
+            "raftkvctl tls add --client billing --out billing.pem"
         })
 final class TlsAddCommand extends CtlCommand {
-    @Parameters(paramLabel = "NODE", arity = "0..1", description = "Id of the node.")
+    @Parameters(paramLabel = "NODE", arity = "0..1", description = "Node ID.")
     private String node;
 
     @Option(
             names = "--name",
             paramLabel = "HOST",
             split = ",",
-            description = "Another name or address under which the node is reached, such as that of a load balancer.")
+            description = "Additional host name or IP address for the certificate, such as a load balancer's.")
     private List<String> more = List.of();
 
     @Option(
             names = "--client",
             paramLabel = "NAME",
-            description = "Make one for a client instead, for nodes with tls.client_auth. It needs --out.")
+            description = "Issue a client certificate, for nodes that set tls.client_auth. Requires --out.")
     private String client;
 
     @Option(
             names = "--out",
             paramLabel = "FILE",
-            description = "Write certificate and key into this new file, which only you can read, and touch no host.")
+            description = "Write the certificate and key to this new file instead of the node's host. The file is"
+                    + " readable only by you.")
     private Path out;
 
     @Mixin
@@ -71,7 +77,7 @@ final class TlsAddCommand extends CtlCommand {
         Report report() {
             String hosts = names.isEmpty() ? "" : ", for " + String.join(", ", names);
             return Report.of("Certificate", this)
-                    .line(name, " has a certificate until ", TlsCommand.day(notAfterMs), hosts)
+                    .line(name, " has a certificate valid until ", TlsCommand.day(notAfterMs), hosts)
                     .line("certificate and key: ", file)
                     .line("CA: ", ca)
                     .name(name);
@@ -89,25 +95,25 @@ final class TlsAddCommand extends CtlCommand {
         if ((node == null) == (client == null) || (node == null ? client : node).isBlank()) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    "name either a node or a client",
+                    "specify either a node or a client",
                     "raftkvctl tls add NODE, or: raftkvctl tls add --client NAME --out FILE");
         }
         if (client != null && (out == null || !more.isEmpty())) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    "the certificate of a client goes into a file, and names no host",
+                    "a client certificate requires --out and cannot have host names",
                     "raftkvctl tls add --client NAME --out FILE");
         }
         for (String host : more) {
             if (!CertificateNames.isHost(host)) {
                 throw new CtlException(
                         ExitCode.USAGE,
-                        "'" + host + "' is neither the name nor the address of a host",
-                        "write it in ASCII, without scheme and port: --name kv.example.com");
+                        "'" + host + "' is not a valid host name or IP address",
+                        "use ASCII, without a scheme or port: --name kv.example.com");
             }
         }
         if (out != null && Files.exists(out)) {
-            throw new CtlException(ExitCode.REFUSED, out + " exists already", "name another file");
+            throw new CtlException(ExitCode.REFUSED, out + " already exists", "specify another file");
         }
     }
 
@@ -128,8 +134,8 @@ final class TlsAddCommand extends CtlCommand {
                 Added.of(name, out.toString(), authority.certificateFile().toString(), issued, hosts)
                         .report());
         if (node == null) {
-            invocation.say("it also opens the Raft port of nodes that trust this CA there, unless they have"
-                    + " raft.tls.peer_name: " + Authority.MEMBER);
+            invocation.say("this certificate also grants access to any Raft port that trusts this CA, unless the"
+                    + " node sets raft.tls.peer_name: " + Authority.MEMBER);
         }
         return ExitCode.OK;
     }
@@ -141,7 +147,7 @@ final class TlsAddCommand extends CtlCommand {
         String file = there.nodeFile().path();
         String ca = there.caFile().path();
         List<String> steps = List.of(
-                node + ": add the CA to " + ca + ", unless it is there",
+                node + ": add the CA to " + ca + " if it is missing",
                 node + ": write certificate and key to " + file);
         if (!permitted(invocation, node, hosts, steps)) {
             return ExitCode.OK;
@@ -151,11 +157,11 @@ final class TlsAddCommand extends CtlCommand {
         invocation.print(Added.of(node, file, ca, issued, hosts).report());
         if (!uptake.readsTheFile()) {
             invocation.say(
-                    node + " does not say that it runs with this file. To switch TLS on: raftkvctl access close");
+                    node + " does not report using this file. To enable TLS: raftkvctl access enable");
             return ExitCode.OK;
         }
         Optional<String> obstacle = uptake.await(issued.certificate());
-        obstacle.ifPresentOrElse(invocation::warn, () -> invocation.done(node + " uses it"));
+        obstacle.ifPresentOrElse(invocation::warn, () -> invocation.done(node + " uses the new certificate"));
         return obstacle.isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
     }
 
@@ -167,9 +173,9 @@ final class TlsAddCommand extends CtlCommand {
     private boolean permitted(Invocation invocation, String name, List<String> hosts, List<String> steps)
             throws IOException {
         Plan plan = new Plan(
-                "Make a certificate for " + name + " of " + invocation.context().name(),
+                "Issue a certificate for " + name + " in " + invocation.context().name(),
                 steps,
-                hosts.isEmpty() ? List.of() : List.of("it names " + String.join(", ", hosts)));
+                hosts.isEmpty() ? List.of() : List.of("the certificate is valid for " + String.join(", ", hosts)));
         return new Confirmation(invocation, change).permitsEveryday(plan);
     }
 }

@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 /** {@code raftkvctl tls}. */
 @Command(
         name = "tls",
-        description = "Make, renew and show the certificates of nodes and clients.",
+        description = "Issue, renew and show node and client certificates.",
         subcommands = {TlsInitCommand.class, TlsAddCommand.class, TlsRenewCommand.class, TlsShowCommand.class})
 public final class TlsCommand extends GroupCommand {
     static LocalDate day(long millis) {

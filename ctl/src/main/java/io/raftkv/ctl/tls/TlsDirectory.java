@@ -108,8 +108,9 @@ final class TlsDirectory {
                     node.id() + ": " + nodeFile().path() + " is signed by " + CertificateNames.issuer(own.get())
                             + ", which is not the CA in " + authority.directory(),
                     signers().stream().anyMatch(new Succession(authority.directory()).known()::contains)
-                            ? "go on with the change of the CA: " + AuthorityChange.COMMAND
-                            : "renew it where it was made, or change to a new CA: raftkvctl tls init --replace");
+                            ? "continue the CA rotation: " + AuthorityChange.COMMAND
+                            : "renew it with the CA that issued it, or switch to a new CA: raftkvctl tls"
+                                    + " init --replace");
         }
         return own;
     }
@@ -194,9 +195,9 @@ final class TlsDirectory {
         if (!host.run(HostCommand.of("getent", "group", "raftkv")).isSuccess() || !exists(file("."))) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    node.id() + ": the package raftkv-agent is not installed there",
-                    "install it first, or get the file and bring it there yourself: raftkvctl tls add " + node.id()
-                            + " --out " + node.id() + ".pem");
+                    node.id() + ": the raftkv-agent package is not installed on the host",
+                    "install it first, or write the certificate to a file and copy it yourself:"
+                            + " raftkvctl tls add " + node.id() + " --out " + node.id() + ".pem");
         }
         return Rights.OF_SETTINGS;
     }

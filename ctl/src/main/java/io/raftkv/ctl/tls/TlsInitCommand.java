@@ -28,15 +28,19 @@ import picocli.CommandLine.Option;
 @Command(
         name = "init",
         description = {
-            "Make a certificate authority (CA) for this context, valid for ten years.",
-            "Its key stays beside the context file, and never goes to a node. A CA that is there already is kept."
+            "Create a certificate authority (CA) for this context.",
+            "The CA is valid for ten years. Its private key is stored next to the context file and is"
+                    + " never copied to a node. An existing CA is kept."
+        },
+        footer = {
+            "raftkvctl tls init"
         })
 final class TlsInitCommand extends CtlCommand {
     @Option(
             names = "--replace",
             description =
-                    "Make it in place of the CA that the nodes have, whose key is lost or which has expired. No node is"
-                            + " changed before: raftkvctl tls renew --new-ca.")
+                    "Replace a CA that has expired or whose key is lost. The nodes are not changed"
+                            + " until you run raftkvctl tls renew --new-ca.")
     private boolean replace;
 
     @Mixin
@@ -51,7 +55,7 @@ final class TlsInitCommand extends CtlCommand {
                 .noneMatch(stored -> stored.name().equals(context))) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    "a CA belongs to a context, and none is chosen",
+                    "a CA belongs to a context, but no context is selected",
                     "raftkvctl context add NAME --endpoints URL");
         }
         Path directory = Authority.directory(invocation);
@@ -60,7 +64,7 @@ final class TlsInitCommand extends CtlCommand {
             return ExitCode.OK;
         }
         boolean creates = !Files.exists(directory);
-        Plan plan = new Plan("Make a CA for " + context, List.of("write it to " + directory), List.of());
+        Plan plan = new Plan("Create a CA for " + context, List.of("write it to " + directory), List.of());
         if (!creates || new Confirmation(invocation, change).permitsUnasked(plan)) {
             Authority authority = creates ? Authority.create(directory, context) : Authority.of(invocation);
             invocation.print(report(context, authority, creates));
@@ -85,7 +89,7 @@ final class TlsInitCommand extends CtlCommand {
         if (!creates && succession.former().isEmpty()) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    "the key of the CA of " + context + " is not lost, so it can be changed without clients noticing",
+                    "the CA key of " + context + " is not lost, so you can rotate the CA without affecting clients",
                     AuthorityChange.COMMAND);
         }
         if (creates) {
@@ -97,7 +101,7 @@ final class TlsInitCommand extends CtlCommand {
             succession.begin(Authority.successor(context, replaced), replaced, Optional.empty());
         }
         invocation.print(report(context, Authority.of(invocation), creates)
-                .line("the nodes still have the old one; go on with: ", AuthorityChange.COMMAND));
+                .line("the nodes still use the old CA; continue with: ", AuthorityChange.COMMAND));
     }
 
     /** Where the whole directory is lost, only the nodes still have the certificate of their CA. */
@@ -107,7 +111,7 @@ final class TlsInitCommand extends CtlCommand {
             try {
                 signers.addAll(new TlsDirectory(invocation, node).signers());
             } catch (CtlException e) {
-                invocation.warn("it is not known which CA " + node.id() + " has: " + e.getMessage());
+                invocation.warn("cannot determine which CA " + node.id() + " uses: " + e.getMessage());
             }
         }
         return signers;
@@ -125,11 +129,11 @@ final class TlsInitCommand extends CtlCommand {
     private static Plan plan(String context, Succession succession, List<X509Certificate> former) {
         List<String> names = former.stream().map(CertificateNames::issuer).toList();
         return new Plan(
-                "Make a CA for " + context + " in place of " + String.join(", ", names),
-                List.of("write it to " + succession.directory() + "; ca.pem gets the old and the new one"),
+                "Create a CA for " + context + " to replace " + String.join(", ", names),
+                List.of("write it to " + succession.directory() + "; ca.pem will contain the old and the new CA"),
                 List.of(
                         "no node is changed yet, and no key is deleted",
-                        "every client needs the new ca.pem before the nodes can change over"));
+                        "every client needs the new ca.pem before the nodes can switch to the new CA"));
     }
 
     private static Report report(String context, Authority authority, boolean created) {
@@ -143,11 +147,11 @@ final class TlsInitCommand extends CtlCommand {
         return Report.of("Authority", made)
                 .line(
                         context,
-                        created ? " has a CA now" : " has a CA already",
-                        ", until ",
+                        created ? " now has a CA" : " already has a CA",
+                        ", valid until ",
                         TlsCommand.day(made.notAfterMs()))
                 .line("clients need ", made.certificate())
-                .line("keep ", made.key(), " secret, and a copy of its directory in a safe place")
+                .line("keep ", made.key(), " secret, and store a copy of its directory in a safe place")
                 .name(made.certificate().toString());
     }
 }

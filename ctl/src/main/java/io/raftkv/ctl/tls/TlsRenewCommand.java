@@ -32,25 +32,33 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "renew",
         description = {
-            "Give the nodes new certificates with the same names. None is restarted, and none has to run.",
-            "It ends with exit code 3 if a node is not known to use its new one."
+            "Renew node certificates, or rotate the CA.",
+            "Renewed certificates keep their host names. Renewal needs no restart and also works for"
+                    + " stopped nodes. Exits with code 3 if a node has not confirmed that it uses its new"
+                    + " certificate."
+        },
+        footer = {
+            "raftkvctl tls renew",
+            "raftkvctl tls renew node2",
+            "raftkvctl tls renew --new-ca"
         })
 final class TlsRenewCommand extends CtlCommand {
-    @Parameters(paramLabel = "NODE", arity = "0..*", description = "Only these nodes (default: all of the inventory).")
+    @Parameters(paramLabel = "NODE", arity = "0..*", description = "Nodes whose certificates to renew (default: all nodes in the inventory).")
     private List<String> ids = List.of();
 
     @Option(
             names = "--new-ca",
             description = {
-                "Change to a new CA while the cluster serves. At the end, one node after another is restarted without the old"
-                        + " one. If clients have to be changed before that, it stops with exit code 3 and says how.",
-                "If it is interrupted, resume it or roll it back: raftkvctl op resume, raftkvctl op abort."
+                "Rotate the CA on a running cluster. A final rolling restart removes the old CA. If"
+                        + " clients must be updated first, the command prints instructions and exits with code 3.",
+                "If the command is interrupted, continue with raftkvctl op resume or roll back with"
+                        + " raftkvctl op abort."
             })
     private boolean newCa;
 
     @Option(
             names = "--clients-ready",
-            description = "With --new-ca: all clients have what it asked for, so go on to the end.")
+            description = "With --new-ca, confirm that all clients are updated, and finish the rotation.")
     private boolean clientsReady;
 
     @Mixin
@@ -78,8 +86,8 @@ final class TlsRenewCommand extends CtlCommand {
             throw new CtlException(
                     ExitCode.USAGE,
                     newCa
-                            ? "the CA is changed for all nodes together"
-                            : "--clients-ready belongs to a change of the CA",
+                            ? "--new-ca applies to all nodes, so you cannot select nodes"
+                            : "--clients-ready requires --new-ca",
                     newCa ? AuthorityChange.COMMAND : AuthorityChange.GO_ON);
         }
         return newCa ? changeAuthority(invocation) : renew(invocation);

@@ -35,8 +35,12 @@ import picocli.CommandLine.Command;
 @Command(
         name = "show",
         description = {
-            "Show the certificates that the nodes use, whoever signed them.",
-            "For a node that does not tell, it shows the files on its host. It ends with exit code 3 if it has neither."
+            "Show the certificates that the nodes use, from any CA.",
+            "If a node does not report its certificates, the files on its host are shown instead."
+                    + " Exits with code 3 if neither is available."
+        },
+        footer = {
+            "raftkvctl tls show"
         })
 final class TlsShowCommand extends CtlCommand {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
@@ -65,7 +69,7 @@ final class TlsShowCommand extends CtlCommand {
             }
         }
         List<NodeCertificates> nodes = AtOnce.each(urls.keySet(), id -> of(invocation, id, agents.at(urls.get(id))));
-        Table table = Table.withHeadings("NODE", "PORT", "SIGNED BY", "UNTIL", "NAMES");
+        Table table = Table.withHeadings("NODE", "PORT", "SIGNED BY", "EXPIRES", "NAMES");
         nodes.forEach(node -> addRows(table, node));
         invocation.print(
                 Report.of("CertificateList", new Shown(nodes)).table(table).names(List.copyOf(urls.keySet())));
@@ -78,7 +82,7 @@ final class TlsShowCommand extends CtlCommand {
         try {
             return new NodeCertificates(id, "agent", agent.access().certificates(), null);
         } catch (CtlException e) {
-            problem = Uptake.isOfOlderVersion(e) ? "its version is too old for that" : e.getMessage();
+            problem = Uptake.isOfOlderVersion(e) ? "its version is too old" : e.getMessage();
         }
         Optional<NodeEntry> entry = invocation.context().node(id);
         try {
@@ -157,7 +161,7 @@ final class TlsShowCommand extends CtlCommand {
 
     private static void warn(Invocation invocation, NodeCertificates node) {
         if (node.problem() != null) {
-            invocation.warn(node.node() + " does not tell what it uses"
+            invocation.warn(node.node() + " did not report its certificates"
                     + (node.source() == null ? "" : ", so its files are shown") + ": " + node.problem());
         }
         node.certificates().stream()

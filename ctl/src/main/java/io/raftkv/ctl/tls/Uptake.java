@@ -145,9 +145,8 @@ final class Uptake {
     private Obstacle unanswered(CtlException e) {
         if (e instanceof AgentException && e.exitCode() == ExitCode.ACCESS_DENIED) {
             return new Obstacle(
-                    id
-                            + " has a new certificate, but tells only an administrator whether it uses it: raftkvctl login --host "
-                            + id + "; then: raftkvctl tls show",
+                    id + " has a new certificate, but verifying that it is in use requires an admin token:"
+                            + " raftkvctl login --host " + id + "; then: raftkvctl tls show",
                     true);
         }
         if (isOfOlderVersion(e)) {
@@ -157,8 +156,8 @@ final class Uptake {
                     true);
         }
         return new Obstacle(
-                id + " has a new certificate, but does not say whether it uses it (" + e.getMessage()
-                        + "). If it is down: raftkvctl node start " + id,
+                id + " has a new certificate, but has not confirmed that it is in use (" + e.getMessage()
+                        + "). If the node is down: raftkvctl node start " + id,
                 false);
     }
 }

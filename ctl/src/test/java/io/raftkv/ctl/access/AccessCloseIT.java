@@ -83,7 +83,7 @@ final class AccessCloseIT {
                 .<Server>map(agent -> new ChangingOver(agent.getKey(), agent.getValue()))
                 .toList();
         try (JudgedClients clients = JudgedClients.start(servers, JudgedClients.QUIET, random.nextLong())) {
-            whileWriting(Context.of("before", plain), () -> killedAndResumed(2, "access", "close"));
+            whileWriting(Context.of("before", plain), () -> killedAndResumed(2, "access", "enable"));
             shouldWaitForTheClientsThatItNames();
 
             Path ca = home.resolve("config/raftkvctl/ca/playground/ca.pem");
@@ -109,7 +109,7 @@ final class AccessCloseIT {
             });
 
             token = Optional.empty();
-            whileWriting(Context.of("after", plain), () -> killedAndResumed(2, "access", "open"));
+            whileWriting(Context.of("after", plain), () -> killedAndResumed(2, "access", "disable"));
             System.out.println("killed " + kills + " times; " + clients.judge(secrets));
         }
         assertThat(program.succeed("access", "show", "-o", "name").out()).isEqualTo("open\n");

@@ -111,7 +111,7 @@ final class AccessIT {
         Path file = secrets.resolve(name);
         List<String> words = new ArrayList<>(List.of("token", "create", name, "--out", file.toString()));
         words.addAll(List.of(rights));
-        assertThat(program.succeed(words.toArray(String[]::new)).err()).contains("in force on node1, node2, node3");
+        assertThat(program.succeed(words.toArray(String[]::new)).err()).contains("applied on node1, node2, node3");
         assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
         return "--token-file=" + file;
     }
@@ -143,7 +143,7 @@ final class AccessIT {
 
         CtlRun withoutLeader = program.succeed("login", "--host", "node1", "--timeout", "10s");
 
-        assertThat(withoutLeader.err()).contains("a JWT for 12 hours");
+        assertThat(withoutLeader.err()).contains("a JWT that is valid for 12 hours");
         program.succeed("node", "start", "node2");
         program.succeed("login", "--host", "node1");
         assertThat(program.succeed("token", "list", "-o", "name").outLines()).containsExactlyInAnyOrder("later", own);

@@ -106,7 +106,7 @@ final class RoundTest {
         Member member = new Member("node2", null, new ConfigResponse("node2", "f", List.of(variable), List.of()));
 
         assertThatThrownBy(() -> new Round(true, true, Stage.ABLE).edits(member, member.protection(), FILES))
-                .hasMessageContaining("node2 has auth.enabled from RAFTKV_AUTH__ENABLED");
+                .hasMessageContaining("node2 reads auth.enabled from RAFTKV_AUTH__ENABLED");
     }
 
     private static String after(Round round, String text) {

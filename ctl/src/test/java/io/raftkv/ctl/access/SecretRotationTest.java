@@ -38,7 +38,7 @@ final class SecretRotationTest {
     void shouldNotGuessInAChangeThatWasBegunByHand() {
         for (String used : List.of("y".repeat(32), FIRST, SECOND)) {
             assertThatThrownBy(() -> AccessRotateCommand.nextNumber(List.of(file(used, BY_HAND))))
-                    .hasMessageContaining("by hand");
+                    .hasMessageContaining("manual rotation");
         }
     }
 

@@ -30,7 +30,7 @@ final class TokenCommandTest {
         "--read=*, for all keys: --role read",
         "--read=app/*, --read app/",
         "--role=root, 'monitor, read, write, backup or admin'",
-        "--expires=1y, say what the token may do"
+        "--expires=1y, specify the token's permissions"
     })
     void shouldRefuseRightsThatWouldNotMeanWhatTheySay(String option, String advice) {
         CtlRun run = run("token", "create", "app", option);
@@ -40,7 +40,7 @@ final class TokenCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"never, for ever", "Never, for ever", "2y, until 2", "1 year, until 2", "12w, until 2"})
+    @CsvSource({"never, with no expiration", "Never, with no expiration", "2y, until 2", "1 year, until 2", "12w, until 2"})
     void shouldTakeLifetimesAsPeopleSayThem(String lifetime, String shown) {
         assertThat(run("token", "create", "app", "--role", "Read", "--expires", lifetime, "--dry-run")
                         .out())
@@ -53,7 +53,7 @@ final class TokenCommandTest {
 
         CtlRun run = run("token", "revoke", secret, "--yes");
 
-        assertThat(run.err()).contains("give its name").doesNotContain(secret);
+        assertThat(run.err()).contains("specify the token's name").doesNotContain(secret);
         assertThat(run("audit", "list", "--local", "-o", "json").out())
                 .contains("revoke")
                 .doesNotContain(secret);

@@ -20,7 +20,7 @@ final class ConfigApplyCommandTest {
         CtlRun run = CtlRun.with(home).endpoints(endpoints).run("config", "apply", "--set", "log.level=warn", "--yes");
 
         assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(run.err()).contains("no leader of", "refused").doesNotContain("not a member");
+        assertThat(run.err()).contains("has no reachable leader", "refused").doesNotContain("not a member");
     }
 
     /** The first node would speak to nobody any more, and nobody to it. */
@@ -33,7 +33,7 @@ final class ConfigApplyCommandTest {
                         .run("config", "apply", "--set", key + "=true", "--yes");
 
                 assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
-                assertThat(run.err()).contains(key + " cannot be changed by itself", "raftkvctl access close");
+                assertThat(run.err()).contains(key + " cannot be changed on its own", "raftkvctl access enable");
             }
         }
     }

@@ -100,7 +100,7 @@ final class ConfigDiffCommandTest {
         CtlRun run = run("config", "diff");
 
         assertThat(run.code()).isEqualTo(ExitCode.PARTIAL);
-        assertThat(run.err()).isEqualTo("warning: node2 was not compared: it does not answer\n");
+        assertThat(run.err()).isEqualTo("warning: node2 was not compared: it is unreachable\n");
         assertThat(run.out()).contains("wal.batch_size  100    7").contains("node1, node3: 1 key differs");
     }
 
@@ -112,7 +112,7 @@ final class ConfigDiffCommandTest {
 
         assertThat(run.code()).isEqualTo(ExitCode.UNHEALTHY);
         assertThat(run.out()).isEmpty();
-        assertThat(run.err()).contains("no node answers");
+        assertThat(run.err()).contains("no node is reachable");
     }
 
     @Test
@@ -162,7 +162,7 @@ final class ConfigDiffCommandTest {
         assertThat(run.code()).isEqualTo(ExitCode.FAILURE);
         assertThat(run.out()).isEqualTo("""
                         node1, node2, node3: no difference
-                        node1: %s on its host differs from what the node runs with; a restart would change:
+                        node1: %s on its host differs from the active settings; a restart would change:
                         KEY             node1  FILE
                         wal.batch_size  100    200
                         """.formatted(file));

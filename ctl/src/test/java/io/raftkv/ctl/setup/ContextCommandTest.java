@@ -138,7 +138,7 @@ final class ContextCommandTest {
                         .environment("RAFTKVCTL_CONTEXT", "one")
                         .run("context", "use", "two")
                         .err())
-                .contains("commands in this shell still talk to one, because RAFTKVCTL_CONTEXT is set");
+                .contains("commands in this shell still use one, because RAFTKVCTL_CONTEXT is set");
     }
 
     @Test

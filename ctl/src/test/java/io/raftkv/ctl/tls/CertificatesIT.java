@@ -146,11 +146,11 @@ final class CertificatesIT {
         CtlRun first = program.ctl("tls", "renew", "--new-ca", "--yes");
 
         assertThat(first.code()).as(first.err()).isEqualTo(ExitCode.PARTIAL);
-        assertThat(first.err()).contains("every client needs a certificate of the new CA", "--clients-ready");
+        assertThat(first.err()).contains("every client needs a certificate from the new CA", "--clients-ready");
         assertThat(program.succeed("tls", "show").out()).containsPattern("node3 +both +CA 2 of playground");
         assertThat(program.ctl("tls", "renew", "--new-ca", "--clients-ready", "--yes")
                         .err())
-                .contains("the certificate of this context");
+                .contains("this context's client certificate");
         renewClient();
     }
 

@@ -80,7 +80,7 @@ final class TlsCommandTest {
     void shouldKeepTheAuthorityPrivateAndNeverReplaceIt() throws IOException {
         String key = Files.readString(ca.resolve("ca.key"));
 
-        assertThat(succeed("tls init").out()).contains("has a CA already");
+        assertThat(succeed("tls init").out()).contains("already has a CA");
 
         assertThat(ca.resolve("ca.key")).hasContent(key);
         assertThat(List.of(mode(ca), mode(ca.resolve("ca.key")))).containsExactly("rwx------", "rw-------");
@@ -122,7 +122,7 @@ final class TlsCommandTest {
         CtlRun run = run("tls renew");
 
         assertThat(run.code()).isEqualTo(ExitCode.PARTIAL);
-        assertThat(run.err()).contains("node1 has a new certificate, but does not say", "raftkvctl tls add node2");
+        assertThat(run.err()).contains("node1 has a new certificate, but has not confirmed", "raftkvctl tls add node2");
         assertThat(own("host1").getPublicKey()).isNotEqualTo(before.getPublicKey());
         assertThat(CertificateNames.of(own("host1")).names())
                 .containsExactlyInAnyOrderElementsOf(CertificateNames.of(before).names());
@@ -140,7 +140,7 @@ final class TlsCommandTest {
 
         assertThat(file).hasContent(theirs);
         assertThat(shown.out()).containsPattern("node1 +http +Example Corp +\\S+ \\(expired\\)");
-        assertThat(shown.err()).contains("node2 does not tell", "there is no /etc/raftkv/tls/node.pem");
+        assertThat(shown.err()).contains("node2 did not report", "there is no /etc/raftkv/tls/node.pem");
         assertThat(shown.code()).isEqualTo(ExitCode.PARTIAL);
     }
 
@@ -153,7 +153,7 @@ final class TlsCommandTest {
         assertThat(mode(file)).isEqualTo("rw-------");
         assertThat(PemFiles.isPair(PemFiles.certificates(file).get(0), PemFiles.privateKey(file)))
                 .isTrue();
-        assertThat(run("tls add --client other --out " + file).err()).contains("exists already");
+        assertThat(run("tls add --client other --out " + file).err()).contains("already exists");
         assertThat(run("tls add node9 --out " + home.resolve("absent/node9.pem"))
                         .code())
                 .isEqualTo(ExitCode.NOT_WRITABLE);
@@ -163,10 +163,10 @@ final class TlsCommandTest {
     @CsvSource({
         "tls add, either a node or a client",
         "tls add node1 --client billing, either a node or a client",
-        "tls add --client billing, goes into a file",
-        "tls renew node1 --new-ca, all nodes together",
-        "tls renew --clients-ready, belongs to a change of the CA",
-        "tls add node1 --name https://kv.example.com, without scheme and port"
+        "tls add --client billing, requires --out",
+        "tls renew node1 --new-ca, applies to all nodes",
+        "tls renew --clients-ready, requires --new-ca",
+        "tls add node1 --name https://kv.example.com, without a scheme or port"
     })
     void shouldSayWhatIsWrongWithTheCommandLine(String line, String advice) {
         CtlRun run = run(line);
@@ -216,8 +216,8 @@ final class TlsCommandTest {
                     .singleElement()
                     .satisfies(file -> assertThat(file).hasContent("half a key"));
         }
-        assertThat(succeed("tls init --replace --yes").out()).contains("has a CA already");
-        assertThat(run("tls renew node1").err()).contains("go on with the change of the CA");
+        assertThat(succeed("tls init --replace --yes").out()).contains("already has a CA");
+        assertThat(run("tls renew node1").err()).contains("continue the CA rotation");
     }
 
     @Test
