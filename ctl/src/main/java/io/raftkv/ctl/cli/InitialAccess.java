@@ -4,13 +4,34 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.NodeApi.ProgramFormats;
 import io.raftkv.api.TokenApi;
 import io.raftkv.ctl.output.CtlException;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Locale;
+import picocli.CommandLine.TypeConversionException;
 
 /** {@code --access}: whom a new cluster serves, from its first start on. */
 public enum InitialAccess {
     /** TLS on both ports, and a token for every request that is not public. */
+    SECURED,
+    UNSECURED,
+    /** The earlier spelling of {@link #SECURED}, hidden from help and completion. */
     CLOSED,
+    /** The earlier spelling of {@link #UNSECURED}, hidden from help and completion. */
     OPEN;
+
+    public boolean isSecured() {
+        return this == SECURED || this == CLOSED;
+    }
+
+    /** Accepts both spellings of a mode, but lists only the current spellings in its error. */
+    public static InitialAccess parse(String text) {
+        for (InitialAccess access : values()) {
+            if (access.name().equalsIgnoreCase(text)) {
+                return access.isSecured() ? SECURED : UNSECURED;
+            }
+        }
+        throw new TypeConversionException("'" + text + "' is not one of " + String.join(", ", new Names()));
+    }
 
     /** Versions 1.0 and 1.1 know neither tokens nor the settings that came with them. */
     public static boolean knowsTokens(ProgramFormats agent) {
@@ -22,8 +43,8 @@ public enum InitialAccess {
         if (!knowsTokens(agent)) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    "raftkv-agent " + agent.version() + " is too old for --access closed: it has no tokens, and cannot"
-                            + " tell the certificate of a member from that of a client",
+                    "raftkv-agent " + agent.version() + " is too old for --access secured: it does not support tokens"
+                            + " and cannot distinguish member certificates from client certificates",
                     remedy);
         }
     }
@@ -31,5 +52,13 @@ public enum InitialAccess {
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** The values that shell completion offers. */
+    public static final class Names implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return List.of(SECURED.toString(), UNSECURED.toString()).iterator();
+        }
     }
 }

@@ -130,7 +130,7 @@ final class ClosedStart {
 
         @Override
         public boolean isProven() {
-            return host().run(command(IS_NEW, "look at the certificate")).isSuccess();
+            return host().run(command(IS_NEW, "check the certificate")).isSuccess();
         }
 
         /** A machine that had no Java could not run the package before it was installed. */
@@ -144,24 +144,24 @@ final class ClosedStart {
                                 .software()
                                 .examine(arrival.outfit().mark())
                                 .program(),
-                        "raftkvctl op abort " + operation + "; then give a newer package, or --access open");
+                        "raftkvctl op abort " + operation + "; then use a newer package or --access unsecured");
             }
         }
 
         @Override
         public void act(ProgressListener listener) {
-            host().require(command(SET_ASIDE, "set the certificates of before aside"));
+            host().require(command(SET_ASIDE, "set the previous certificates aside"));
             certificates.give(node, change.closed().names());
         }
 
         @Override
         public UndoResult undo(ProgressListener listener) {
-            host().require(command(TAKE_BACK, "take back the certificate"));
+            host().require(command(TAKE_BACK, "roll back the certificate"));
             return UndoResult.UNDONE;
         }
 
         void tidy() {
-            host().require(command(TIDY, "tidy the certificates"));
+            host().require(command(TIDY, "clean up the certificates"));
         }
 
         private Host host() {

@@ -15,11 +15,14 @@ import picocli.CommandLine.Command;
 /** {@code raftkvctl cluster}. */
 @Command(
         name = "cluster",
-        description = "Create or destroy a cluster; show the members as the cluster itself knows them.",
+        description = "Create or destroy a cluster, or list its members.",
         subcommands = {ClusterNodesCommand.class, ClusterCreateCommand.class, ClusterDestroyCommand.class})
 public final class ClusterCommand extends GroupCommand {
     /** {@code raftkvctl cluster nodes}. */
-    @Command(name = "nodes", description = "List the members of the Raft configuration, as one agent reports it.")
+    @Command(name = "nodes", description = "List the members in the Raft configuration, as reported by one node.",
+            footer = {
+                "raftkvctl cluster nodes"
+            })
     static final class ClusterNodesCommand extends CtlCommand {
         @Override
         protected ExitCode run(Invocation invocation) {

@@ -46,10 +46,17 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "create",
         description = {
-            "Make a cluster of bare machines: install, configure and start an agent on each, and write its context here.",
-            "Each machine must answer to ssh, with a user who has sudo, and reach the others on the ports 7000 and 8080.",
-            "A closed cluster has TLS on both ports and wants a token; its CA and your token are stored with the context.",
-            "If it is interrupted, resume it or roll it back: raftkvctl op resume, raftkvctl op abort."
+            "Create a cluster on new hosts over SSH.",
+            "Installs, configures and starts an agent on each host, and saves a context on this"
+                    + " machine. Each host needs an SSH user with sudo, and must be able to reach the other"
+                    + " hosts on ports 7000 and 8080.",
+            "A secured cluster uses TLS on both ports and requires a token. Its CA and your token are"
+                    + " stored with the context.",
+            "If the command is interrupted, continue with raftkvctl op resume or roll back with"
+                    + " raftkvctl op abort."
+        },
+        footer = {
+            "raftkvctl cluster create kv1 kv2 kv3 --name prod --package raftkv-agent.deb --access secured"
         })
 final class ClusterCreateCommand extends CtlCommand {
     private static final Duration COPY_MAX = Duration.ofMinutes(10);
@@ -61,7 +68,7 @@ final class ClusterCreateCommand extends CtlCommand {
     @Parameters(
             arity = "1..9",
             paramLabel = "HOST",
-            description = "A machine, as you would give it to ssh: HOST or USER@HOST. The node is called after it.")
+            description = "SSH destination: HOST or USER@HOST. The node ID is derived from the host name.")
     private List<String> hosts;
 
     @Option(names = "--name", required = true, paramLabel = "NAME", description = "Name of the cluster's context.")
@@ -71,22 +78,24 @@ final class ClusterCreateCommand extends CtlCommand {
             names = "--package",
             required = true,
             paramLabel = "FILE",
-            description = "What to install: raftkv-agent as .deb or .rpm.")
+            description = "The raftkv-agent package to install (.deb or .rpm).")
     private Path file;
 
     @Option(
             names = "--access",
-            paramLabel = "WORD",
+            paramLabel = "MODE",
+            completionCandidates = InitialAccess.Names.class,
             description =
-                    "closed: TLS and tokens from the first start on. open: whoever reaches it can read and write (default:"
-                            + " closed if you are asked in a terminal, else open).")
+                    "Either secured (TLS and authentication from the first start) or unsecured (any"
+                            + " client can read and write). The default is secured when the command prompts for"
+                            + " confirmation in a terminal, and unsecured otherwise.")
     private InitialAccess access;
 
     @Option(
             names = "--tls-name",
             paramLabel = "HOST",
             split = ",",
-            description = "One more name for the certificates of all nodes, such as that of a load balancer.")
+            description = "Additional host name for every node's certificate, such as a load balancer's.")
     private List<String> tlsNames = List.of();
 
     @Mixin
@@ -95,7 +104,7 @@ final class ClusterCreateCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         boolean asked = invocation.canAsk() && !change.yes();
-        boolean closed = access == null ? asked : access == InitialAccess.CLOSED;
+        boolean closed = access == null ? asked : access.isSecured();
         requireTlsNames(closed);
         AgentPackage agent = AgentPackage.of(file);
         List<NodeEntry> nodes = nodes(closed);
@@ -105,12 +114,13 @@ final class ClusterCreateCommand extends CtlCommand {
                 .isPresent()) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    "there is a context '" + name + "' already, with other nodes",
+                    "context '" + name + "' already exists with different nodes",
                     "choose another --name, or raftkvctl context remove " + name);
         }
         if (access == null && !closed) {
-            invocation.warn("the cluster will be open: whoever reaches port " + HTTP_PORT
-                    + " can read and write. For TLS and tokens add --access closed; --access open ends this warning");
+            invocation.warn("the cluster will be unsecured: any client that can reach port " + HTTP_PORT
+                    + " can read and write. Add --access secured to enable TLS and authentication, or --access"
+                    + " unsecured to suppress this warning");
         }
         List<JoiningNode> arrivals = arrivals(invocation, nodes, agent, closed);
         MemberChange wanted = new MemberChange(
@@ -126,13 +136,13 @@ final class ClusterCreateCommand extends CtlCommand {
     private void requireTlsNames(boolean closed) {
         for (String host : tlsNames) {
             if (!closed) {
-                throw new CtlException(ExitCode.USAGE, "--tls-name is for a closed cluster", "add --access closed");
+                throw new CtlException(ExitCode.USAGE, "--tls-name requires a secured cluster", "add --access secured");
             }
             if (!CertificateNames.isHost(host)) {
                 throw new CtlException(
                         ExitCode.USAGE,
-                        "--tls-name: '" + host + "' is neither the name nor the address of a host",
-                        "write it in ASCII, without scheme and port: --tls-name kv.example.com");
+                        "--tls-name: '" + host + "' is not a valid host name or IP address",
+                        "use ASCII, without a scheme or port: --tls-name kv.example.com");
             }
         }
     }
@@ -182,7 +192,7 @@ final class ClusterCreateCommand extends CtlCommand {
             }
         }
         throw new CtlException(
-                ExitCode.USAGE, "a machine is named twice: " + String.join(" ", names), "give each machine once");
+                ExitCode.USAGE, "a host is listed twice: " + String.join(" ", names), "list each host once");
     }
 
     private List<String> remarks(Invocation invocation, List<NodeEntry> nodes, boolean closed) {
@@ -191,19 +201,21 @@ final class ClusterCreateCommand extends CtlCommand {
         remarks.add("voters " + quorum.voters() + ", tolerated failures " + quorum.tolerates()
                 + quorum.evenWarning().map(warning -> " (" + warning + ")").orElse(""));
         if (!closed) {
-            remarks.add("it is open: whoever reaches port " + HTTP_PORT + " can read and write");
+            remarks.add("the cluster is unsecured: any client that can reach port " + HTTP_PORT
+                    + " can read and write");
             return remarks;
         }
         ClusterCertificates certificates = new ClusterCertificates(invocation, name);
         for (NodeEntry node : nodes) {
             if (certificates.hasForeign(node)) {
                 remarks.add(
-                        node.id() + ": " + certificates.nodeFile(node) + " is of another CA, and is set aside; to use"
-                                + " it, give --access open, and afterwards: raftkvctl access close");
+                        node.id() + ": " + certificates.nodeFile(node)
+                                + " is from another CA and will be set aside; to use it, specify --access"
+                                + " unsecured and then run raftkvctl access enable");
             }
         }
-        remarks.add("it is closed: every client needs https, the certificate of the CA and a token"
-                + (access == null ? "; for a cluster that serves everybody: --access open" : ""));
+        remarks.add("the cluster is secured: every client needs HTTPS, the CA certificate and a token"
+                + (access == null ? "; to allow unauthenticated clients: --access unsecured" : ""));
         return remarks;
     }
 
@@ -211,7 +223,7 @@ final class ClusterCreateCommand extends CtlCommand {
     private List<JoiningNode> arrivals(Invocation invocation, List<NodeEntry> nodes, AgentPackage agent, boolean closed)
             throws IOException {
         List<JoiningNode> arrivals = new ArrayList<>();
-        try (Progress progress = invocation.output().waiting("looking at the machines")) {
+        try (Progress progress = invocation.output().waiting("checking the hosts")) {
             for (NodeEntry node : nodes) {
                 progress.note(node.id());
                 look(invocation, node, nodes);
@@ -220,7 +232,7 @@ final class ClusterCreateCommand extends CtlCommand {
                 ClusterSecret.forAll(invocation.hosts(), nodes).requireReady();
             }
             for (NodeEntry node : nodes) {
-                progress.note("bringing " + agent.name() + " to " + node.id());
+                progress.note("copying " + agent.name() + " to " + node.id());
                 arrivals.add(arrival(invocation, node, nodes, agent, closed));
             }
         }
@@ -243,8 +255,8 @@ final class ClusterCreateCommand extends CtlCommand {
         if (MemberPlanner.hasData(node)) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    entry.id() + ": there is data in " + entry.dataDirectory() + " already",
-                    "if nobody needs it, rename the directory there, then run this command again");
+                    entry.id() + ": " + entry.dataDirectory() + " already contains data",
+                    "if the data is not needed, rename the directory on the host, then run this command again");
         }
     }
 
@@ -296,7 +308,7 @@ final class ClusterCreateCommand extends CtlCommand {
 
     private static void requireClosable(Software software, String mark) {
         try {
-            InitialAccess.requireClosable(software.examine(mark).program(), "give a newer package, or --access open");
+            InitialAccess.requireClosable(software.examine(mark).program(), "use a newer package or --access unsecured");
         } catch (CtlException e) {
             if (e instanceof HostException failed && failed.problem() == HostProblem.HOST_COMMAND_FAILED) {
                 return; // Java is missing, and comes with the package

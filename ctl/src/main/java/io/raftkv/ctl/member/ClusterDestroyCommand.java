@@ -22,8 +22,14 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "destroy",
         description = {
-            "Stop all nodes of a cluster for good, and set their data aside on their machines. Nothing is deleted.",
-            "You must type the name of its context. To bring the cluster back before the command has ended: raftkvctl op abort."
+            "Stop all nodes of a cluster permanently and set their data aside.",
+            "The data is moved to another directory on each host, and nothing is deleted. You must"
+                    + " confirm by typing the context's name. If the command is interrupted, raftkvctl op abort"
+                    + " brings the cluster back."
+        },
+        footer = {
+            "raftkvctl cluster destroy --context staging --dry-run",
+            "raftkvctl cluster destroy --context staging --confirm staging"
         })
 final class ClusterDestroyCommand extends CtlCommand {
     @Mixin
@@ -51,9 +57,9 @@ final class ClusterDestroyCommand extends CtlCommand {
                 List.of(),
                 departures,
                 List.of(
-                        "NOBODY CAN READ OR WRITE any more",
-                        "all data is kept on the machines, beside the data directories",
-                        "the program, its configuration and the context " + context.name() + " stay"));
+                        "NO CLIENT CAN READ OR WRITE afterward",
+                        "all data is kept on the hosts, next to the data directories",
+                        "the agent binaries, their configuration and context " + context.name() + " are kept"));
         return new ClusterKind(invocation).carryOut(wanted, change);
     }
 }

@@ -111,11 +111,13 @@ public final class ClusterKind extends MembershipKind {
         Report report = Report.of("ClusterChanged", new Made(change.cluster(), change.come(), change.gone(), millis));
         String time = "  " + HumanDuration.of(Duration.ofMillis(millis));
         if (creates(change)) {
-            report.line(change.cluster(), " serves, with " + String.join(", ", change.come()), time);
+            report.line(change.cluster(), " is running with nodes " + String.join(", ", change.come()), time);
             if (change.closed() != null) {
                 Path ca = new ClusterCertificates(invocation, change.cluster()).caFile();
-                report.line("  it is closed: a client needs " + ca + ", and a token from raftkvctl token create")
-                        .line("  keep a copy of " + ca.getParent() + " in a safe place: it has the key of the CA");
+                report.line("  the cluster is secured: a client needs " + ca
+                        + " and a token from raftkvctl token create")
+                        .line("  keep a copy of " + ca.getParent()
+                                + " in a safe place: it contains the CA's private key");
             }
             return report.line("  next: raftkvctl --context " + change.cluster() + " status")
                     .names(change.come());

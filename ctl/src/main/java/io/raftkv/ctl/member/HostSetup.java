@@ -85,7 +85,7 @@ final class HostSetup implements NodeSetup {
 
     @Override
     public void configure() {
-        run(KEEP, "keep the configuration of before");
+        run(KEEP, "save the previous configuration");
         String text;
         if (outfit.source() == null) {
             RemoteFile packaged = new RemoteFile(host, PACKAGED);
@@ -111,10 +111,10 @@ final class HostSetup implements NodeSetup {
             throw new CtlException(
                     ExitCode.REFUSED,
                     entry.id() + " would not start with "
-                            + (outfit.source() == null ? "that" : "the configuration of " + outfit.source()) + ": "
+                            + (outfit.source() == null ? "this configuration" : "the configuration of " + outfit.source()) + ": "
                             + problems.get(0),
-                    "put right what it names on " + entry.id() + ", then resume; a file that the agent may not read"
-                            + " needs: chgrp raftkv FILE && chmod g+r FILE");
+                    "fix the problem on " + entry.id()
+                            + ", then resume; if the agent cannot read a file: chgrp raftkv FILE && chmod g+r FILE");
         }
         configuration.write(text, Rights.OF_SETTINGS);
     }
@@ -126,9 +126,9 @@ final class HostSetup implements NodeSetup {
 
     @Override
     public void takeConfigurationBack() {
-        run(TAKE_BACK, "take back the configuration");
+        run(TAKE_BACK, "roll back the configuration");
         host.require(host.privileged(
-                "sh", "-c", TAKE_BACK, "take back the certificate", mark, FirstCertificate.path(invocation, entry)));
+                "sh", "-c", TAKE_BACK, "roll back the certificate", mark, FirstCertificate.path(invocation, entry)));
     }
 
     /** @param what it does, for messages */

@@ -34,30 +34,35 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "join",
         description = {
-            "Add a node; it gets a vote once it has caught up.",
-            "Safe to repeat. A node that was removed can rejoin in the same way: add it with --no-wait, then start it.",
-            "With --install, a bare machine becomes a node: by ssh, it gets the agent's program and the configuration of a"
-                    + " member, and is started. If that is interrupted, resume it or roll it back: raftkvctl op resume, raftkvctl"
-                    + " op abort."
+            "Add a node to the cluster.",
+            "The node joins as a nonvoter and is promoted once it has caught up. The command is safe"
+                    + " to repeat. To bring back a removed node, add it with --no-wait and then start it.",
+            "With --install, the command first installs the agent on the host over SSH, copies a"
+                    + " member's configuration and starts the agent. If the installation is interrupted,"
+                    + " continue with raftkvctl op resume or roll back with raftkvctl op abort."
+        },
+        footer = {
+            "raftkvctl join node4 kv4.example.com",
+            "raftkvctl join node4 kv4.example.com --install --ssh admin@kv4.example.com"
         })
 public final class JoinCommand extends CtlCommand {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     /** Long enough for a machine that is booting. */
     private static final Duration START_MAX = Duration.ofMinutes(1);
 
-    @Parameters(index = "0", paramLabel = "ID", description = "The raft.node_id of the node.")
+    @Parameters(index = "0", paramLabel = "ID", description = "Node ID, as set in raft.node_id.")
     private String id;
 
-    @Parameters(index = "1", paramLabel = "HOST[:PORT]", description = "Its Raft address (default port: 7000).")
+    @Parameters(index = "1", paramLabel = "HOST[:PORT]", description = "The node's Raft address (default port: 7000).")
     private String host;
 
-    @Option(names = "--http", paramLabel = "URL", description = "Its HTTP address (default: http://HOST:8080).")
+    @Option(names = "--http", paramLabel = "URL", description = "The node's HTTP address (default: http://HOST:8080).")
     private String http;
 
-    @Option(names = "--nonvoter", description = "Add it without a vote, even after it has caught up.")
+    @Option(names = "--nonvoter", description = "Keep the node as a nonvoter after it has caught up.")
     private boolean nonvoter;
 
-    @Option(names = "--no-wait", description = "Do not wait until it has caught up.")
+    @Option(names = "--no-wait", description = "Do not wait for the node to catch up.")
     private boolean noWait;
 
     @Option(names = "--install", description = "Install and configure the agent on HOST first.")
@@ -104,13 +109,13 @@ public final class JoinCommand extends CtlCommand {
     private void requireFit() {
         if (!install && machine.isGiven()) {
             throw new CtlException(
-                    ExitCode.USAGE, "--package and --ssh are for a machine that is installed", "add --install");
+                    ExitCode.USAGE, "--package and --ssh require --install", "add --install");
         }
         if (install && noWait) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    "--install waits until the node has caught up, so there is no --no-wait with it",
-                    "leave --no-wait away; after Ctrl-C: raftkvctl op resume");
+                    "--no-wait cannot be used with --install, which waits until the node has caught up",
+                    "omit --no-wait; if you press Ctrl-C, continue later with raftkvctl op resume");
         }
     }
 
@@ -120,7 +125,7 @@ public final class JoinCommand extends CtlCommand {
         List<String> remarks = new ArrayList<>();
         remarks.add(votersAfterwards(status));
         if (arrival.aside() != null) {
-            remarks.add("what its data directory holds now is kept, in " + arrival.aside());
+            remarks.add("the node's existing data is kept in " + arrival.aside());
         }
         MemberChange wanted = new MemberChange(status.name(), status.clusterId(), List.of(arrival), List.of(), remarks);
         return new MembershipKind(invocation).carryOut(wanted, change);
@@ -128,19 +133,19 @@ public final class JoinCommand extends CtlCommand {
 
     private String votersAfterwards(ClusterStatus status) {
         return nonvoter
-                ? "it gets no vote: the cluster tolerates as many failures as before"
+                ? "the node stays a nonvoter: the cluster tolerates as many failures as before"
                 : MemberPlanner.votersWith(status, 1);
     }
 
     private Plan plan(Invocation invocation, ClusterStatus status, String address) {
         List<String> steps = new ArrayList<>(
-                List.of("add " + id + " (" + address + ") as a nonvoter", "let it receive the data and catch up"));
+                List.of("add " + id + " (" + address + ") as a nonvoter", "wait for it to catch up"));
         List<String> consequences = new ArrayList<>();
         Optional<NodeStatus> known = status.node(id).filter(NodeStatus::isVoter);
         if (nonvoter) {
             consequences.add(votersAfterwards(status));
         } else if (known.isEmpty()) {
-            steps.add("make it a voter");
+            steps.add("promote it to voter");
             consequences.add(votersAfterwards(status));
         }
         return new Plan("Join " + id + " to " + invocation.context().name(), steps, consequences);
@@ -153,7 +158,7 @@ public final class JoinCommand extends CtlCommand {
         try (Progress progress = invocation.output().waiting("waiting for " + id + " to catch up");
                 Interruption ignored = Interruption.tell(
                         invocation.output(),
-                        () -> "interrupted: " + id + " is admitted, and joins by itself as soon as it runs")) {
+                        () -> "interrupted: " + id + " was added, and joins automatically once it is running")) {
             awaitStart(invocation, cluster);
             cluster.patience()
                     .until(
@@ -163,7 +168,8 @@ public final class JoinCommand extends CtlCommand {
                             words -> new CtlException(
                                     ExitCode.TIMEOUT,
                                     id + " joined, but did not catch up within " + HumanDuration.of(timeout),
-                                    "it keeps catching up by itself; to wait for it: raftkvctl wait --for=caught-up"));
+                                    "the node continues to catch up; to wait for it: raftkvctl wait"
+                                            + " --for=caught-up"));
             return cluster.status().require(id).suffrage();
         }
     }
@@ -172,7 +178,8 @@ public final class JoinCommand extends CtlCommand {
         Duration timeout = invocation.givenTimeout().orElse(START_MAX);
         if (!runs(cluster.status())) {
             invocation.warn(
-                    id + " is admitted, but does not answer: if it does not run yet, start it now, and it joins");
+                    id + " was added but is unreachable; if it is not running yet, start it now so that it"
+                            + " can join");
         }
         cluster.patience()
                 .answer(
@@ -180,9 +187,9 @@ public final class JoinCommand extends CtlCommand {
                         () -> Optional.of(cluster.status()).filter(this::runs),
                         () -> new CtlException(
                                 ExitCode.TIMEOUT,
-                                id + " is admitted, but did not answer within " + HumanDuration.of(timeout),
-                                "if it does not run yet, start it: it then joins by itself. To add a node before its"
-                                        + " start: --no-wait"));
+                                id + " was added but did not respond within " + HumanDuration.of(timeout),
+                                "if the node is not running, start it and it joins automatically. To"
+                                        + " add a node before starting it, use --no-wait"));
     }
 
     private boolean runs(ClusterStatus status) {

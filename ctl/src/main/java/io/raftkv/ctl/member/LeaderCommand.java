@@ -30,7 +30,10 @@ import picocli.CommandLine.Option;
         subcommands = {LeaderShowCommand.class, LeaderTransferCommand.class})
 public final class LeaderCommand extends GroupCommand {
     /** {@code raftkvctl leader show}. */
-    @Command(name = "show", description = "Show which node leads. Exit 7 if no node does.")
+    @Command(name = "show", description = "Show the current leader, or exit with code 7 if there is none.",
+            footer = {
+                "raftkvctl leader show"
+            })
     static final class LeaderShowCommand extends CtlCommand {
         private record Leader(String leader, Long term, String http, String address) {}
 
@@ -41,8 +44,9 @@ public final class LeaderCommand extends GroupCommand {
                 throw new CtlException(
                         ExitCode.NO_LEADER,
                         status.leader().isEmpty()
-                                ? "no node leads"
-                                : "the nodes follow " + status.leader() + ", but it does not lead or does not answer",
+                                ? "there is no leader"
+                                : "the nodes follow " + status.leader()
+                                        + ", but it is unreachable or no longer the leader",
                         "raftkvctl wait --for=leader");
             }
             NodeStatus leader = status.node(status.leader()).orElseThrow();
@@ -58,14 +62,18 @@ public final class LeaderCommand extends GroupCommand {
     @Command(
             name = "transfer",
             description = {
-                "Transfer leadership to another voter. No node is stopped.",
-                "Returns once the new leader has committed an entry."
+                "Transfer leadership to another voter.",
+                "No node is stopped. The command returns once the new leader has committed an entry."
+            },
+            footer = {
+                "raftkvctl leader transfer",
+                "raftkvctl leader transfer --to node2"
             })
     static final class LeaderTransferCommand extends CtlCommand {
         @Option(
                 names = "--to",
                 paramLabel = "ID",
-                description = "The new leader (default: the up-to-date voter that has run longest).")
+                description = "The new leader (default: the up-to-date voter with the longest uptime).")
         private String to;
 
         @Mixin
@@ -82,12 +90,12 @@ public final class LeaderCommand extends GroupCommand {
                     return ExitCode.OK;
                 }
             }
-            String target = to == null ? "the up-to-date voter that has run longest" : to;
+            String target = to == null ? "the up-to-date voter with the longest uptime" : to;
             String from = status.leader().isEmpty() ? "the leader" : status.leader();
             Plan plan = new Plan(
                     "Transfer leadership of " + invocation.context().name() + " from " + from + " to " + target,
                     List.of(
-                            "let " + target + " catch up",
+                            "wait for " + target + " to catch up",
                             "transfer leadership",
                             "wait until the new leader has committed an entry"),
                     List.of("writes pause for a moment"));
@@ -114,7 +122,7 @@ public final class LeaderCommand extends GroupCommand {
             invocation.print(Report.of("LeaderTransfer", answer)
                     .line(
                             answer.leader(),
-                            " leads  term " + answer.term(),
+                            " is the leader  term " + answer.term(),
                             "  " + HumanDuration.of(Duration.ofMillis(answer.durationMs())))
                     .name(answer.leader()));
         }

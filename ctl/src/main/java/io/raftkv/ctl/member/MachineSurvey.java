@@ -57,11 +57,11 @@ final class MachineSurvey {
 
     /** What a connection to an address met. */
     enum Reached {
-        OPEN("something listens there already"),
-        REFUSED("nobody listens there"),
-        SILENT("there is no answer: a firewall may be in the way"),
-        UNKNOWN("its name is not known there"),
-        UNREACHABLE("there is no way to it");
+        OPEN("the port is already in use"),
+        REFUSED("connection refused"),
+        SILENT("connection timed out; a firewall may be blocking the port"),
+        UNKNOWN("the host name cannot be resolved"),
+        UNREACHABLE("the host is unreachable");
 
         private final String words;
 
@@ -81,9 +81,9 @@ final class MachineSurvey {
             if (!service.status().isDown()) {
                 throw new CtlException(
                         ExitCode.REFUSED,
-                        host.node() + ": an agent is running there already",
-                        "if it is a member of this cluster, use its own id; if it is not needed, stop it:"
-                                + " systemctl disable --now raftkv");
+                        host.node() + ": an agent is already running on the host",
+                        "if that agent is a member of this cluster, use its node ID; if it is not"
+                                + " needed, stop it: systemctl disable --now raftkv");
             }
         } catch (HostException e) {
             if (e.problem() != HostProblem.SERVICE_UNKNOWN) {
@@ -115,7 +115,7 @@ final class MachineSurvey {
                 ExitCode.REFUSED,
                 "from " + from + " to " + address + ": " + reached.words,
                 reached == Reached.OPEN
-                        ? "stop what uses that port, or give another one"
+                        ? "stop the process that uses the port, or choose another port"
                         : "members connect to each other's Raft and HTTP ports, in both directions: check names and firewalls");
     }
 
@@ -139,8 +139,8 @@ final class MachineSurvey {
             throw new CtlException(
                     ExitCode.REFUSED,
                     host.node() + ": its clock is " + HumanDuration.of(Duration.ofMillis(Math.abs(difference)))
-                            + (difference > 0 ? " ahead of" : " behind") + " that of " + member.node(),
-                    "let the network set it: timedatectl set-ntp true");
+                            + (difference > 0 ? " ahead of" : " behind") + " the clock on " + member.node(),
+                    "enable NTP: timedatectl set-ntp true");
         }
     }
 
@@ -152,10 +152,10 @@ final class MachineSurvey {
         if (usable < needed + reserve) {
             throw new CtlException(
                     ExitCode.NO_ROOM,
-                    host.node() + ": " + HumanSize.of(usable) + " are free for the data directory, but "
-                            + HumanSize.of(needed) + " of data will come, and " + HumanSize.of(reserve)
-                            + " have to stay free",
-                    "free some space there, or use a larger disk");
+                    host.node() + ": the data directory has " + HumanSize.of(usable) + " free, but needs "
+                            + HumanSize.of(needed) + " for data and " + HumanSize.of(reserve)
+                            + " for the disk reserve",
+                    "free some disk space on the host, or use a larger disk");
         }
     }
 
@@ -178,9 +178,9 @@ final class MachineSurvey {
             if (!there) {
                 throw new CtlException(
                         ExitCode.REFUSED,
-                        host.node() + ": there is no " + each.getValue() + ", which " + member.node() + " has as "
+                        host.node() + ": there is no " + each.getValue() + ", which " + member.node() + " uses as "
                                 + each.getKey(),
-                        "put the node's own certificate, its key and the CA there first");
+                        "copy the node's certificate, its key and the CA certificate to the host first");
             }
         }
         for (String section : List.of("tls.", "raft.tls.")) {
@@ -194,8 +194,8 @@ final class MachineSurvey {
             if (section.equals("tls.") && !names.include(name)) {
                 throw new CtlException(
                         ExitCode.REFUSED,
-                        host.node() + ": the certificate in " + file + " is for " + names + ", and not for " + name,
-                        "put a certificate there that names " + name + " as a subject alternative name");
+                        host.node() + ": the certificate in " + file + " is for " + names + ", not for " + name,
+                        "install a certificate that has " + name + " as a subject alternative name");
             }
             String authorities = files.get(section + "ca");
             List<X509Certificate> trusted = authorities == null ? chain : certificates(member, authorities);
@@ -204,7 +204,7 @@ final class MachineSurvey {
                         ExitCode.REFUSED,
                         host.node() + ": the certificate in " + file + " is not signed by any CA that " + member.node()
                                 + " trusts, in " + authorities,
-                        "put a certificate there that the cluster's CA has signed");
+                        "install a certificate signed by the cluster's CA");
             }
         }
     }

@@ -75,7 +75,7 @@ final class MemberPlanner {
         String id = node.id();
         Quorum left = new Quorum(status.voters() - 1);
         if (left.voters() == 0) {
-            throw new CtlException(ExitCode.REFUSED, id + " is the last voter: without it there is no cluster");
+            throw new CtlException(ExitCode.REFUSED, id + " is the last voter and cannot be removed");
         }
         long answering = status.others(id, NodeStatus::isAnsweringVoter);
         if (!left.isReachedBy(answering)) {
@@ -86,9 +86,9 @@ final class MemberPlanner {
                     .toList();
             throw new CtlException(
                     ExitCode.REFUSED,
-                    "without " + id + " the cluster would stop: " + left.majority() + " of the " + left.voters()
-                            + " voters left would have to answer the leader, and only " + answering
-                            + (answering == 1 ? " does" : " do"),
+                    "without " + id + " the cluster would lose quorum: " + left.majority() + " of the "
+                            + left.voters() + " remaining voters must be reachable from the leader, and only "
+                            + answering + (answering == 1 ? " is" : " are"),
                     "bring back " + String.join(", ", silent) + ", or remove "
                             + (silent.size() == 1 ? "it" : "one of them") + " first");
         }
@@ -98,7 +98,7 @@ final class MemberPlanner {
     static String votersWith(ClusterStatus status, int more) {
         Quorum before = new Quorum(status.voters());
         Quorum after = new Quorum(status.voters() + more);
-        return "voters " + before.voters() + " → " + after.voters() + ", majority " + before.majority() + " → "
+        return "voters " + before.voters() + " → " + after.voters() + ", quorum " + before.majority() + " → "
                 + after.majority() + ", tolerated failures " + before.tolerates() + " → " + after.tolerates()
                 + after.evenWarning().map(warning -> " (" + warning + ")").orElse("");
     }
@@ -135,10 +135,10 @@ final class MemberPlanner {
         MachineSurvey survey = new MachineSurvey(host);
         long bytes;
         Installation outfit;
-        try (Progress progress = invocation.output().waiting("looking at " + complete.id())) {
+        try (Progress progress = invocation.output().waiting("checking " + complete.id())) {
             survey.requireAccess();
             survey.requireIdle(node.service());
-            progress.note("the way to the other members, and back");
+            progress.note("checking connections to and from the other members");
             survey.requireWayTo(
                     addresses(status.members().stream().filter(NodeStatus::isUp).toList()));
             requireWayFromMembers(List.of(address, authority(complete.http())));
@@ -154,7 +154,7 @@ final class MemberPlanner {
             Long reserve = model.node().diskReserveBytes();
             survey.requireRoom(
                     node.files().view().usableBytes(complete.dataDirectory()), bytes, reserve == null ? 0 : reserve);
-            progress.note("bringing the agent's program");
+            progress.note("copying the agent package");
             outfit = outfit(node.service().software(), model, agent, edits);
         }
         return new JoiningNode(
@@ -179,7 +179,7 @@ final class MemberPlanner {
             try {
                 new MachineSurvey(member).requireAccess();
             } catch (HostException noAccess) {
-                invocation.warn("the way from there was not checked: " + noAccess.getMessage());
+                invocation.warn("connections from one member were not checked: " + noAccess.getMessage());
                 continue;
             }
             MachineSurvey.requireWayFrom(member, addresses);
@@ -190,15 +190,15 @@ final class MemberPlanner {
         status.member(id).ifPresent(node -> {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    id + " is a member already, at " + node.address(),
-                    "choose another id; to let this one begin anew on its machine: raftkvctl replace " + id);
+                    id + " is already a member, at " + node.address(),
+                    "choose another ID; to rebuild this node on the same host: raftkvctl replace " + id);
         });
     }
 
     private Model model() throws IOException {
         Context context = invocation.context();
         if (status.nodes().stream().noneMatch(NodeStatus::isUp)) {
-            throw new CtlException(ExitCode.UNHEALTHY, "no node answers", "raftkvctl status");
+            throw new CtlException(ExitCode.UNHEALTHY, "no node is reachable", "raftkvctl status");
         }
         List<NodeStatus> candidates = status.members().stream()
                 .filter(node -> node.isUp() && !node.isChanging())
@@ -208,8 +208,8 @@ final class MemberPlanner {
         if (candidates.isEmpty()) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    "the inventory of context " + context.name() + " has no running member whose configuration the new"
-                            + " node could get",
+                    "the inventory of context " + context.name()
+                            + " has no running member to copy the configuration from",
                     "raftkvctl context add " + context.name()
                             + " --replace --node id=ID,http=http://HOST:8080,ssh=HOST,sudo=true");
         }
@@ -225,8 +225,9 @@ final class MemberPlanner {
                         invocation.client().at(node.http()).config().file())
                 .orElseThrow(() -> new CtlException(
                         ExitCode.REFUSED,
-                        node.id() + " was started without a configuration file, so a new node cannot get the same",
-                        "install and configure the new machine by hand, then: raftkvctl join ID HOST"));
+                        node.id() + " was started without a configuration file, so its configuration cannot be"
+                                + " copied to a new node",
+                        "install and configure the new host manually, then: raftkvctl join ID HOST"));
         RemoteFile there = new RemoteFile(invocation.hosts().host(entry), file);
         return new Model(entry, node, file, there.text(), there.settings());
     }
@@ -323,10 +324,10 @@ final class MemberPlanner {
         if (!version.equals(cluster)) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    "the package has raftkv-agent " + version + ", but "
-                            + model.entry().id() + " runs " + cluster,
-                    "leave --package away: then the new node gets the program of "
-                            + model.entry().id() + ". To change the version of all: raftkvctl upgrade run");
+                    "the package contains raftkv-agent " + version + ", but " + model.entry().id() + " runs "
+                            + cluster,
+                    "omit --package to copy the agent from " + model.entry().id()
+                            + ". To change the version on all nodes: raftkvctl upgrade run");
         }
         return version;
     }
@@ -387,8 +388,8 @@ final class MemberPlanner {
                             .toList());
             throw new CtlException(
                     ExitCode.REFUSED,
-                    "the configuration of " + id + " names no other member that it could ask to join",
-                    "on " + id + ", in " + next.file() + ": raft.join_addr: [\"" + others
+                    "the configuration of " + id + " lists no other member to join through",
+                    "on " + id + ", edit " + next.file() + " to set raft.join_addr: [\"" + others
                             + "\"], then run this command again");
         }
     }
@@ -411,7 +412,7 @@ final class MemberPlanner {
      */
     LeavingNode departure(String id, boolean wipes, boolean deletes, List<String> remarks) throws IOException {
         if (!wipes) {
-            remarks.add("the service and the data of " + id + " stay where they are; its agent serves nobody any more");
+            remarks.add("the service and data of " + id + " are left in place; its agent no longer serves requests");
             return new LeavingNode(id, null, null, false, false);
         }
         NodeEntry entry = NodeArgument.entry(invocation.context(), id);
@@ -420,19 +421,19 @@ final class MemberPlanner {
             node.service().status();
             Optional<String> aside = aside(node);
             remarks.add(aside.map(path -> deletes
-                            ? "THE DATA OF " + id + " IS DELETED; the other members have it all"
-                            : "the data of " + id + " is kept on its machine, in " + path)
-                    .orElse("there is no data on the machine of " + id));
+                            ? "THE DATA OF " + id + " IS DELETED; the other members have a full copy"
+                            : "the data of " + id + " is kept on its host, in " + path)
+                    .orElse("there is no data on the host of " + id));
             return new LeavingNode(id, Place.of(entry), aside.orElse(null), false, deletes);
         } catch (HostException e) {
             if (e.problem() != HostProblem.HOST_UNREACHABLE && e.problem() != HostProblem.HOST_TIMEOUT) {
                 throw e;
             }
             // Aloud, because a plan that was confirmed in advance is not shown.
-            invocation.warn("the machine of " + id
-                    + " cannot be reached, so nothing is wiped there. If it comes back, its"
-                    + " agent serves nobody; then stop it: systemctl disable --now raftkv");
-            remarks.add("the machine of " + id + " stays as it is");
+            invocation.warn("the host of " + id
+                    + " is unreachable, so it is not wiped. If the host comes back, its agent is fenced; stop"
+                    + " the agent with: systemctl disable --now raftkv");
+            remarks.add("the host of " + id + " is not changed");
             return new LeavingNode(id, null, null, false, false);
         }
     }

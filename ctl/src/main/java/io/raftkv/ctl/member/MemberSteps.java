@@ -252,7 +252,7 @@ record MemberSteps(MemberChange change, String operation, Cluster cluster, Funct
         default UndoResult undo(ProgressListener listener) throws IOException {
             return isSaid()
                     ? UndoResult.impossible(
-                            "the cluster has taken the node out, and its old data serves nobody any more")
+                            "the node was removed from the cluster, and its old data is fenced")
                     : UndoResult.UNDONE;
         }
     }
@@ -325,7 +325,7 @@ record MemberSteps(MemberChange change, String operation, Cluster cluster, Funct
                 () -> Optional.of(cluster.status()).filter(ClusterStatus::hasLeader),
                 () -> new CtlException(
                         ExitCode.NO_LEADER,
-                        "no node leads, so nobody can say who the members are",
+                        "cannot list the members because there is no leader",
                         "raftkvctl status"));
         return told.member(id).isPresent();
     }
@@ -368,7 +368,7 @@ record MemberSteps(MemberChange change, String operation, Cluster cluster, Funct
             ServiceStatus status = patience.answer(
                     patience.start(),
                     () -> {
-                        listener.note("it asks to join");
+                        listener.note("waiting for the node to join");
                         ServiceStatus now = service.status();
                         return now.isDown() || hasJoinedNow() ? Optional.of(now) : Optional.empty();
                     },
@@ -389,8 +389,7 @@ record MemberSteps(MemberChange change, String operation, Cluster cluster, Funct
         private CtlException stuck(ExitCode code, ServiceStatus status) {
             return new CtlException(
                     code,
-                    node.id() + " was started, but does not become a member; its service is "
-                            + status.state().word(),
+                    node.id() + " was started but has not joined; its service is " + status.state().word(),
                     "raftkvctl node logs " + node.id() + "; then resume");
         }
 
@@ -435,7 +434,7 @@ record MemberSteps(MemberChange change, String operation, Cluster cluster, Funct
                     words -> {},
                     words -> new CtlException(
                             ExitCode.TIMEOUT,
-                            node.id() + " has joined, but has come no closer to the others for "
+                            node.id() + " has joined, but its replication lag has not decreased for "
                                     + HumanDuration.of(patience.progress())
                                     + cluster.status()
                                             .node(node.id())
@@ -514,10 +513,10 @@ record MemberSteps(MemberChange change, String operation, Cluster cluster, Funct
                     () -> Optional.of(String.join(", ", others()))
                             .filter(ids -> !ids.isEmpty())
                             .map(Missing::new),
-                    ids -> listener.note("not known to " + ids),
+                    ids -> listener.note("not yet applied on " + ids),
                     ids -> new CtlException(
                             ExitCode.TIMEOUT,
-                            "another list of the members is still known to " + ids,
+                            "the member list is still out of date on " + ids,
                             "raftkvctl status; then resume"));
         }
     }

@@ -112,7 +112,7 @@ public sealed class MembershipKind implements OperationKind permits ClusterKind 
         String come = String.join(", ", change.come());
         if (change.gone().isEmpty()) {
             return change.arrivals().get(0).comesBack()
-                    ? "Let " + come + " of " + change.cluster() + " begin anew"
+                    ? "Rebuild " + come + " of " + change.cluster()
                     : "Join " + come + " to " + change.cluster();
         }
         return change.come().isEmpty()
@@ -152,7 +152,7 @@ public sealed class MembershipKind implements OperationKind permits ClusterKind 
                     && isSaid(farewell)) {
                 throw new CtlException(
                         ExitCode.REFUSED,
-                        "there is no way back after '" + farewell.name() + "'; nothing was changed",
+                        "cannot roll back after '" + farewell.name() + "'; nothing was changed",
                         "raftkvctl op resume " + operation.id()
                                 + "; to stop here and keep everything as it is: raftkvctl op abort --as-it-stands "
                                 + operation.id());

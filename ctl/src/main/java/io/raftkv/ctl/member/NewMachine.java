@@ -18,13 +18,13 @@ final class NewMachine {
     @Option(
             names = "--package",
             paramLabel = "FILE",
-            description = "What to install there: raftkv-agent as .deb or .rpm (default: the program of a member).")
+            description = "The raftkv-agent package to install, as .deb or .rpm (default: copy the agent from a member).")
     private Path file;
 
     @Option(
             names = "--ssh",
             paramLabel = "TARGET",
-            description = "What you would type after ssh to reach it (default: HOST). Its user needs sudo.")
+            description = "SSH destination of the new host (default: HOST). The SSH user needs sudo.")
     private String ssh;
 
     boolean isGiven() {

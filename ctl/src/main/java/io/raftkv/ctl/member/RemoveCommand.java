@@ -25,29 +25,37 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "remove",
         description = {
-            "Take a node out of the cluster, alive or dead.",
-            "It cannot come back by itself; raftkvctl join lets it in again. Exit 6 if the cluster would lose its quorum.",
-            "With --wipe, its machine is cleaned up by ssh, once no member lists the node any more. If that is interrupted,"
-                    + " resume it: raftkvctl op resume. Exit 3 if the machine cannot be reached."
+            "Remove a node from the cluster, whether it is running or not.",
+            "A removed node cannot rejoin until you add it with raftkvctl join. Exits with code 6 if"
+                    + " the cluster would lose quorum.",
+            "With --wipe, the node's host is cleaned up over SSH after all members have applied the"
+                    + " removal. If the cleanup is interrupted, continue with raftkvctl op resume. Exits with"
+                    + " code 3 if the host is unreachable."
+        },
+        footer = {
+            "raftkvctl remove node3",
+            "raftkvctl remove node3 --wipe"
         })
 public final class RemoveCommand extends CtlCommand {
-    @Parameters(paramLabel = "ID", description = "Id of the node.")
+    @Parameters(paramLabel = "ID", description = "Node ID.")
     private String id;
 
     @Option(
             names = "--accept-data-loss",
             paramLabel = "CLUSTER_ID",
             description =
-                    "Remove it even if the quorum is lost. Give the full cluster id, from raftkvctl status -o json.")
+                    "Remove the node even if quorum is lost. Specify the full cluster ID, as shown by"
+                            + " raftkvctl status -o json.")
     private String acceptDataLoss;
 
     @Option(
             names = "--wipe",
             description =
-                    "Also stop the node's service for good, and set its data aside on its machine. Works later, too.")
+                    "Also stop and disable the node's service, and set its data aside on its host."
+                            + " Works for a node that was already removed, too.")
     private boolean wipe;
 
-    @Option(names = "--delete-data", description = "With --wipe: delete the node's data instead.")
+    @Option(names = "--delete-data", description = "With --wipe, delete the node's data instead of setting it aside.")
     private boolean deleteData;
 
     @Mixin
@@ -82,13 +90,14 @@ public final class RemoveCommand extends CtlCommand {
         if (deleteData && !wipe) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    "--delete-data belongs to --wipe",
+                    "--delete-data requires --wipe",
                     "raftkvctl remove " + id + " --wipe --delete-data");
         }
         if (wipe && acceptDataLoss != null) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    "with --accept-data-loss, the data of " + id + " may be the only copy: it is not wiped",
+                    "--wipe cannot be used with --accept-data-loss, because the data of " + id
+                            + " may be the only copy",
                     "remove the node first; once the cluster is healthy: raftkvctl remove " + id + " --wipe");
         }
     }
@@ -112,14 +121,14 @@ public final class RemoveCommand extends CtlCommand {
         List<String> steps = new ArrayList<>();
         List<String> consequences = new ArrayList<>();
         if (node.id().equals(status.leader())) {
-            steps.add("hand leadership to another voter");
+            steps.add("transfer leadership to another voter");
         }
-        steps.add("take " + id + " (" + node.role() + ", " + node.state() + ") out of the configuration");
-        steps.add("record that it was removed, so that it does not join again by itself");
+        steps.add("remove " + id + " (" + node.role() + ", " + node.state() + ") from the Raft configuration");
+        steps.add("record the removal so that the node does not rejoin automatically");
         if (node.isVoter()) {
             consequences.add(MemberPlanner.votersWith(status, -1));
         }
-        consequences.add("its process and its data stay where they are");
+        consequences.add("the node's process and data are left in place");
         if (acceptDataLoss != null) {
             consequences.add("DATA LOSS ACCEPTED: writes that only removed nodes have are lost");
         }

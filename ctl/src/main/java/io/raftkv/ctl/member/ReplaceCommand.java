@@ -23,31 +23,39 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "replace",
         description = {
-            "Let a node begin anew under its own name, or put a new machine in its place.",
-            "With the ID alone: for a node whose disk was lost, or whose agent refuses its data. The old data is set aside, and"
-                    + " the node receives everything from the others.",
-            "With NEW_ID and HOST: installs the new machine and joins it first, then removes the old node, dead or alive.",
-            "If it is interrupted, resume it: raftkvctl op resume. Exit 6 if the cluster would lose its quorum."
+            "Rebuild a node from the other members, or replace it with a new host.",
+            "With only ID, the node's old data is set aside and the node receives a fresh copy from"
+                    + " the cluster. Use this form if the disk was lost or the agent rejects its data directory.",
+            "With NEW_ID and HOST, the new node is installed and added first. The old node is then"
+                    + " removed, whether it is running or not.",
+            "If the command is interrupted, continue with raftkvctl op resume. Exits with code 6 if"
+                    + " the cluster would lose quorum."
+        },
+        footer = {
+            "# Rebuild node3 on the same host",
+            "raftkvctl replace node3",
+            "# Replace node3 with node4 on a new host",
+            "raftkvctl replace node3 node4 kv4.example.com"
         })
 public final class ReplaceCommand extends CtlCommand {
-    @Parameters(index = "0", paramLabel = "ID", description = "Id of the node.")
+    @Parameters(index = "0", paramLabel = "ID", description = "ID of the node to rebuild or replace.")
     private String id;
 
     @Parameters(
             index = "1",
             arity = "0..1",
             paramLabel = "NEW_ID",
-            description = "Id of the node that takes its place.")
+            description = "ID of the new node.")
     private String newId;
 
     @Parameters(
             index = "2",
             arity = "0..1",
             paramLabel = "HOST[:PORT]",
-            description = "The new machine, and the port for Raft there (default: 7000).")
+            description = "The new node's Raft address (default port: 7000).")
     private String host;
 
-    @Option(names = "--http", paramLabel = "URL", description = "Its HTTP address (default: http://HOST:8080).")
+    @Option(names = "--http", paramLabel = "URL", description = "The new node's HTTP address (default: http://HOST:8080).")
     private String http;
 
     @Mixin
@@ -55,7 +63,7 @@ public final class ReplaceCommand extends CtlCommand {
 
     @Option(
             names = "--wipe",
-            description = "Also stop the service of the old node for good, and set its data aside on its machine.")
+            description = "Also stop and disable the old node's service, and set its data aside on its host.")
     private boolean wipe;
 
     @Mixin
@@ -76,21 +84,21 @@ public final class ReplaceCommand extends CtlCommand {
         if (newId != null && host == null) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    "the machine of " + newId + " is missing",
+                    "no host was specified for " + newId,
                     "raftkvctl replace " + id + " " + newId + " HOST, or raftkvctl replace " + id
-                            + " to let it begin anew on its own machine");
+                            + " to rebuild the node on the same host");
         }
         if (newId == null && (machine.isGiven() || http != null || wipe)) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    "--http, --package, --ssh and --wipe are for a new machine, and none was given",
+                    "--http, --package, --ssh and --wipe require a new host",
                     "raftkvctl replace " + id + " NEW_ID HOST");
         }
         if (id.equals(newId)) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    "the new node needs an id of its own, because both are members for a while",
-                    "to let " + id + " begin anew on its own machine: raftkvctl replace " + id);
+                    "the new node needs a different ID, because both nodes are members during the replacement",
+                    "to rebuild " + id + " on the same host: raftkvctl replace " + id);
         }
     }
 
@@ -100,14 +108,14 @@ public final class ReplaceCommand extends CtlCommand {
         boolean votes = status.node(id).filter(NodeStatus::isVoter).isPresent();
         remarks.add(
                 votes
-                        ? "until " + id + " has caught up, the others have to do without it: of "
-                                + (status.voters() - 1) + " voters, " + new Quorum(status.voters() - 1).tolerates()
+                        ? "until " + id + " has caught up, the cluster has " + (status.voters() - 1)
+                                + " voters, of which " + new Quorum(status.voters() - 1).tolerates()
                                 + " may fail"
-                        : id + " has no vote now, so the others go on as they are");
+                        : id + " is not a voter now, so quorum is not affected");
         remarks.add(
                 arrival.aside() == null
                         ? "there is no data on its disk"
-                        : "its old data is kept, in " + arrival.aside());
+                        : "its old data is kept in " + arrival.aside());
         return new MemberChange(status.name(), status.clusterId(), List.of(arrival), List.of(), remarks);
     }
 

@@ -41,7 +41,7 @@ final class Playground {
         Path absolute = directory.toAbsolutePath().normalize();
         Files.createDirectories(absolute);
         if (!isEmpty(absolute)) {
-            throw new PlaygroundException(absolute + " is not empty: give another directory with --dir");
+            throw new PlaygroundException(absolute + " is not empty: choose another directory with --dir");
         }
         PlaygroundPlan plan = PlaygroundPlan.of(name, agent, nodes);
         plan.write(planFile(absolute));

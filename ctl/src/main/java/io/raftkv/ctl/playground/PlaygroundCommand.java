@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "playground",
-        description = "Run a cluster of real agents on this machine, to practise on.",
+        description = "Run a disposable cluster on this machine for testing and practice.",
         subcommands = {
             PlaygroundStartCommand.class,
             PlaygroundStopCommand.class,
@@ -41,7 +41,10 @@ import picocli.CommandLine.Parameters;
             PlaygroundTrafficCommand.class
         })
 public final class PlaygroundCommand extends GroupCommand {
-    @Command(name = "list", description = "List the nodes and their state; with -o wide, also where data and logs are.")
+    @Command(name = "list", description = "List a playground's nodes and their state (-o wide adds data and log paths).",
+            footer = {
+                "raftkvctl playground list -o wide"
+            })
     static final class PlaygroundListCommand extends CtlCommand {
         @Mixin
         private PlaygroundLocation location;
@@ -57,13 +60,19 @@ public final class PlaygroundCommand extends GroupCommand {
             name = "stop",
             description = {
                 "Stop a playground and remove its processes, files and context.",
-                "With --keep, or if you name nodes, they are stopped gracefully and everything is kept for a later start."
+                "With --keep or a list of nodes, the nodes are stopped gracefully and nothing is"
+                        + " removed, so you can start them again."
+            },
+            footer = {
+                "raftkvctl playground stop",
+                "raftkvctl playground stop --keep",
+                "raftkvctl playground stop node2"
             })
     static final class PlaygroundStopCommand extends CtlCommand {
         @Mixin
         private PlaygroundLocation location;
 
-        @Option(names = "--keep", description = "Keep the files, so that 'playground start' can start it again.")
+        @Option(names = "--keep", description = "Keep the files so that you can start the playground again.")
         private boolean keep;
 
         @Parameters(paramLabel = "NODE", arity = "0..*", description = "Stop only these nodes.")
@@ -111,7 +120,10 @@ public final class PlaygroundCommand extends GroupCommand {
         }
     }
 
-    @Command(name = "kill", description = "Kill nodes at once (SIGKILL), as a power cut would.")
+    @Command(name = "kill", description = "Kill nodes with SIGKILL to simulate a crash.",
+            footer = {
+                "raftkvctl playground kill node2"
+            })
     static final class PlaygroundKillCommand extends NodeSignalCommand {
         @Override
         String signal(Playground playground, PlaygroundNode node) throws IOException, InterruptedException {
@@ -120,7 +132,10 @@ public final class PlaygroundCommand extends GroupCommand {
         }
     }
 
-    @Command(name = "pause", description = "Freeze nodes (SIGSTOP): they keep their connections, but do not answer.")
+    @Command(name = "pause", description = "Pause nodes with SIGSTOP, so that they stay connected but do not respond.",
+            footer = {
+                "raftkvctl playground pause node2"
+            })
     static final class PlaygroundPauseCommand extends NodeSignalCommand {
         @Override
         String signal(Playground playground, PlaygroundNode node) throws IOException, InterruptedException {
@@ -129,7 +144,10 @@ public final class PlaygroundCommand extends GroupCommand {
         }
     }
 
-    @Command(name = "resume", description = "Resume paused nodes.")
+    @Command(name = "resume", description = "Resume paused nodes.",
+            footer = {
+                "raftkvctl playground resume node2"
+            })
     static final class PlaygroundResumeCommand extends NodeSignalCommand {
         @Override
         String signal(Playground playground, PlaygroundNode node) throws IOException, InterruptedException {
@@ -143,7 +161,7 @@ public final class PlaygroundCommand extends GroupCommand {
         @Mixin
         private PlaygroundLocation location;
 
-        @Parameters(paramLabel = "NODE", arity = "1..*", description = "Nodes of the playground.")
+        @Parameters(paramLabel = "NODE", arity = "1..*", description = "IDs of playground nodes.")
         private List<String> ids;
 
         @Override
@@ -161,7 +179,7 @@ public final class PlaygroundCommand extends GroupCommand {
                     invocation.done(node.id() + " " + signal(playground, node));
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
-                    throw new CtlException(ExitCode.INTERRUPTED, "interrupted before " + node.id() + " had ended");
+                    throw new CtlException(ExitCode.INTERRUPTED, "interrupted before " + node.id() + " had exited");
                 }
             }
             return ExitCode.OK;

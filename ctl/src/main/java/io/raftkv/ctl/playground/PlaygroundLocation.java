@@ -27,7 +27,7 @@ final class PlaygroundLocation {
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            description = "Directory for its files (default: in the user's state directory).")
+            description = "Directory for the playground's files (default: under your state directory).")
     private Path givenDirectory;
 
     String name() {
@@ -66,7 +66,7 @@ final class PlaygroundLocation {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "there is already a playground '" + name() + "' in " + link.toRealPath(),
-                    "choose another name for this one: --name");
+                    "choose another name with --name");
         }
         Files.createSymbolicLink(link, directory(environment));
     }

@@ -69,7 +69,8 @@ final class PlaygroundSoftware implements Software {
             case FILE -> brought.path().toString();
             case DEB, RPM ->
                 throw new PlaygroundException(
-                        "a playground installs nothing: give a distribution directory, such as /usr/lib/raftkv-agent");
+                        "a playground cannot install packages: specify a distribution directory, such"
+                                + " as /usr/lib/raftkv-agent");
         };
     }
 

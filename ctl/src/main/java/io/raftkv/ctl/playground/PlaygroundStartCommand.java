@@ -30,8 +30,14 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "start",
         description = {
-            "Start a new playground, or the nodes of an existing one that are down.",
-            "Returns once every started agent is ready to serve; in a new playground, once every agent also has a vote."
+            "Start a new playground, or the stopped nodes of an existing playground.",
+            "Waits until every started node is ready. For a new playground, also waits until every"
+                    + " node is a voter."
+        },
+        footer = {
+            "raftkvctl playground start",
+            "raftkvctl playground start --name demo --nodes 5 --access secured",
+            "raftkvctl playground start node2"
         })
 final class PlaygroundStartCommand extends CtlCommand {
     private static final int NODES_DEFAULT = 3;
@@ -45,14 +51,16 @@ final class PlaygroundStartCommand extends CtlCommand {
             names = "--nodes",
             paramLabel = "N",
             description =
-                    "Number of agents in a new playground, 1 to " + NODES_MAX + " (default: " + NODES_DEFAULT + ").")
+                    "Number of nodes in a new playground, 1 to " + NODES_MAX + " (default: " + NODES_DEFAULT + ").")
     private Integer nodes;
 
     @Option(
             names = "--access",
-            paramLabel = "WORD",
+            paramLabel = "MODE",
+            completionCandidates = InitialAccess.Names.class,
             description =
-                    "For a new playground: open, or closed with TLS and tokens, as cluster create makes it (default: open).")
+                    "Access mode of a new playground: secured (TLS and authentication) or unsecured"
+                            + " (default: unsecured).")
     private InitialAccess access;
 
     @Parameters(paramLabel = "NODE", arity = "0..*", description = "Start only these nodes of an existing playground.")
@@ -85,9 +93,9 @@ final class PlaygroundStartCommand extends CtlCommand {
         Path agent = AgentProgram.find(environment);
         Optional<ProgramFormats> program =
                 PlaygroundSoftware.formatsOf(agent); // if it does not run, its log will say why
-        if (access == InitialAccess.CLOSED) {
+        if (access != null && access.isSecured()) {
             program.ifPresent(
-                    known -> InitialAccess.requireClosable(known, "leave --access out, or use a newer agent"));
+                    known -> InitialAccess.requireClosable(known, "omit --access, or use a newer agent"));
         }
         Playground playground = Playground.create(location.directory(environment), location.name(), agent, count);
         try (RemovalWhenInterrupted guard = new RemovalWhenInterrupted(playground, location, environment)) {
@@ -99,13 +107,13 @@ final class PlaygroundStartCommand extends CtlCommand {
                 }
             }
             ClosedPlayground closed = new ClosedPlayground(invocation, playground);
-            if (access == InitialAccess.CLOSED) {
+            if (access != null && access.isSecured()) {
                 closed.prepare();
             }
             startAndAwait(playground, playground.nodes(), invocation)
                     .awaitAllVoting(playground.nodes().get(0));
             PlaygroundContext.add(playground, invocation);
-            if (access == InitialAccess.CLOSED) {
+            if (access != null && access.isSecured()) {
                 logIn(closed);
             }
             guard.finished();
@@ -125,7 +133,7 @@ final class PlaygroundStartCommand extends CtlCommand {
     }
 
     private void startAgain(Playground playground, Invocation invocation) throws IOException {
-        if (access != null && playground.hasTls() != (access == InitialAccess.CLOSED)) {
+        if (access != null && playground.hasTls() != access.isSecured()) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "playground '" + playground.name() + "' already exists and is not " + access,

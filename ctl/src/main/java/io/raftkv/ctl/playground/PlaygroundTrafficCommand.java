@@ -26,8 +26,14 @@ import picocli.CommandLine.Option;
 @Command(
         name = "traffic",
         description = {
-            "Write numbered keys one by one, and show the longest time without an acknowledged write.",
-            "Each key is printed to standard output as soon as its write is acknowledged."
+            "Write test keys and report the longest gap between acknowledged writes.",
+            "Numbered keys are written one at a time. Each key is printed to standard output as soon"
+                    + " as its write is acknowledged."
+        },
+        footer = {
+            "raftkvctl playground traffic --duration 30s",
+            "# Measure the failover time",
+            "raftkvctl playground traffic --kill-leader"
         })
 final class PlaygroundTrafficCommand extends CtlCommand {
     private static final Duration CALL_MAX = Duration.ofSeconds(2);
@@ -52,8 +58,8 @@ final class PlaygroundTrafficCommand extends CtlCommand {
     @Option(
             names = "--kill-leader",
             description =
-                    "Kill the leader after a quarter of the time, then keep writing until a write succeeds. Fail if none"
-                            + " does.")
+                    "Kill the leader after a quarter of --duration, then keep writing until a write"
+                            + " succeeds. The command fails if no write succeeds.")
     private boolean killLeader;
 
     @Override

@@ -59,13 +59,13 @@ final class Readiness {
                         ExitCode.INTERRUPTED, "interrupted: the agents that were started are stopped again");
             }
             if (playground.stateOf(node) == NodeState.DOWN) {
-                throw new CtlException(ExitCode.FAILURE, node.id() + " ended instead of serving" + endOfLog(node));
+                throw new CtlException(ExitCode.FAILURE, node.id() + " exited during startup" + endOfLog(node));
             }
             Optional<String> fence = fence(node);
             if (fence.isPresent()) {
                 throw new CtlException(
                         ExitCode.FAILURE,
-                        node.id() + " runs, but the cluster went on without it: " + fence.get(),
+                        node.id() + " is running but is fenced: " + fence.get(),
                         Readmission.of(node.id()));
             }
             if (deadline.isOver()) {

@@ -35,8 +35,10 @@ final class ClusterCreateCommandTest {
         "true, --dry-run, true",
         "true, --yes, false",
         "true, --no-input, false",
+        "true, --access=unsecured, false",
         "true, --access=open, false",
         "false, --dry-run, false",
+        "false, --access=secured, true",
         "false, --access=closed, true"
     })
     void shouldBeClosedWhereAPersonIsAskedOrSaysSo(
@@ -47,6 +49,18 @@ final class ClusterCreateCommandTest {
         CtlRun run = setup.run(
                 "cluster", "create", "localhost", "--name=prod", "--package", missing, "--tls-name=kv.test", option);
 
-        assertThat(run.err()).contains(closed ? missing : "--tls-name is for a closed cluster");
+        assertThat(run.err()).contains(closed ? missing : "--tls-name requires a secured cluster");
+    }
+
+    @Test
+    void shouldOfferOnlyTheCurrentAccessModes(@TempDir Path home) {
+        CtlRun.Setup setup = CtlRun.with(home);
+
+        assertThat(setup.run("cluster", "create", "--access=ajar").err())
+                .contains("'ajar' is not one of secured, unsecured")
+                .doesNotContain("closed");
+        assertThat(setup.run("cluster", "create", "--help").out())
+                .contains("unsecured")
+                .doesNotContain("closed");
     }
 }

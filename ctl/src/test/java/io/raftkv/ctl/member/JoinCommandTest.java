@@ -76,8 +76,8 @@ final class JoinCommandTest {
 
         assertThat(run.code()).isEqualTo(ExitCode.TIMEOUT);
         assertThat(run.err())
-                .contains("start it now, and it joins")
-                .contains("node3 is admitted, but did not answer within 1.0s", "--no-wait");
+                .contains("start it now so that it can join")
+                .contains("node3 was added but did not respond within 1.0s", "--no-wait");
     }
 
     @Test
@@ -93,8 +93,8 @@ final class JoinCommandTest {
         assertThat(run.code()).isEqualTo(ExitCode.OK);
         assertThat(run.out())
                 .contains("add node4 (node4.example:7000) as a nonvoter")
-                .contains("make it a voter")
-                .contains("voters 3 → 4, majority 2 → 3");
+                .contains("promote it to voter")
+                .contains("voters 3 → 4, quorum 2 → 3");
         assertThat(requests("POST /cluster/join")).isZero();
     }
 
@@ -129,7 +129,7 @@ final class JoinCommandTest {
 
         CtlRun unconfirmed = setup().run("promote", "node3");
         assertThat(unconfirmed.code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
-        assertThat(setup().run("promote", "node3", "--dry-run").out()).contains("voters 2 → 3, majority 2 → 2");
+        assertThat(setup().run("promote", "node3", "--dry-run").out()).contains("voters 2 → 3, quorum 2 → 2");
         assertThat(requests("POST /cluster/promote")).isZero();
 
         CtlRun run = setup().run("promote", "node3", "--yes");

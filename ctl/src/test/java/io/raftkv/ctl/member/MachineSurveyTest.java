@@ -32,13 +32,13 @@ final class MachineSurveyTest {
     @Test
     void shouldSayWhichCertificateANewNodeLacks() throws Exception {
         assertThatThrownBy(() -> require("node4"))
-                .hasMessage("node4: there is no " + directory + "/node.crt, which node1 has as tls.certificate");
+                .hasMessage("node4: there is no " + directory + "/node.crt, which node1 uses as tls.certificate");
 
         openssl("req -x509 -newkey rsa:2048 -nodes -keyout node.key -out node.crt -subj /CN=node4");
         Files.copy(directory.resolve("node.crt"), directory.resolve("ca.crt"));
         require("node4");
         assertThatThrownBy(() -> require("node5"))
-                .hasMessage("node4: the certificate in " + directory + "/node.crt is for node4, and not for node5");
+                .hasMessage("node4: the certificate in " + directory + "/node.crt is for node4, not for node5");
 
         openssl("req -x509 -newkey rsa:2048 -nodes -keyout other.key -out ca.crt -subj /CN=other");
         assertThatThrownBy(() -> require("node4")).hasMessageContaining("is not signed by any CA that node1 trusts");

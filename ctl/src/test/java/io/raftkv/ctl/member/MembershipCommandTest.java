@@ -58,7 +58,7 @@ final class MembershipCommandTest {
         assertThat(run.out())
                 .startsWith("PLAN  Remove node3 from endpoints\n")
                 .contains(
-                        "voters 3 → 2, majority 2 → 2, tolerated failures 1 → 0 (2 voters tolerate no failure: with both");
+                        "voters 3 → 2, quorum 2 → 2, tolerated failures 1 → 0 (2 voters tolerate no failure: with both");
         assertThat(run.err()).isEqualTo("DRY RUN: nothing changed\n");
         assertThat(removedByAnybody()).isFalse();
     }
@@ -96,7 +96,7 @@ final class MembershipCommandTest {
         assertThat(setup().run("replace", "node3", "--yes").err()).contains("no node 'node3' in the inventory");
         assertThat(setup().run("remove", "node3", "--wipe", "--yes").code()).isEqualTo(ExitCode.NOT_FOUND);
         assertThat(setup().run("join", "node4", "node4", "--install", "--yes").err())
-                .contains("has no running member whose configuration the new node could get");
+                .contains("has no running member to copy the configuration from");
         assertThat(removedByAnybody()).isFalse();
     }
 
@@ -107,7 +107,7 @@ final class MembershipCommandTest {
         CtlRun run = setup().run("remove", "node3", "--yes");
 
         assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(run.err()).contains("2 of the 2 voters left would have to answer the leader, and only 1 does");
+        assertThat(run.err()).contains("2 of the 2 remaining voters must be reachable from the leader, and only 1 is");
         assertThat(removedByAnybody()).isFalse();
     }
 
@@ -120,7 +120,7 @@ final class MembershipCommandTest {
         CtlRun run = setup().run("remove", "node3", "--dry-run");
 
         assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(run.err()).contains("only 1 does", "bring back node2, or remove it first");
+        assertThat(run.err()).contains("only 1 is", "bring back node2, or remove it first");
         assertThat(setup().run("remove", "node2", "--dry-run").code()).isEqualTo(ExitCode.OK);
     }
 
@@ -175,7 +175,7 @@ final class MembershipCommandTest {
     void shouldTransferLeadership() {
         CtlRun run = setup().run("leader", "transfer", "--to", "node2");
 
-        assertThat(run.out()).isEqualTo("node2 leads  term 43  7ms\n");
+        assertThat(run.out()).isEqualTo("node2 is the leader  term 43  7ms\n");
         assertThat(setup().run("leader", "show", "-o", "name").out()).isEqualTo("node2\n");
     }
 

@@ -62,7 +62,7 @@ final class PlaygroundIT {
 
     @Test
     void shouldBeClosedFromItsFirstStartOnAndStaySoWhenANodeStartsAgain() {
-        succeed("playground", "start", "--nodes", "2", "--access", "closed");
+        succeed("playground", "start", "--nodes", "2", "--access", "secured");
         assertThat(succeed("whoami").out()).contains("admin");
         assertThat(succeed("tls", "show").out()).contains("both");
 

@@ -212,7 +212,7 @@ final class PlaygroundTest {
                             CtlException.class,
                             refused ->
                                     assertThat(refused.remedy().orElseThrow()).contains("raftkvctl replace node1"))
-                    .hasMessageEndingWith("the cluster went on without it: superseded: the cluster is in epoch 9");
+                    .hasMessageEndingWith("is running but is fenced: superseded: the cluster is in epoch 9");
         }
     }
 
