@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
 import io.raftkv.api.Role;
-import io.raftkv.http.ClusterEndpoints.LeaseEndpoints;
-import io.raftkv.http.NodeEndpoints.ConfigEndpoint;
-import io.raftkv.http.NodeEndpoints.LogLevelEndpoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +21,7 @@ final class ApiDocumentTest {
 
     @Test
     void shouldListExactlyTheRoutesThereAre() throws IOException {
-        List<String> wanted = routes().stream()
+        List<String> wanted = AllRoutes.list().stream()
                 .map(route -> String.join(
                         " | ",
                         route.method(),
@@ -44,7 +41,7 @@ final class ApiDocumentTest {
                 .map(line -> line.substring(4))
                 .toList();
         assertThat(described)
-                .containsExactlyInAnyOrderElementsOf(routes().stream()
+                .containsExactlyInAnyOrderElementsOf(AllRoutes.list().stream()
                         .map(route -> route.method() + " " + route.template())
                         .toList());
     }
@@ -79,32 +76,6 @@ final class ApiDocumentTest {
         for (String text : examples) {
             assertThat(Json.mapper().readTree(text).isObject()).as(text).isTrue();
         }
-    }
-
-    private static List<Route> routes() {
-        List<Route> routes = new ArrayList<>();
-        routes.addAll(Routes.data(
-                new KeyEndpoints(null, null, 0),
-                new ListEndpoint(null),
-                new BatchEndpoint(null, 0),
-                new WatchEndpoint(null, null, null, 0)));
-        routes.addAll(Routes.sessions(new SessionEndpoints(null)));
-        routes.addAll(Routes.cluster(new ClusterEndpoints(null)));
-        routes.addAll(Routes.lease(new LeaseEndpoints(null)));
-        routes.addAll(Routes.tokens(new TokenEndpoints(null)));
-        routes.addAll(Routes.access(exchange -> {}));
-        routes.addAll(Routes.audit(new AuditEndpoint("", null)));
-        routes.addAll(Routes.diagnosis(new HistoryEndpoint(null), exchange -> {}));
-        routes.addAll(Routes.drain(new DrainEndpoints(null, null, null, null)));
-        routes.addAll(Routes.backup(new BackupEndpoint(null, null)));
-        routes.addAll(Routes.node(
-                new NodeEndpoints(null, null, null, null),
-                new LogLevelEndpoint(),
-                new ConfigEndpoint(new TestServer().loaded()),
-                new MetricsEndpoint(null),
-                new TestServer().loaded().config().auth()));
-        assertThat(routes.stream().filter(route -> route.role() == Role.PUBLIC)).isNotEmpty();
-        return routes;
     }
 
     /** The rows of the first table below a heading, cells joined by bars. */

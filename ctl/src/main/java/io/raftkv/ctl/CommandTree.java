@@ -15,6 +15,7 @@ import io.raftkv.ctl.backup.RepoCommand;
 import io.raftkv.ctl.bench.BenchCommand;
 import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
 import io.raftkv.ctl.cli.GlobalOptions;
+import io.raftkv.ctl.cli.InitialAccess;
 import io.raftkv.ctl.cli.RootCommand;
 import io.raftkv.ctl.cli.RootCommand.Registry;
 import io.raftkv.ctl.context.HomePath;
@@ -210,6 +211,7 @@ new Group("Setup", List.of(new Entry("playground", PlaygroundCommand.class), new
         line.registerConverter(CompletionScript.class, new OneOf<>(CompletionScript.class));
         line.registerConverter(WaitCondition.class, new OneOf<>(WaitCondition.class));
         line.registerConverter(Store.class, new OneOf<>(Store.class));
+        line.registerConverter(InitialAccess.class, InitialAccess::parse);
         WholeNumber<Long> longs = new WholeNumber<>(Long::valueOf);
         line.registerConverter(long.class, longs);
         line.registerConverter(Long.class, longs);

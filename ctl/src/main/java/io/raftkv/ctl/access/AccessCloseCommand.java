@@ -23,7 +23,6 @@ import picocli.CommandLine.Option;
 /** {@code raftkvctl access enable}. */
 @Command(
         name = "enable",
-        aliases = "close",
         description = {
             "Enable TLS and authentication on a running cluster.",
             "The first run creates the certificates and the JWT secret, and logs you in. It leaves TLS"
@@ -38,7 +37,7 @@ import picocli.CommandLine.Option;
             "# Finish if all clients have used TLS and a token for the last hour",
             "raftkvctl access enable --quiet-for 1h"
         })
-final class AccessCloseCommand extends CtlCommand {
+class AccessCloseCommand extends CtlCommand {
     @Option(names = "--anyway", description = "Secure the cluster now, and lock out clients that have not migrated.")
     private boolean anyway;
 
@@ -193,4 +192,8 @@ final class AccessCloseCommand extends CtlCommand {
                         : ", not before " + Lifetime.shown(System.currentTimeMillis() + left.toMillis())
                                 + "; to secure the cluster now, add --anyway");
     }
+
+    /** Keeps the name that earlier releases used. */
+    @Command(name = "close", hidden = true)
+    static final class EarlierName extends AccessCloseCommand {}
 }

@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
             AccessShowCommand.class,
             AccessCloseCommand.class,
             AccessOpenCommand.class,
-            AccessRotateCommand.class
+            AccessRotateCommand.class, AccessCloseCommand.EarlierName.class, AccessOpenCommand.EarlierName.class
         })
 public final class AccessCommand extends GroupCommand {
     /** @param state {@code open}, {@code changing}, {@code closed}, or {@code partly closed} */

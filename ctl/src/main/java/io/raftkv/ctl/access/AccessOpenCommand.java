@@ -16,7 +16,6 @@ import picocli.CommandLine.Option;
 /** {@code raftkvctl access disable}. */
 @Command(
         name = "disable",
-        aliases = "open",
         description = {
             "Disable TLS and authentication on a running cluster.",
             "The certificates, the JWT secret and the tokens are kept so that you can secure the"
@@ -27,7 +26,7 @@ import picocli.CommandLine.Option;
             "raftkvctl access disable --halfway",
             "raftkvctl access disable"
         })
-final class AccessOpenCommand extends CtlCommand {
+class AccessOpenCommand extends CtlCommand {
     @Option(
             names = "--halfway",
             description = "Stop after the first rolling restart, which makes TLS and tokens optional. Clients that"
@@ -78,4 +77,8 @@ final class AccessOpenCommand extends CtlCommand {
                         .toList(),
                 consequences);
     }
+
+    /** Keeps the name that earlier releases used. */
+    @Command(name = "open", hidden = true)
+    static final class EarlierName extends AccessOpenCommand {}
 }

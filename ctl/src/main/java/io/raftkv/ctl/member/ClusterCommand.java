@@ -23,7 +23,7 @@ public final class ClusterCommand extends GroupCommand {
             footer = {
                 "raftkvctl cluster nodes"
             })
-    static final class ClusterNodesCommand extends CtlCommand {
+    static class ClusterNodesCommand extends CtlCommand {
         @Override
         protected ExitCode run(Invocation invocation) {
             NodesResponse nodes = invocation.client().nodes();

@@ -45,7 +45,7 @@ import picocli.CommandLine.Parameters;
             "raftkvctl join node4 kv4.example.com",
             "raftkvctl join node4 kv4.example.com --install --ssh admin@kv4.example.com"
         })
-public final class JoinCommand extends CtlCommand {
+public class JoinCommand extends CtlCommand {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     /** Long enough for a machine that is booting. */
     private static final Duration START_MAX = Duration.ofMinutes(1);

@@ -7,15 +7,15 @@ import io.raftkv.ctl.member.ClusterCommand.ClusterNodesCommand;
 /** Offers the membership commands under the names that etcdctl uses. */
 @Command(
         name = "member",
-        description = "List, add and remove members.",
+        description = {"List, add and remove members.", "These commands are aliases for 'cluster nodes', 'join' and 'remove'."},
         subcommands = {MemberCommand.ListMembers.class, MemberCommand.Add.class, MemberCommand.Remove.class})
 public final class MemberCommand extends GroupCommand {
-    @Command(name = "list", description = {"List the cluster's members.", "Same as 'raftkvctl cluster nodes'."}, footer = "raftkvctl member list")
+    @Command(name = "list", footer = "raftkvctl member list")
     static final class ListMembers extends ClusterNodesCommand {}
 
-    @Command(name = "add", description = {"Add a node to the cluster.", "Same as 'raftkvctl join'. See that command's help for details."}, footer = "raftkvctl member add node4 10.0.0.4")
+    @Command(name = "add", footer = "raftkvctl member add node4 10.0.0.4")
     static final class Add extends JoinCommand {}
 
-    @Command(name = "remove", description = {"Remove a node from the cluster.", "Same as 'raftkvctl remove'. See that command's help for details."}, footer = "raftkvctl member remove node4")
+    @Command(name = "remove", footer = "raftkvctl member remove node4")
     static final class Remove extends RemoveCommand {}
 }

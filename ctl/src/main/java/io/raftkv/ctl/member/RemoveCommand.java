@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
             "raftkvctl remove node3",
             "raftkvctl remove node3 --wipe"
         })
-public final class RemoveCommand extends CtlCommand {
+public class RemoveCommand extends CtlCommand {
     @Parameters(paramLabel = "ID", description = "Node ID.")
     private String id;
 

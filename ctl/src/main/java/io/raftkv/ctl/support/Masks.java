@@ -43,6 +43,7 @@ final class Masks {
     /** Commands whose arguments never name a key, a prefix or a lock. */
     private static final Set<String> WITHOUT_KEYS = Set.of(
             "access",
+            "auth",
             "backup",
             "cluster",
             "config",
@@ -50,6 +51,7 @@ final class Masks {
             "join",
             "leader",
             "lease",
+            "member",
             "node",
             "op",
             "promote",
@@ -64,6 +66,7 @@ final class Masks {
     /** Words that are always followed by the name of a command. */
     static final Set<String> GROUPS = Set.of(
             "access",
+            "auth",
             "backup",
             "backup schedule",
             "bench",
@@ -74,6 +77,7 @@ final class Masks {
             "kv",
             "leader",
             "lease",
+            "member",
             "node",
             "op",
             "playground",

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.access;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.ctl.testing.CtlRun;
@@ -11,12 +12,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class AccessAliasTest {
     /** The context does not exist, so the command fails before it contacts a node. */
     @ParameterizedTest
-    @CsvSource({"enable, enable", "close, enable", "disable, disable", "open, disable"})
-    void shouldAuditBothSpellingsUnderOneName(String typed, String recorded, @TempDir Path home) {
+    @ValueSource(strings = {"access enable", "access close", "access open", "auth disable"})
+    void shouldAuditTheCommandAsItWasTyped(String typed, @TempDir Path home) {
         CtlRun.Setup setup = CtlRun.with(home);
 
-        setup.run("access", typed, "--context", "missing");
+        setup.run((typed + " --context missing").split(" "));
 
-        assertThat(setup.run("audit", "list", "--local").out()).contains("access " + recorded);
+        assertThat(setup.run("audit", "list", "--local").out()).contains(typed);
     }
 }

@@ -61,7 +61,7 @@ final class ScheduleTokenIT {
         Path file = home.resolve("etc/raftkvctl/schedules").resolve(name);
         String given = "--token-file=" + file;
         assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
-        assertThat(program.succeed("whoami", given).out()).contains(": backup", "for ever");
+        assertThat(program.succeed("whoami", given).out()).contains(": backup", "with no expiration");
         for (String crontab : List.of("raftkv-backup-main", "raftkv-drill-main")) {
             assertThat(Files.readString(home.resolve("etc/cron.d").resolve(crontab)))
                     .contains("--token-file /etc/raftkvctl/schedules/" + name);

@@ -54,7 +54,7 @@ final class LabClosedCreationIT {
 
         String shown = operator.end(ExitCode.REFUSED, create(old.toString(), "node1 --name lab --access closed"));
 
-        assertThat(shown).contains("1.0.0 is too old", "--access open");
+        assertThat(shown).contains("1.0.0 is too old", "--access unsecured");
         assertThat(directory.resolve("ca")).doesNotExist();
         assertThat(on("node1", "ls -A /usr/local/bin /var/lib/raftkvctl")).doesNotContain("kvstore", "incoming");
     }
@@ -108,7 +108,7 @@ final class LabClosedCreationIT {
     @Order(4)
     void shouldCreateClosedAndOpenClustersUnderTheNameOfADestroyedOne() throws Exception {
         operator.succeed("context", "remove", "lab");
-        assertThat(operator.succeed(create(agent, "node1 --name lab"))).contains("will be open", "--access closed");
+        assertThat(operator.succeed(create(agent, "node1 --name lab"))).contains("will be unsecured", "--access secured");
         assertThat(on("node1", "curl -s -X PUT -d 1 -o /dev/null -w '%{http_code}' http://node1:8080/keys/open"))
                 .startsWith("20");
 

@@ -113,7 +113,7 @@ final class LabMembershipIT {
 
         String shown = operator.end(ExitCode.PARTIAL, "replace", "node2", "node4", "node4", "--wipe", "--yes");
 
-        assertThat(shown).contains("take node2 out of the cluster", "the machine of node2 cannot be reached");
+        assertThat(shown).contains("take node2 out of the cluster", "the host of node2 is unreachable");
         assertThat(operator.succeed("status")).contains("HEALTHY", "voters 3").doesNotContain("node2");
     }
 

@@ -48,7 +48,7 @@ final class LabUpgradeIT {
         lab.require("exec", "node3", "rm -r /usr/share/doc/raftkv-agent"); // as on minimal images
         String next = next().toString();
         assertThat(operator.succeed("upgrade", "plan", "--package", next))
-                .contains("node2: the hold on raftkv-agent is set aside");
+                .contains("node2: the hold on raftkv-agent is lifted");
 
         operator.succeed("upgrade", "run", "--package", next, "--no-backup", "--yes");
         assertThat(onEach("systemctl show --property=LimitNPROC --value raftkv"))
@@ -89,8 +89,8 @@ final class LabUpgradeIT {
         String processes = onEach("systemctl show --property=MainPID --value raftkv");
 
         refuses(built("raftkvctl_*_all.deb"), "does not contain raftkv-agent");
-        refuses(built("raftkv-agent_*_arm64.deb"), "is for another processor");
-        refuses(built("raftkv-agent-*.x86_64.rpm"), "the agent there is installed from a .deb");
+        refuses(built("raftkv-agent_*_arm64.deb"), "was not built for");
+        refuses(built("raftkv-agent-*.x86_64.rpm"), "the agent was installed from a .deb");
         byte[] whole = Files.readAllBytes(Path.of(built("raftkv-agent_*_amd64.deb")));
         Path half = Files.write(directory.resolve("half.deb"), Arrays.copyOf(whole, whole.length / 2));
         refuses(half.toString(), "half.deb cannot be unpacked");

@@ -101,7 +101,7 @@ final class RecoverCommandTest {
                 .contains("KEPT: everything that node1 holds, up to index 120 of term 4, keys: 57")
                 .contains("entries 101 to 120 may never have been acknowledged")
                 .contains("LOST: later writes that only node2, node3 had")
-                .contains("node2 is treated as lost: host2 cannot be reached by ssh")
+                .contains("node2 is treated as lost: host2 is unreachable over SSH")
                 .contains("recover quorum --context prod --lost node2,node3 --accept-data-loss=" + CLUSTER);
         assertThat(run.err()).isEqualTo("DRY RUN: nothing changed\n");
         assertThat(hosts.calls()).doesNotContain(" stop ", " start ", "recover --accept");

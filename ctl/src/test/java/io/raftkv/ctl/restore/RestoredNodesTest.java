@@ -155,7 +155,7 @@ final class RestoredNodesTest {
         cluster.node(3).stop();
         Files.move(home.resolve("host3"), home.resolve("gone"));
 
-        assertRefused(ExitCode.UNREACHABLE, "host3 cannot be reached by ssh", "--without node3");
+        assertRefused(ExitCode.UNREACHABLE, "host3 is unreachable over SSH", "--without node3");
     }
 
     /** It would go on with the old data, and the restored ones would be a second cluster. */

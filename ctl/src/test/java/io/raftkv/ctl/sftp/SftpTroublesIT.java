@@ -65,7 +65,7 @@ final class SftpTroublesIT {
                 "the host key of node1 is not known on this machine",
                 "run ssh -F " + home);
         assertFailed(
-                init(address("stranger", known, directory)), ExitCode.ACCESS_DENIED, "does not let this user log in");
+                init(address("stranger", known, directory)), ExitCode.ACCESS_DENIED, "SSH authentication to ");
         assertFailed(
                 CtlRun.with(directory)
                         .run("backup", "list", "--repo", "sftp://127.0.0.1:" + SshServer.freePort() + "/srv"),
@@ -75,7 +75,7 @@ final class SftpTroublesIT {
 
     @Test
     void shouldSayWhatIsInTheWayOfTheFiles() throws Exception {
-        assertFailed(initWith("exit 127"), ExitCode.NOT_FOUND, "offers no SFTP", "Subsystem sftp internal-sftp");
+        assertFailed(initWith("exit 127"), ExitCode.NOT_FOUND, "does not support SFTP", "Subsystem sftp internal-sftp");
         assertFailed(
                 initWith("echo Welcome to the storage host, please behave; " + PLAIN),
                 ExitCode.FAILURE,
