@@ -101,10 +101,7 @@ final class HelpLayout {
     /** Examples are not wrapped, so that they can be copied. */
     private static String exampleSection(Help help) {
         List<String> examples = examples(help.commandSpec());
-        return examples.isEmpty() ? "" : "
-Examples:
-" + String.join("
-", examples).indent(2);
+        return examples.isEmpty() ? "" : "\nExamples:\n" + String.join("\n", examples).indent(2);
     }
 
     /** Returns the lines of a command's footer. A group without a footer shows the first example of each subcommand. */
