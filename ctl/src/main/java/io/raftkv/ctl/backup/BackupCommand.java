@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 /** {@code raftkvctl backup}. */
 @Command(
         name = "backup",
-        description = "Back up a cluster; check, test and prune its backups.",
+        description = "Create, verify, test and prune backups.",
         subcommands = {
             BackupCreateCommand.class,
             BackupListCommand.class,

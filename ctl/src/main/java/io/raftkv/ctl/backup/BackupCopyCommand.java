@@ -53,12 +53,17 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "copy",
         description = {
-            "Copy a backup into another repository, with all the earlier ones that it continues. Use a disk at another site.",
-            "Every byte is read back there before the copy gets its name. What is there already is left out, so an interrupted"
-                    + " copy goes on when you run the command again.",
-            "Encrypted backups stay encrypted, with the same key: both repositories must have it.",
-            "If several clusters share the repository, the newest backup of each is copied, or only that of the cluster whose id"
-                    + " is in the context."
+            "Copy a backup and the backups that it depends on to another repository.",
+            "Use this command to keep a copy at another site. Each copy is verified before it is added"
+                    + " to the destination. Backups that already exist there are skipped, so you can resume an"
+                    + " interrupted copy by running the command again.",
+            "Encrypted backups stay encrypted. Both repositories must use the same key.",
+            "If several clusters share the repository, the newest backup of each cluster is copied. If"
+                    + " the context has a cluster ID, only that cluster's backup is copied."
+        },
+        footer = {
+            "raftkvctl backup copy --repo main --to offsite",
+            "raftkvctl backup copy --all --repo main --to sftp://backup@store.example.com/srv/raftkv"
         })
 final class BackupCopyCommand extends CtlCommand {
     private static final int BUFFER_BYTES = 1 << 20;
@@ -67,10 +72,10 @@ final class BackupCopyCommand extends CtlCommand {
             arity = "0..1",
             paramLabel = "ID",
             completionCandidates = BackupIds.class,
-            description = "The id of a backup, or latest (the default).")
+            description = "A backup ID, or latest (the default).")
     private String id = Repository.LATEST;
 
-    @Option(names = "--all", description = "Copy every backup that the other repository lacks.")
+    @Option(names = "--all", description = "Copy every backup that is missing from the destination.")
     private boolean all;
 
     @Option(
@@ -78,7 +83,7 @@ final class BackupCopyCommand extends CtlCommand {
             required = true,
             paramLabel = "REPO",
             completionCandidates = RepositoryNames.class,
-            description = "The other repository: its directory or URL, or its name in the context file.")
+            description = "Destination repository: a directory, a URL, or a name from the context file.")
     private String to;
 
     @Mixin
@@ -191,8 +196,9 @@ final class BackupCopyCommand extends CtlCommand {
                     ExitCode.KEY_NEEDED,
                     here.name() + " and " + there.name() + " are not encrypted with the same key",
                     from.marker().keyId() == null
-                            ? "make the other repository without --encrypt"
-                            : "make the other repository with the same key: raftkvctl repo init DIR --encrypt --key-file FILE");
+                            ? "create the destination repository without --encrypt"
+                            : "create the destination repository with the same key: raftkvctl repo init"
+                                    + " DIR --encrypt --key-file FILE");
         }
     }
 
@@ -216,7 +222,7 @@ final class BackupCopyCommand extends CtlCommand {
         if (wanted.isEmpty()) {
             throw new CtlException(
                     ExitCode.NOT_FOUND,
-                    from.location() + " has no such backup that can be restored",
+                    from.location() + " has no matching backup that can be restored",
                     "raftkvctl repo check --repo " + from.location());
         }
         return wanted;
@@ -253,7 +259,8 @@ final class BackupCopyCommand extends CtlCommand {
             if (!copy.sha256().equals(entry.sha256())) {
                 throw new BackupInvalidException(
                         Path.of(entry.archive()),
-                        "its copy does not have the bytes that were catalogued: one of the two disks is failing");
+                        "the copy does not match the checksum in the catalog: the source or destination"
+                                + " disk is failing");
             }
             incoming.publishCopy(entry, Instant.now());
         }
@@ -265,7 +272,7 @@ final class BackupCopyCommand extends CtlCommand {
         Report report =
                 Report.of("BackupsCopied", new Copied(here.name(), there.name(), ids(copied), ids(present), bytes));
         copied.forEach(entry -> report.line(
-                        Cell.of("✓ ", Style.GOOD), entry.id(), " copied to ", there.name(), " and read back")
+                        Cell.of("✓ ", Style.GOOD), entry.id(), " copied to ", there.name(), " and verified")
                 .name(entry.id()));
         if (!present.isEmpty()) {
             report.line(there.name() + " already had " + String.join(", ", ids(present)));

@@ -56,16 +56,23 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "create",
         description = {
-            "Back up the cluster into one verified archive.",
-            "The archive holds a snapshot, taken on a follower if possible, and the log up to the last commit. Every byte"
-                    + " is read back before the archive gets its name.",
-            "With --repo, the backup also gets an entry in the repository's catalogue. Without TARGET and --repo, it goes"
-                    + " to the only repository that has a name.",
-            "With --incremental, only the changes since the newest backup in the repository are transferred. A restore"
-                    + " finds all the archives it needs by itself.",
+            "Back up the cluster to a verified archive.",
+            "The archive contains a snapshot, taken on a follower if possible, and the log up to the"
+                    + " last committed entry. The archive is written under a temporary name, verified, and"
+                    + " then renamed.",
+            "With --repo, the backup is added to the repository's catalog. You can omit both TARGET and"
+                    + " --repo if the context file defines exactly one repository.",
+            "With --incremental, only the changes since the newest backup in the repository are"
+                    + " transferred. A restore finds the required archives automatically.",
             "To back up a stopped node, use --offline.",
-            "Exit 0 means that the backup is written and verified. An existing TARGET is replaced only if you confirm it,"
-                    + " or with --yes."
+            "Exit code 0 means that the backup is written and verified. An existing TARGET is replaced"
+                    + " only if you confirm it, or with --yes."
+        },
+        footer = {
+            "raftkvctl backup create /var/backups/raftkv",
+            "raftkvctl backup create --repo main --incremental",
+            "# Back up a stopped node",
+            "raftkvctl backup create node1.tar.gz --offline /var/lib/raftkv"
         })
 final class BackupCreateCommand extends CtlCommand {
     /** An election, or a machine that is busy for a moment, must not cost the backup of a night. */
@@ -73,26 +80,28 @@ final class BackupCreateCommand extends CtlCommand {
 
     private static final Duration LOOK = Duration.ofMillis(500);
 
-    @Parameters(arity = "0..1", paramLabel = "TARGET", description = "Archive to write, or a directory to put it in.")
+    @Parameters(arity = "0..1", paramLabel = "TARGET", description =
+            "Path of the archive, or a directory in which to create it.")
     private String target;
 
-    @Option(names = "--to", paramLabel = "TARGET", description = "The same as TARGET.")
+    @Option(names = "--to", paramLabel = "TARGET", description = "Alternative way to specify TARGET.")
     private String to;
 
-    @Option(names = "--node", paramLabel = "ID", description = "Take the data from this node.")
+    @Option(names = "--node", paramLabel = "ID", description = "Take the backup from this node.")
     private String node;
 
     @Option(
             names = "--stale",
             description =
-                    "Back up what the node has, even without a leader. Recent acknowledged writes may be missing.")
+                    "Back up the node's local data, even without a leader. Recently acknowledged writes"
+                            + " may be missing.")
     private boolean stale;
 
     @Option(
             names = "--no-overlap",
             description =
-                    "For schedules: exit 9 if the previous scheduled run for this context, on this machine, is still"
-                            + " running.")
+                    "For scheduled backups: exit with code 9 if this context's previous scheduled backup"
+                            + " is still running on this machine.")
     private boolean noOverlap;
 
     @Mixin
@@ -169,7 +178,8 @@ final class BackupCreateCommand extends CtlCommand {
                         invocation.environment(), invocation.context().name());
             }
         } catch (IOException | RuntimeException e) {
-            invocation.warn("monitoring learns of this backup only with the next scheduled one: " + ProblemWords.of(e));
+            invocation.warn("the backup metrics will not include this backup until the next scheduled run: "
+                    + ProblemWords.of(e));
         }
     }
 
@@ -204,7 +214,7 @@ final class BackupCreateCommand extends CtlCommand {
         if (stale || rate.isGiven() || incremental.limit().isPresent()) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    "--stale, --rate and --incremental need a running node: leave them out with --offline");
+                    "--stale, --rate and --incremental require a running node and cannot be used with --offline");
         }
         StoppedOrigin origin = stopped.origin(invocation, node);
         used = stopped.words(node);
@@ -228,7 +238,7 @@ final class BackupCreateCommand extends CtlCommand {
         Report report;
         try (StepProgress progress = new StepProgress(invocation.output());
                 Interruption ignored = Interruption.tell(
-                        invocation.output(), () -> "interrupted: no backup was made, run the command again")) {
+                        invocation.output(), () -> "interrupted: no backup was created; run the command again")) {
             report = destination.make(origin.get(), continuing, () -> used, progress);
         }
         invocation.print(report);
@@ -239,7 +249,7 @@ final class BackupCreateCommand extends CtlCommand {
         String given = target == null ? to : target;
         boolean twice = given != null && (repository.isGiven() || (target != null && to != null));
         if (twice) {
-            throw new CtlException(ExitCode.USAGE, "give only one destination: a path, or --repo");
+            throw new CtlException(ExitCode.USAGE, "specify only one destination: a path, or --repo");
         }
         if (given != null && noOverlap) {
             throw new CtlException(ExitCode.USAGE, "--no-overlap works only with a repository", "--repo DIR or NAME");
@@ -274,7 +284,8 @@ final class BackupCreateCommand extends CtlCommand {
         }
         if (given.equals("-")) {
             throw new CtlException(
-                    ExitCode.USAGE, "a backup cannot go to stdout, because it is read back", "give a file");
+                    ExitCode.USAGE,
+                            "a backup cannot be written to stdout, because it must be read back for verification", "specify a file");
         }
         if (given.endsWith("/") && !Files.isDirectory(path)) {
             throw new CtlException(ExitCode.USAGE, "there is no directory " + path, "mkdir " + path);
@@ -348,7 +359,7 @@ final class BackupCreateCommand extends CtlCommand {
                             .orElse("a full backup: " + choice.reason()));
         }
         if (destination.replaces()) {
-            consequences.add(destination.words() + " exists: it will be replaced once the new archive is verified");
+            consequences.add(destination.words() + " exists and will be replaced once the new archive is verified");
         }
         String id = source.node().id();
         return new Plan(
@@ -359,10 +370,10 @@ final class BackupCreateCommand extends CtlCommand {
                                         .orElse("take a snapshot")
                                 + " on " + id + " (" + source.why() + ")",
                         parent.isPresent()
-                                ? "write it into an archive"
-                                : "write the snapshot and the log after it into an archive",
-                        "read back every byte of the archive",
-                        "give the archive its final name"),
+                                ? "write the log entries to an archive"
+                                : "write the snapshot and subsequent log entries to an archive",
+                        "verify the archive",
+                        "rename the archive to its final name"),
                 consequences);
     }
 
@@ -374,23 +385,23 @@ final class BackupCreateCommand extends CtlCommand {
                 fallbackValue = "",
                 paramLabel = "DATA_DIR",
                 description = {
-                    "Back up a stopped node: DATA_DIR on this machine, or with --node, the data of that node on its host. Exit"
-                            + " 9 if an agent uses the data."
+                    "Back up a stopped node, either from DATA_DIR on this machine or, with --node, from"
+                            + " that node's host. Exits with code 9 if an agent is using the data directory."
                 })
         private String offline;
 
         @Option(
                 names = "--whole-log",
                 description =
-                        "With --offline, for a member of a cluster: also back up entries that may not be committed.")
+                        "With --offline: include a cluster member's log entries that may not have been committed.")
         private boolean wholeLog;
 
         @Option(
                 names = "--work-dir",
                 paramLabel = "DIR",
                 description =
-                        "With --offline: directory in which to rebuild the state. On the same file system as the data, nothing"
-                                + " has to be copied.")
+                        "With --offline: directory in which to rebuild the state. Use the same file"
+                                + " system as the data directory to avoid copying files.")
         private Path workDirectory;
 
         boolean isGiven() {
@@ -428,13 +439,13 @@ final class BackupCreateCommand extends CtlCommand {
             return new Plan(
                     "Back up the stopped " + source + " to " + destination.words(),
                     List.of(
-                            "read every key of its newest intact snapshot, and the log after it",
-                            "write them into an archive, " + extent,
-                            "read back every byte of the archive",
-                            "give the archive its final name"),
+                            "read every key in the newest intact snapshot, and the subsequent log entries",
+                            "write the data to an archive, " + extent,
+                            "verify the archive",
+                            "rename the archive to its final name"),
                     destination.replaces()
                             ? List.of(destination.words()
-                                    + " exists: it will be replaced once the new archive is verified")
+                                    + " exists and will be replaced once the new archive is verified")
                             : List.of());
         }
     }
@@ -444,24 +455,25 @@ final class BackupCreateCommand extends CtlCommand {
         @Option(
                 names = "--incremental",
                 description =
-                        "Back up only the log since the newest backup in the repository. If that is not possible, make a full"
-                                + " backup.")
+                        "Back up only the log since the newest backup in the repository. If that is not"
+                                + " possible, create a full backup.")
         private boolean incremental;
 
         @Option(
                 names = "--full-every",
                 paramLabel = "TIME",
                 description =
-                        "With --incremental: make a full backup once the last full one is this old, e.g. 1d (default: 7d), or"
-                                + " once the chain has 200 backups.")
+                        "With --incremental: create a full backup when the last full backup reaches this"
+                                + " age, e.g. 1d (default: 7d), or when the chain has 200 backups.")
         private String fullEvery;
 
         @Option(
                 names = "--full-at",
                 paramLabel = "HH:MM",
                 description =
-                        "With --incremental, instead of --full-every: make the first backup after this time of the day a full"
-                                + " one, in local time. If the machine was off then, the next one is.")
+                        "With --incremental: create a full backup on the first run after this local time"
+                                + " each day, even if the machine was off at that time. Cannot be combined with"
+                                + " --full-every.")
         private String fullAt;
 
         boolean isGiven() {
@@ -471,7 +483,7 @@ final class BackupCreateCommand extends CtlCommand {
         /** Empty for full backups only. */
         Optional<ChainLimit> limit() {
             if (fullEvery != null && fullAt != null) {
-                throw new CtlException(ExitCode.USAGE, "give only one of --full-every and --full-at");
+                throw new CtlException(ExitCode.USAGE, "specify only one of --full-every and --full-at");
             }
             if (!incremental && (fullEvery != null || fullAt != null)) {
                 throw new CtlException(
@@ -490,7 +502,7 @@ final class BackupCreateCommand extends CtlCommand {
                                         fullEvery == null ? ChainLimit.FULL_EVERY : HumanDuration.parse(fullEvery)));
             } catch (DateTimeParseException e) {
                 throw new CtlException(
-                        ExitCode.USAGE, "--full-at: '" + fullAt + "' is not a time of the day such as 02:30", null, e);
+                        ExitCode.USAGE, "--full-at: '" + fullAt + "' is not a time of day such as 02:30", null, e);
             } catch (IllegalArgumentException e) {
                 throw new CtlException(ExitCode.USAGE, "--full-every: " + e.getMessage(), null, e);
             }
@@ -517,7 +529,8 @@ final class BackupCreateCommand extends CtlCommand {
         @Option(
                 names = "--rate",
                 paramLabel = "SIZE",
-                description = "Read at most this much per second, e.g. 20MiB. Clients always have priority.")
+                description = "Limit the read rate to SIZE per second, e.g. 20MiB. Client requests always"
+                        + " have priority.")
         private String rate;
 
         boolean isGiven() {
@@ -531,7 +544,7 @@ final class BackupCreateCommand extends CtlCommand {
             }
             long kibibytes;
             try {
-                Check.argument(!rate.strip().matches(".*[KMG]b/s"), "'%s' means bits; write bytes, as in 20MB/s", rate);
+                Check.argument(!rate.strip().matches(".*[KMG]b/s"), "'%s' is in bits; specify bytes, such as 20MB/s", rate);
                 kibibytes = HumanSize.parse(rate.strip().replaceFirst("(?i)/s$", "")) / KIBIBYTE;
             } catch (IllegalArgumentException e) {
                 throw new CtlException(ExitCode.USAGE, "--rate: " + e.getMessage(), null, e);
@@ -555,8 +568,8 @@ final class BackupCreateCommand extends CtlCommand {
                 names = "--metrics-dir",
                 paramLabel = "DIR",
                 description =
-                        "With a repository: write metrics about its backups to this directory, for node_exporter's textfile"
-                                + " collector.")
+                        "With a repository: write backup metrics to this directory for node_exporter's"
+                                + " textfile collector.")
         private Path directory;
 
         @FunctionalInterface

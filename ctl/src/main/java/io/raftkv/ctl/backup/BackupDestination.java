@@ -129,8 +129,10 @@ interface BackupDestination {
                         directory + " is an encrypted repository, and this file would not be encrypted",
                         "--repo " + directory);
             }
-            output.warn(directory + " is a repository, but this file will not be in its catalogue: it is never listed,"
-                    + " continued or pruned; for that, write --repo " + directory);
+            output.warn(directory +
+                    " is a repository, but this file will not be in its catalog, so it will not be listed,"
+                    + " pruned or used for incremental backups; to back up to the repository, use --repo "
+                    + directory);
         }
 
         @Override
@@ -211,8 +213,9 @@ interface BackupDestination {
         private Optional<BackupKey> keyInUse() throws BackupKeyException {
             if (!isEncrypted() && location.isEncrypted()) {
                 throw new BackupKeyException("the context file names a key for " + repository.location()
-                        + ", but its archives are not encrypted: make an encrypted one with raftkvctl repo init --encrypt, or remove"
-                        + " key_file of " + location.name() + " from the context file");
+                        + ", but its archives are not encrypted: create an encrypted repository with raftkvctl"
+                        + " repo init --encrypt, or remove key_file for " + location.name()
+                        + " from the context file");
             }
             if (!isEncrypted()) {
                 return Optional.empty();
@@ -220,7 +223,7 @@ interface BackupDestination {
             String needed = repository.marker().keyId();
             if (key.isEmpty()) {
                 throw new BackupKeyException(repository.location() + " is encrypted with key " + needed
-                        + ", but no key was given; give its file with --key-file");
+                        + ", but no key was given; specify the key file with --key-file");
             }
             if (!key.get().id().equals(needed)) {
                 throw new BackupKeyException(repository.location() + " is encrypted with key " + needed
@@ -288,7 +291,7 @@ interface BackupDestination {
         }
 
         private void fullInstead(String reason) {
-            output.say("Making a full backup: " + reason);
+            output.say("Creating a full backup: " + reason);
         }
 
         private BackupOrigin after(Optional<CatalogueEntry> parent, BackupOrigin origin) {
@@ -306,7 +309,8 @@ interface BackupDestination {
                 repository.renewMarker(output::warn);
                 repository
                         .sweep(lock)
-                        .forEach(id -> output.remark(id + " was left unfinished by a dead process: removed"));
+                        .forEach(id -> output.remark(id +
+                                " was left unfinished by a terminated process and has been removed"));
                 Optional<CatalogueEntry> parent = chosen(continuing);
                 try (IncomingBackup incoming =
                         repository.begin(lock, clock.instant(), isEncrypted(), parent.map(CatalogueEntry::id))) {

@@ -101,7 +101,7 @@ public final class BackupDrill {
 
     private static void requireSame(String what, Object expected, Object found) throws UnrestorableException {
         if (!expected.equals(found)) {
-            throw new UnrestorableException(what + ": the restore gave " + found + " instead of " + expected);
+            throw new UnrestorableException(what + ": the restore produced " + found + " instead of " + expected);
         }
     }
 
@@ -118,8 +118,8 @@ public final class BackupDrill {
         } catch (JsonProcessingException e) {
             throw new CtlException(
                     ExitCode.FAILURE,
-                    program + " did not answer with JSON",
-                    "check that both programs have the same version: raftkv-agent --version",
+                    program + " did not return JSON",
+                    "check that the CLI and the agent have the same version: raftkv-agent --version",
                     e);
         } catch (CtlException e) {
             place.requireUninterrupted();
@@ -280,7 +280,7 @@ public final class BackupDrill {
                     throw e;
                 }
             }
-            throw new UnrestorableException("the restored agent does not return a key that is in its files");
+            throw new UnrestorableException("the restored agent did not return a key that exists in its data files");
         }
 
         private void compare(SampledKey key, StoredEntry back) {

@@ -47,11 +47,16 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "drill",
         description = {
-            "Test a backup: restore it into a temporary agent on this machine, and check the data.",
-            "The drill verifies the archive, reads and hashes every key, starts an agent on the data, and compares sampled"
-                    + " values with the live cluster if that answers. It also measures how long a restore takes, and records"
-                    + " the result in the catalogue.",
-            "The restored data is removed afterwards. Exit 11 if the restored data is not what the backup should contain."
+            "Test a backup by restoring it to a temporary agent on this machine.",
+            "The drill verifies the archive, hashes every key, and starts an agent on the restored data."
+                    + " If the live cluster is reachable, the drill compares a sample of values with it. The drill"
+                    + " also measures the restore time and records the result in the catalog.",
+            "The restored data is removed afterward. Exits with code 11 if the restored data does not"
+                    + " match the backup's expected contents."
+        },
+        footer = {
+            "raftkvctl backup drill --repo main",
+            "raftkvctl backup drill b-20261217T020001Z --repo main --sample 1000 --work-dir /mnt/scratch"
         })
 final class BackupDrillCommand extends CtlCommand {
     private static final Duration READY_WITHIN = Duration.ofMinutes(10);
@@ -62,20 +67,21 @@ final class BackupDrillCommand extends CtlCommand {
             paramLabel = "ID|FILE",
             completionCandidates = BackupIds.class,
             description =
-                    "The id of a backup in a repository, latest (the default: the newest usable backup), or a file.")
+                    "A backup ID from a repository, latest (the default: the newest usable backup), or a file.")
     private String what;
 
     @Option(
             names = "--sample",
             paramLabel = "N",
             defaultValue = "100",
-            description = "How many values to compare, sampled from all keys (default: ${DEFAULT-VALUE}).")
+            description = "Number of values to compare, sampled from all keys (default: ${DEFAULT-VALUE}).")
     private int sampleSize;
 
     @Option(
             names = "--seed",
             paramLabel = "S",
-            description = "Seed of the sample. To compare the same keys again, give the seed that the drill printed.")
+            description = "Random seed for the sample. To compare the same keys again, use the seed printed by an"
+                    + " earlier drill.")
     private Long seed;
 
     @Mixin
@@ -132,7 +138,7 @@ final class BackupDrillCommand extends CtlCommand {
             if (different > 0) {
                 result.values()
                         .different()
-                        .forEach(key -> output.remark("this key has another value in the live cluster: " + key));
+                        .forEach(key -> output.remark("this key has a different value in the live cluster: " + key));
                 throw new UnrestorableException(
                         different + " of " + result.values().sampled()
                                 + " sampled values differ from the live cluster, at the same revision (--seed "
@@ -158,7 +164,7 @@ final class BackupDrillCommand extends CtlCommand {
         try {
             failure.write();
         } catch (IOException | RuntimeException e) {
-            output.warn("this failure was not recorded in the catalogue: " + ProblemWords.of(e));
+            output.warn("this failure was not recorded in the catalog: " + ProblemWords.of(e));
         }
     }
 
@@ -173,7 +179,7 @@ final class BackupDrillCommand extends CtlCommand {
         TemporaryPlace.requireRoom(directory, subject.contentBytes());
         StopWatch watch = new StopWatch();
         try (Interruption ignored = Interruption.tell(
-                        output, () -> "interrupted: the backup is unchanged, and the restored data is removed");
+                        output, () -> "interrupted: the backup is unchanged, and the restored data is being removed");
                 TemporaryPlace place = TemporaryPlace.claim(
                         directory,
                         left -> output.remark("removed the files of an earlier drill that was killed: " + left));
@@ -221,12 +227,12 @@ final class BackupDrillCommand extends CtlCommand {
         return new Plan(
                 "Test backup " + subject.name(),
                 List.of(
-                        "read every byte of " + subject.archive(),
+                        "verify " + subject.archive(),
                         "unpack it under " + directory,
                         "read, count and hash every key",
-                        "start an agent on the data, on loopback only and without contact to other agents",
-                        "compare " + sampleSize + " values with the live cluster, if that answers",
-                        "remove the restored data, and record the result in the catalogue"),
+                        "start an agent on the data, on loopback only and isolated from other agents",
+                        "compare " + sampleSize + " values with the live cluster, if it is reachable",
+                        "remove the restored data, and record the result in the catalog"),
                 List.of());
     }
 
@@ -247,7 +253,7 @@ final class BackupDrillCommand extends CtlCommand {
                     .line(
                             Cell.of("✓ ", Style.GOOD),
                             result.keyCount() + " keys, each read and hashed  state hash " + result.stateHash())
-                    .line(Cell.of("✓ ", Style.GOOD), "an agent serves them; ", words(result.values()))
+                    .line(Cell.of("✓ ", Style.GOOD), "a temporary agent served the data; ", words(result.values()))
                     .line("a restore takes " + time(times.restoreMillis()) + " here: " + time(times.readMillis())
                             + " to read and unpack it, " + time(times.startMillis())
                             + " until an agent is ready  (the checks took " + time(times.proofMillis()) + ")")
@@ -260,8 +266,8 @@ final class BackupDrillCommand extends CtlCommand {
             if (compared == 0 && values.notCompared() != null) {
                 return sampled + ", not compared with the live cluster: " + values.notCompared();
             }
-            return sampled + ": " + values.same() + " the same as in the live cluster, " + values.changedSince()
-                    + " changed since"
+            return sampled + ": " + values.same() + " match the live cluster, " + values.changedSince()
+                    + " changed since the backup"
                     + (values.notCompared() == null ? "" : ", the rest not compared: " + values.notCompared());
         }
 

@@ -37,7 +37,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code raftkvctl backup list}. */
-@Command(name = "list", description = "List the backups in a repository, newest first. Works without a cluster.")
+@Command(name = "list", description = "List a repository's backups, newest first. No running cluster is required.",
+        footer = {
+            "raftkvctl backup list",
+            "raftkvctl backup list --repo /mnt/backup/raftkv -o json"
+        })
 public final class BackupListCommand extends CtlCommand {
     @Mixin
     private RepositoryOption repository;
@@ -81,7 +85,7 @@ public final class BackupListCommand extends CtlCommand {
                     Column.left("CONTINUES").wide(),
                     Column.left("KEY").wide(),
                     Column.left("CLUSTER").wide(),
-                    Column.left("MADE BY").wide());
+                    Column.left("CREATED BY").wide());
             for (CatalogueEntry entry : newestFirst) {
                 table.row(
                         entry.id(),
@@ -146,12 +150,12 @@ public final class BackupListCommand extends CtlCommand {
                     .line("size        ", HumanSize.of(entry.contentBytes()), "→", HumanSize.of(entry.sizeBytes()))
                     .line("sha256      ", entry.sha256())
                     .line("key         ", entry.keyId() == null ? "not encrypted" : entry.keyId())
-                    .line("continues   ", entry.parent() == null ? "none: this is a full backup" : entry.parent())
-                    .line("made by     ", entry.createdBy(), ", ", Instant.ofEpochMilli(entry.createdMillis()))
+                    .line("parent      ", entry.parent() == null ? "none: this is a full backup" : entry.parent())
+                    .line("created by  ", entry.createdBy(), ", ", Instant.ofEpochMilli(entry.createdMillis()))
                     .line("verified    ", words(entry.verification()))
                     .line("drill       ", words(entry.drill()));
             if (entry.isBeingDeleted()) {
-                report.line(Cell.of("its deletion has started: it can no longer be restored", Style.WARNING));
+                report.line(Cell.of("this backup is being deleted and can no longer be restored", Style.WARNING));
             }
             return report;
         }
@@ -162,10 +166,10 @@ public final class BackupListCommand extends CtlCommand {
             }
             String when = Instant.ofEpochMilli(outcome.atMillis()) + ", "
                     + switch (outcome.proof()) {
-                        case BYTES -> "every byte is as catalogued";
+                        case BYTES -> "checksum matches the catalog";
                         case CONTENTS -> "unpacked and compared";
                         case RESTORED -> "restored into an agent";
-                        case UNREAD -> "the disk could not read it";
+                        case UNREAD -> "disk read error";
                     };
             return outcome.good()
                     ? Cell.of(when, Style.GOOD)
@@ -177,9 +181,13 @@ public final class BackupListCommand extends CtlCommand {
     @Command(
             name = "show",
             description = {
-                "Show the catalogue entry of one backup, and the chain of backups that a restore of it needs.",
-                "Any point from the start of the chain to its end can be restored: raftkvctl restore run ID, with --to-time or"
-                        + " --to-index."
+                "Show a backup's catalog entry and its backup chain.",
+                "The chain consists of all backups that are required to restore this one. To restore any"
+                        + " point within the chain, use raftkvctl restore run ID with --to-time or --to-index."
+            },
+            footer = {
+                "raftkvctl backup show --repo main",
+                "raftkvctl backup show b-20261217T020001Z --repo main"
             })
     static final class BackupShowCommand extends CtlCommand {
         @Parameters(
@@ -187,7 +195,7 @@ public final class BackupListCommand extends CtlCommand {
                 paramLabel = "ID",
                 completionCandidates = BackupIds.class,
                 defaultValue = Repository.LATEST,
-                description = "Id of the backup (default: latest).")
+                description = "Backup ID (default: latest).")
         private String id;
 
         @Mixin

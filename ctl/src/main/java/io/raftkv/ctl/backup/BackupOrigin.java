@@ -152,8 +152,8 @@ interface BackupOrigin {
             } catch (JsonProcessingException e) {
                 throw new CtlException(
                         ExitCode.FAILURE,
-                        "raftkv-agent there did not answer with JSON",
-                        "check that both programs have the same version: raftkv-agent --version",
+                        "raftkv-agent on that host did not return JSON",
+                        "check that the CLI and the agent have the same version: raftkv-agent --version",
                         e);
             }
         }
@@ -186,7 +186,7 @@ interface BackupOrigin {
         /** A stopped node always gets a full backup: perhaps no other node is left that could continue a chain. */
         @Override
         public BackupContent prepareAfter(Continuation parent) throws ContinuationRefusedException {
-            throw new ContinuationRefusedException("a backup of a stopped node is always a full one", null);
+            throw new ContinuationRefusedException("a backup of a stopped node is always a full backup", null);
         }
     }
 

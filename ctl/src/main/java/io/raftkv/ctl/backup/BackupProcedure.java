@@ -45,7 +45,7 @@ final class BackupProcedure {
         WrittenArchive written = write(origin, file, progress);
         VerifiedBackup verified = new BackupVerifier(disk, key).verify(file, progress.apply("verify"));
         if (verified.manifest().isEmpty()) {
-            throw new BackupInvalidException(file, "what arrived is not an archive made by RaftKV");
+            throw new BackupInvalidException(file, "the received data is not a RaftKV archive");
         }
         return new Result(written, verified);
     }

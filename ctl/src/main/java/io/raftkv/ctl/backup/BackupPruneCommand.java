@@ -34,13 +34,18 @@ import picocli.CommandLine.Option;
 @Command(
         name = "prune",
         description = {
-            "Delete the backups that no retention rule keeps.",
+            "Delete old backups according to a retention policy.",
             "With --dry-run, show which backups would be kept or deleted, and why.",
-            "Two kinds are always kept: the newest verified backup of each cluster, and every backup that a kept"
-                    + " incremental one needs.",
-            "If the context has a cluster id, only the backups of that cluster are pruned. If several clusters share the"
-                    + " repository, --yes needs such a context, or --cluster-id.",
-            "Exit 9 if the repository is in use, 6 if an archive is missing from its catalogue."
+            "Each cluster's newest verified backup is always kept, as is every backup that a retained"
+                    + " incremental backup depends on.",
+            "If the context has a cluster ID, only that cluster's backups are pruned. If several"
+                    + " clusters share the repository, --yes requires a cluster ID, either in the context or from"
+                    + " --cluster-id.",
+            "Exits with code 9 if the repository is in use, or 6 if an archive is missing from its catalog."
+        },
+        footer = {
+            "raftkvctl backup prune --repo main --keep-daily 7 --dry-run",
+            "raftkvctl backup prune --repo main --keep-last 3 --keep-daily 7 --keep-weekly 5"
         })
 final class BackupPruneCommand extends CtlCommand {
     @Mixin
@@ -122,25 +127,25 @@ final class BackupPruneCommand extends CtlCommand {
         @Option(
                 names = "--keep-hourly",
                 paramLabel = "N",
-                description = "Keep one backup per hour, for the last N hours that have one.")
+                description = "Keep one backup per hour, for the last N hours that have backups.")
         private int hourly;
 
         @Option(
                 names = "--keep-daily",
                 paramLabel = "N",
-                description = "Keep one backup per day, for the last N days that have one.")
+                description = "Keep one backup per day, for the last N days that have backups.")
         private int daily;
 
         @Option(
                 names = "--keep-weekly",
                 paramLabel = "N",
-                description = "Keep one backup per week, for the last N weeks that have one.")
+                description = "Keep one backup per week, for the last N weeks that have backups.")
         private int weekly;
 
         @Option(
                 names = "--keep-monthly",
                 paramLabel = "N",
-                description = "Keep one backup per month, for the last N months that have one.")
+                description = "Keep one backup per month, for the last N months that have backups.")
         private int monthly;
 
         @Option(
@@ -148,7 +153,8 @@ final class BackupPruneCommand extends CtlCommand {
                 paramLabel = "UUID",
                 split = ",",
                 description =
-                        "Prune only the backups of these clusters (default: the cluster in the context, or else all).")
+                        "Prune only the backups of these clusters (default: the cluster in the context,"
+                                + " or all clusters if the context has no cluster ID).")
         private List<UUID> clusterIds = List.of();
 
         boolean isGiven() {
@@ -184,8 +190,9 @@ final class BackupPruneCommand extends CtlCommand {
                         ExitCode.REFUSED,
                         repository.location() + " has backups of " + there.size() + " clusters, "
                                 + String.join(", ", there)
-                                + ", and it is not clear which of them these rules are for; nothing was deleted",
-                        "--cluster-id UUID, or set it in the context for good: raftkvctl context add NAME --cluster-id UUID");
+                                + ", and no cluster was selected for pruning; nothing was deleted",
+                        "--cluster-id UUID, or save the ID in the context: raftkvctl context add NAME"
+                                + " --cluster-id UUID");
             }
             return named;
         }

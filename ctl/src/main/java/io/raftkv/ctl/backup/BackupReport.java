@@ -73,7 +73,7 @@ final class BackupReport {
                         "  index " + entry.last().index(),
                         "  " + HumanSize.of(entry.contentBytes()) + "→" + HumanSize.of(entry.sizeBytes()),
                         entry.keyId() == null ? "" : "  aes-gcm",
-                        entry.parent() == null ? "  full" : "  continues " + entry.parent(),
+                        entry.parent() == null ? "  full" : "  based on " + entry.parent(),
                         "  sha256 " + entry.sha256())
                 .line(Cell.of("✓ ", Style.GOOD), "verified  ", words(entry))
                 .name(entry.id());
@@ -86,18 +86,18 @@ final class BackupReport {
     private static String words(long keyCount, long knownAt, long lastIndex) {
         long logEntries = lastIndex - knownAt;
         return keyCount + " keys at index " + knownAt
-                + (logEntries == 0 ? "" : ", then " + logEntries + " entries of the log");
+                + (logEntries == 0 ? "" : ", then " + logEntries + " log entries");
     }
 
     static Report verified(VerifiedBackup verified) {
         Contents contents = contents(verified);
         Report report = Report.of("BackupVerified", contents)
-                .line(Cell.of("✓ ", Style.GOOD), verified.archive(), "  every byte is correct")
+                .line(Cell.of("✓ ", Style.GOOD), verified.archive(), "  archive is intact")
                 .line("cluster     ", contents.clusterId(), "  epoch ", contents.epoch())
                 .line("restores    ", words(verified))
                 .line("            up to index ", contents.lastIndex(), ", ", contents.lastStamp())
-                .line("continues   ", verified.parent().orElse("none: this is a full backup"))
-                .line("made by     ", contents.madeBy())
+                .line("parent      ", verified.parent().orElse("none: this is a full backup"))
+                .line("created by  ", contents.madeBy())
                 .name(verified.archive().toString());
         contents.warnings().forEach(warning -> report.line(Cell.of("warning: ", Style.WARNING), warning));
         return report;

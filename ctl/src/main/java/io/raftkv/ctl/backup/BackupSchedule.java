@@ -248,7 +248,7 @@ record BackupSchedule(
         String line = when + " " + user + " " + String.join(" >/dev/null; ", runs) + " >/dev/null";
         Check.argument(
                 line.length() <= CRON_LINE_MAX,
-                "the line for cron would have %s characters, and cron runs none with more than %s; use shorter paths,"
+                "the cron line would have %s characters, but cron allows at most %s; use shorter paths,"
                         + " or a systemd timer (without --cron)",
                 line.length(),
                 CRON_LINE_MAX);

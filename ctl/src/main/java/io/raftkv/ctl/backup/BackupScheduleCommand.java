@@ -40,7 +40,11 @@ import picocli.CommandLine.Option;
         })
 final class BackupScheduleCommand extends GroupCommand {
     /** {@code raftkvctl backup schedule show}. */
-    @Command(name = "show", description = "Show the installed schedule of a repository. Exit 4 if there is none.")
+    @Command(name = "show", description = {"Show a repository's backup schedule.",
+    "Exits with code 4 if no schedule is installed."},
+            footer = {
+                "raftkvctl backup schedule show --repo main"
+            })
     static final class BackupScheduleShowCommand extends CtlCommand {
         @Mixin
         private ScheduleOptions schedule;
@@ -81,8 +85,12 @@ final class BackupScheduleCommand extends GroupCommand {
     @Command(
             name = "remove",
             description = {
-                "Remove the schedule for backups and drills. Existing backups are kept.",
-                "The token that was made for it is revoked; exit 3 if the cluster does not take that."
+                "Remove a repository's backup and drill schedules.",
+                "Existing backups are kept. The token that was created for the schedule is revoked."
+                        + " Exits with code 3 if the token cannot be revoked."
+            },
+            footer = {
+                "raftkvctl backup schedule remove --repo main"
             })
     static final class BackupScheduleRemoveCommand extends CtlCommand {
         @Mixin
@@ -160,7 +168,8 @@ final class BackupScheduleCommand extends GroupCommand {
         @Option(
                 names = "--dir",
                 paramLabel = "DIR",
-                description = "Write the files to this directory, for packages. Nothing is started or stopped then.")
+                description = "Use this directory for the schedule files, for example when building a package. No"
+                        + " timers are started or stopped.")
         private Path directory;
 
         RepositoryOption repository() {
@@ -221,7 +230,7 @@ final class BackupScheduleCommand extends GroupCommand {
                     ExitCode.NOT_FOUND,
                     "there is no schedule for " + owner.given() + " in " + directory(),
                     otherKind(verb, owner)
-                            .map(command -> "it has one in " + directory(!cron) + ": " + command)
+                            .map(command -> "a schedule exists in " + directory(!cron) + ": " + command)
                             .orElse(install));
         }
 
@@ -243,8 +252,9 @@ final class BackupScheduleCommand extends GroupCommand {
                     && !System.getProperty("user.name").equals("root")) {
                 throw new CtlException(
                         ExitCode.NOT_WRITABLE,
-                        "only root can change the schedules of this machine",
-                        "the same command with sudo --preserve-env=HOME, which keeps your contexts, keys and profiles");
+                        "only root can change schedules on this machine",
+                        "run the same command with sudo --preserve-env=HOME, which keeps your contexts,"
+                                + " keys and profiles");
             }
             if (Files.isDirectory(path)) {
                 BackupDestination.requireWritable(path);

@@ -37,15 +37,21 @@ import picocli.CommandLine.Option;
 @Command(
         name = "install",
         description = {
-            "Schedule backups of this context into a repository.",
-            "With --keep-…, the repository is also pruned after each backup.",
-            "With --copy-to, each backup is also copied into a second repository. What goes wrong there does not affect the"
-                    + " first one.",
-            "With --drill, also test the newest backup, on a schedule of its own: raftkvctl backup drill.",
+            "Schedule regular backups of the cluster to a repository.",
+            "With any --keep-* option, the repository is also pruned after each backup.",
+            "With --copy-to, each backup is also copied to a second repository. A failed copy does not"
+                    + " affect the first repository.",
+            "With --drill, a separate schedule tests the newest backup with raftkvctl backup drill.",
             "If the machine was off at the scheduled time, systemd runs the backup after the next boot; cron does not.",
             "Installing a schedule again replaces the old one.",
-            "Where access control is on, it gets a token of its own with the role backup, unless you give --token-file.",
-            "For frequent, small backups: --incremental --full-every 1d --at \"hourly\"."
+            "If authentication is enabled, the schedule gets a dedicated token with the backup role,"
+                    + " unless you specify --token-file.",
+            "For frequent, small backups, use --incremental --full-every 1d --at \"hourly\"."
+        },
+        footer = {
+            "raftkvctl backup schedule install --repo main --keep-last 3 --keep-daily 7 --drill monthly",
+            "# Hourly incremental backups, with one full backup per day",
+            "raftkvctl backup schedule install --repo main --at hourly --incremental --full-every 1d"
         })
 final class BackupScheduleInstallCommand extends CtlCommand {
     static final List<String> UNATTENDED = List.of("--quiet", "--no-input");
@@ -57,22 +63,22 @@ final class BackupScheduleInstallCommand extends CtlCommand {
             names = "--at",
             paramLabel = "WHEN",
             description =
-                    "When to run, as in systemd's OnCalendar=, e.g. \"*-*-* 04:00\"; with --cron, the five fields of cron"
-                            + " (default: every day at 04:00).")
+                    "When to run, in systemd OnCalendar= format, e.g. \"*-*-* 04:00\". With --cron, use"
+                            + " a five-field cron expression (default: every day at 04:00).")
     private String at;
 
     @Option(
             names = "--user",
             paramLabel = "USER",
             defaultValue = "root",
-            description = "With --cron: the user that runs it.")
+            description = "With --cron: the user that runs the backup.")
     private String user;
 
     @Option(
             names = "--program",
             paramLabel = "FILE",
             defaultValue = "/usr/bin/raftkvctl",
-            description = "Path of the program to run.")
+            description = "Path of the executable that the schedule runs.")
     private Path program;
 
     @Option(
@@ -129,8 +135,8 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         List<String> steps = new ArrayList<>();
         access.own()
                 .filter(token -> access.isNew())
-                .ifPresent(token -> steps.add("make the token " + token.name()
-                        + " with the role backup, which does not expire, and store it in " + token.file()));
+                .ifPresent(token -> steps.add("create the non-expiring token " + token.name()
+                        + " with the backup role, and store it in " + token.file()));
         files.keySet().forEach(name -> steps.add("write " + directory.resolve(name)));
         List<String> timers = planned.stream()
                 .filter(BackupSchedule::isTimed)
@@ -177,8 +183,8 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         if (schedule.isForThisMachine()) {
             schedule.otherKind("remove", owner)
                     .ifPresent(command -> invocation.warn(
-                            "there is another schedule for the same repository, so each backup is made twice; to"
-                                    + " remove that one: " + command));
+                            "there is another schedule for the same repository, so each backup runs"
+                                    + " twice; to remove the other schedule: " + command));
         }
         Report report = Report.of(
                         "BackupScheduleInstalled", new Installed(planned.get(0).name(), written, when))
@@ -187,11 +193,12 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         invocation.print(report);
         access.own()
                 .ifPresent(token -> invocation.say(
-                        "it uses the token " + token.name() + ", with the role backup, from " + token.file()));
+                        "the schedule uses the token " + token.name() + ", with the backup role, from "
+                                + token.file()));
         access.warning().ifPresent(invocation::warn);
         if (!schedule.installed().allUse(owner, access.own())) {
             invocation.warn(
-                    "the schedule for restore tests keeps the token that it had; to change that, run this command"
+                    "the drill schedule still uses its previous token; to update it, run this command"
                             + " again with --drill");
         }
         boolean unused = schedule.isForThisMachine()
@@ -260,7 +267,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
             throw new CtlException(
                     ExitCode.NOT_FOUND,
                     option + ": there is no directory " + directory + ", so " + otherwise,
-                    "create it, or give another one");
+                    "create the directory, or specify a different one");
         }
     }
 
@@ -275,8 +282,9 @@ final class BackupScheduleInstallCommand extends CtlCommand {
             throw new CtlException(
                     ExitCode.REFUSED,
                     file + " already backs up " + other.get() + " into the same repository; nothing was changed",
-                    "make a separate repository for " + own + ": raftkvctl repo init; or remove the other schedule:"
-                            + " raftkvctl backup schedule remove");
+                    "create a separate repository for " + own
+                            + ": raftkvctl repo init; or remove the other schedule: raftkvctl backup"
+                            + " schedule remove");
         }
     }
 
@@ -339,9 +347,9 @@ final class BackupScheduleInstallCommand extends CtlCommand {
             schedule.installed()
                     .rivalOf(owner)
                     .ifPresent(
-                            rival -> invocation.say(rival.address() + " already has the schedule named " + owner.name()
-                                    + ", so this one is called "
-                                    + name + "; if that repository is gone: "
+                            rival -> invocation.say(rival.address() + " already has the schedule named "
+                                    + owner.name() + ", so the new schedule is named " + name
+                                    + "; if that repository no longer exists: "
                                     + schedule.command("remove", rival.address().text(), schedule.cron())));
         }
         try {
@@ -387,9 +395,8 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         if (!outcome.isSuccess()) {
             throw new CtlException(
                     ExitCode.PARTIAL,
-                    "the files are written, but " + String.join(" ", words) + " failed: "
-                            + outcome.errors().strip(),
-                    "fix that, then run this command again");
+                    "the files were written, but " + String.join(" ", words) + " failed: " + outcome.errors().strip(),
+                    "fix the error, then run this command again");
         }
     }
 
@@ -398,13 +405,15 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         @Option(
                 names = "--drill",
                 paramLabel = "WHEN",
-                description = "Also test the newest backup: monthly, weekly, or at a time as in --at.")
+                description = "Also schedule a test restore of the newest backup: monthly, weekly, or a time in the"
+                        + " same format as --at.")
         private String when;
 
         @Option(
                 names = "--drill-dir",
                 paramLabel = "DIR",
-                description = "Directory for the test restore. It needs room for all the data (default: /var/tmp).")
+                description = "Directory for the test restore. It needs enough disk space for all the data"
+                        + " (default: /var/tmp).")
         private Path directory;
 
         /** In the syntax of systemd or cron; empty if no drills are wanted. */

@@ -35,14 +35,21 @@ import picocli.CommandLine.Option;
 @Command(
         name = "status",
         description = {
-            "Show how old the last backup, the last verified backup and the last drill are.",
-            "It also shows how the last run ended, and who is using the repository now.",
-            "Exit 10 if the newest backup cannot be restored, for example because the one that it continues is gone.",
-            "For monitoring: with --max-age, exit 10 if the last verified backup is older, or if there is none. This checks"
-                    + " every cluster in the repository, or only the one whose id is in the context.",
-            "If a schedule on this machine copies the backups into a second repository, that one is shown and checked too.",
-            "With --max-drill-age, exit 10 if the last successful drill is older, if there was none, or if a later drill"
-                    + " failed."
+            "Show the age of the last backup, verified backup and drill.",
+            "The output includes the result of the last run and the processes that are using the repository.",
+            "Exits with code 10 if the newest backup cannot be restored, for example because its parent"
+                    + " backup is missing.",
+            "Use --max-age for monitoring: the command exits with code 10 if the last verified backup is"
+                    + " too old or does not exist. The check covers every cluster in the repository, unless the"
+                    + " context has a cluster ID.",
+            "If a schedule on this machine copies the backups into a second repository, that repository"
+                    + " is shown and checked too.",
+            "With --max-drill-age, the command exits with code 10 if the last successful drill is too"
+                    + " old, if no drill has succeeded, or if a later drill failed."
+        },
+        footer = {
+            "raftkvctl backup status --repo main",
+            "raftkvctl backup status --repo main --max-age 26h --max-drill-age 35d"
         })
 final class BackupStatusCommand extends CtlCommand {
     /** The clocks of two machines are never quite the same. */
@@ -85,7 +92,7 @@ final class BackupStatusCommand extends CtlCommand {
     private record Copies(String repository, Point lastVerified, String problem, boolean fresh) {
         Cell words() {
             String words = repository + ", "
-                    + (problem == null ? BackupStatusCommand.words(lastVerified) : "not known: " + problem);
+                    + (problem == null ? BackupStatusCommand.words(lastVerified) : "unknown: " + problem);
             return fresh ? Cell.of(words) : Cell.of(words + (problem == null ? "  TOO OLD" : ""), Style.BAD);
         }
     }
@@ -178,7 +185,7 @@ final class BackupStatusCommand extends CtlCommand {
                                 ? words(drill)
                                 : Cell.of(words(drill) + tooOld(List.of(), drill), Style.BAD));
         lost.forEach((id, why) -> report.line(
-                "no restore      ", Cell.of(id + ": " + why + ". Make a new one: raftkvctl backup create", Style.BAD)));
+                "unrestorable    ", Cell.of(id + ": " + why + ". Create a new backup: raftkvctl backup create", Style.BAD)));
         copies.forEach(each -> report.line("copied to       ", each.words()));
         if (failed != null) {
             report.line(
@@ -252,7 +259,7 @@ final class BackupStatusCommand extends CtlCommand {
         return (newest != null && newest.ageSeconds() < 0 ? "" : "  TOO OLD")
                 + stale.stream()
                         .filter(each -> !Objects.equals(each.lastVerified(), newest))
-                        .map(each -> "; of cluster " + each.clusterId() + " " + words(each.lastVerified()))
+                        .map(each -> "; cluster " + each.clusterId() + ": " + words(each.lastVerified()))
                         .collect(Collectors.joining());
     }
 
@@ -297,8 +304,8 @@ final class BackupStatusCommand extends CtlCommand {
             return "never";
         }
         return point.ageSeconds() < 0
-                ? "dated " + HumanDuration.of(Duration.ofSeconds(-point.ageSeconds())) + " in the future  " + point.id()
-                        + "  (a clock is or was wrong, so its age is not known)"
+                ? "dated " + HumanDuration.of(Duration.ofSeconds(-point.ageSeconds())) + " in the future  "
+                        + point.id() + "  (a clock is or was wrong, so the backup's age is unknown)"
                 : HumanDuration.of(Duration.ofSeconds(point.ageSeconds())) + " ago  " + point.id();
     }
 }

@@ -33,27 +33,34 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "verify",
         description = {
-            "Read every byte of an archive, and show what a restore would bring back. Works without a cluster.",
-            "In a repository, give an id or latest: its bytes are compared with the catalogue, which needs no key. With"
-                    + " --read-data it is also unpacked. The result is recorded in the catalogue.",
-            "A FILE is always unpacked. A plain tar archive of snapshots/ or of a data directory works too.",
-            "Exit 11 if the archive must not be restored."
+            "Verify a backup and show what it would restore.",
+            "For a backup in a repository, specify its ID or latest. The archive's checksum is compared"
+                    + " with the catalog, which does not require the encryption key. With --read-data, the archive"
+                    + " is also unpacked. The result is recorded in the catalog.",
+            "A FILE is always unpacked. It can also be a plain tar archive of snapshots/ or of a data"
+                    + " directory. No running cluster is required.",
+            "Exits with code 11 if the archive is not safe to restore."
+        },
+        footer = {
+            "raftkvctl backup verify latest --repo main --read-data --chain",
+            "raftkvctl backup verify /var/backups/raftkv/before-upgrade.tar.gz"
         })
 final class BackupVerifyCommand extends CtlCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "ID|FILE",
             completionCandidates = BackupIds.class,
-            description = "The id of a backup in a repository, latest (the default), or a file.")
+            description = "A backup ID from a repository, latest (the default), or a file.")
     private String what;
 
-    @Option(names = "--read-data", description = "Also unpack it, and compare its contents with its manifest.")
+    @Option(names = "--read-data", description =
+            "Also unpack the archive and compare its contents with its manifest.")
     private boolean readData;
 
     @Option(
             names = "--chain",
             description =
-                    "In a repository: for an incremental backup, also verify the earlier ones that a restore needs.")
+                    "For an incremental backup in a repository, also verify the backups that it depends on.")
     private boolean chain;
 
     @Mixin

@@ -151,7 +151,7 @@ final class DrillSubject {
             if (!archives.contains(missing)) {
                 throw e; // a directory for temporary files, perhaps: that says nothing of the backup
             }
-            throw new BackupInvalidException(missing, "it is gone");
+            throw new BackupInvalidException(missing, "the file no longer exists");
         }
     }
 

@@ -28,10 +28,11 @@ public final class FreshBackup {
     @Option(
             names = "--backup-age",
             paramLabel = "TIME",
-            description = "Make a backup first unless the repository has a verified one that is younger (default: 1d).")
+            description = "Create a backup first, unless the repository has a verified backup newer than this"
+                    + " (default: 1d).")
     private String age;
 
-    @Option(names = "--no-backup", description = "Do not ask for a backup.")
+    @Option(names = "--no-backup", description = "Do not require a recent backup.")
     private boolean none;
 
     /** A backup that has to be made first. */
@@ -62,7 +63,7 @@ public final class FreshBackup {
         try (Invocation aside = invocation.aside()) {
             ExitCode code = create.run(aside);
             if (code != ExitCode.OK) {
-                throw new CtlException(code, "the backup was not made, and nothing else was done");
+                throw new CtlException(code, "the backup failed, so the operation was not started");
             }
         }
     }
@@ -78,9 +79,9 @@ public final class FreshBackup {
         } catch (CtlException e) {
             throw new CtlException(
                     e.exitCode(),
-                    "a backup should be there before this: " + e.getMessage(),
+                    "this operation requires a backup: " + e.getMessage(),
                     e.remedy()
-                            .map(words -> words + "; to go without: --no-backup")
+                            .map(words -> words + "; to continue without a backup: --no-backup")
                             .orElse("--no-backup"),
                     e);
         }
@@ -95,7 +96,7 @@ public final class FreshBackup {
         Duration old = Duration.between(newest.get().backupId().begun(), Instant.now());
         return old.compareTo(atMost) <= 0
                 ? Optional.empty()
-                : Optional.of(new Need(location, "its newest one is " + HumanDuration.of(old) + " old"));
+                : Optional.of(new Need(location, "its newest backup is " + HumanDuration.of(old) + " old"));
     }
 
     private Duration ageMax() {

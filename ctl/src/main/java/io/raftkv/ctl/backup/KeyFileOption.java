@@ -24,8 +24,8 @@ public final class KeyFileOption {
             names = "--key-file",
             paramLabel = "FILE",
             description =
-                    "File with the key of encrypted archives (also: RAFTKVCTL_KEY_FILE, or key_file of the repository in the"
-                            + " context file).")
+                    "Encryption key file for the archives (also: RAFTKVCTL_KEY_FILE, or the repository's"
+                            + " key_file in the context file).")
     private Path keyFile;
 
     /** @param configured of the repository in the context file */
@@ -51,9 +51,10 @@ public final class KeyFileOption {
         for (Path archive : archives) {
             if (Files.isRegularFile(archive) && BackupVerifier.keyIdOf(archive).isEmpty()) {
                 throw new BackupKeyException(
-                        "backup " + archive + " is not encrypted, but a key was given for it. If the"
-                                + " other backups there are encrypted, somebody has replaced this one. Otherwise leave out --key-file,"
-                                + " or remove key_file of the repository from the context file");
+                        "backup " + archive
+                                + " is not encrypted, but a key was given for it. If the other backups there are"
+                                + " encrypted, this archive has been replaced. Otherwise omit --key-file, or"
+                                + " remove the repository's key_file from the context file");
             }
         }
     }
@@ -68,8 +69,9 @@ public final class KeyFileOption {
             throw new CtlException(
                     ExitCode.KEY_NEEDED,
                     entry.id() + " is not encrypted, but a key was given for it",
-                    "if all backups here should be encrypted, somebody else put this one there. Otherwise leave out"
-                            + " --key-file, or remove key_file of " + location.name() + " from the context file");
+                    "if all backups here should be encrypted, this archive was added by someone else."
+                            + " Otherwise omit --key-file, or remove key_file for " + location.name()
+                            + " from the context file");
         }
     }
 

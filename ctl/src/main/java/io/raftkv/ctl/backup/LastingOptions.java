@@ -94,7 +94,8 @@ record LastingOptions(List<String> cluster, List<String> access) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "the token in " + SECRET + " exists only in this shell, and a schedule does not store secrets",
-                    "save it in a file, and give that file with --token-file or as token_file of the context");
+                    "save the token in a file, and specify the file with --token-file or as the"
+                            + " context's token_file");
         }
         file.ifPresent(GlobalOptions::readToken);
         return file;

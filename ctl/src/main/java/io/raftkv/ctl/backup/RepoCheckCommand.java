@@ -38,10 +38,15 @@ import picocli.CommandLine.Option;
 @Command(
         name = "check",
         description = {
-            "Compare a repository's catalogue with its archives.",
-            "This shows what is missing, unknown, changed or left over. With --rebuild, the catalogue is corrected from the"
-                    + " archives; no archive is changed.",
-            "Exit 11 if something is wrong and was not repaired. Files with foreign names are reported and left alone."
+            "Compare a repository's catalog with its archives.",
+            "The check reports archives that are missing, uncataloged, modified or unfinished. With"
+                    + " --rebuild, the catalog is repaired to match the archives. Archives are never modified.",
+            "Exits with code 11 if a problem was found and not repaired. Unrelated files are reported"
+                    + " but not changed."
+        },
+        footer = {
+            "raftkvctl repo check --repo main --read-data",
+            "raftkvctl repo check --repo main --rebuild"
         })
 final class RepoCheckCommand extends CtlCommand {
     @Mixin
@@ -50,13 +55,15 @@ final class RepoCheckCommand extends CtlCommand {
     @Mixin
     private KeyFileOption keyFile;
 
-    @Option(names = "--read-data", description = "Also read back every archive, as backup verify --read-data does.")
+    @Option(names = "--read-data", description =
+            "Also unpack and verify every archive, as backup verify --read-data does.")
     private boolean readData;
 
     @Option(
             names = "--rebuild",
             description =
-                    "Repair the catalogue: verify and add unknown archives, remove entries whose archive is gone.")
+                    "Repair the catalog: verify and add uncataloged archives, and remove entries whose"
+                            + " archive is missing.")
     private boolean rebuild;
 
     @Mixin
@@ -151,7 +158,7 @@ final class RepoCheckCommand extends CtlCommand {
             return true;
         }
         Plan plan = new Plan(
-                "Correct the catalogue of " + opened.location() + " from its archives",
+                "Rebuild the catalog of " + opened.location() + " from its archives",
                 differences.stream()
                         .filter(each -> each.kind().isProblem())
                         .map(each -> each.name() + ": " + each.kind().words())

@@ -35,43 +35,51 @@ import picocli.CommandLine.Parameters;
 /** {@code raftkvctl repo}. */
 @Command(
         name = "repo",
-        description = "Create and check repositories, the directories for backups.",
+        description = "Create and maintain backup repositories.",
         subcommands = {RepoInitCommand.class, RepoCheckCommand.class, RepoKeyCommand.class, RepoUnlockCommand.class})
 public final class RepoCommand extends GroupCommand {
     /** {@code raftkvctl repo init}. */
     @Command(
             name = "init",
             description = {
-                "Make a repository in a directory that is empty or does not exist yet.",
+                "Create a backup repository in a new or empty directory.",
                 "With --name, commands on this machine can use that name instead of the directory."
+            },
+            footer = {
+                "raftkvctl repo init /mnt/backup/raftkv --name main",
+                "raftkvctl repo init /mnt/backup/raftkv --encrypt --key-file /etc/raftkvctl/backup.key",
+                "raftkvctl repo init 's3://example-backups/raftkv?profile=raftkv' --name offsite --lock-for 30d"
             })
     static final class RepoInitCommand extends CtlCommand {
         private static final Duration LOCK_MAX = Duration.ofDays(3650);
 
         @Parameters(
                 paramLabel = "DIR",
-                description = "The directory or URL. Use a separate mount, ideally from another machine.")
+                description =
+                        "Directory or URL of the repository. Use a separate mount, ideally from another machine.")
         private String place;
 
-        @Option(names = "--name", paramLabel = "NAME", description = "Add it to the context file under this name.")
+        @Option(names = "--name", paramLabel = "NAME", description =
+                "Add the repository to the context file under this name.")
         private String name;
 
         @Option(
                 names = "--encrypt",
-                description = "Encrypt everything written to it. Creates the key file if there is none.")
+                description = "Encrypt all backups in the repository. Creates the key file if it does not exist.")
         private boolean encrypt;
 
         @Option(
                 names = "--key-file",
                 paramLabel = "FILE",
-                description = "File with the key, outside the repository. Keep a copy of it in another place.")
+                description = "Encryption key file, which must be outside the repository. Keep a copy in a"
+                        + " separate location.")
         private Path keyFile;
 
         @Option(
                 names = "--lock-for",
                 paramLabel = "TIME",
-                description = "On S3: for this long, such as 30d, nobody can delete a backup, not even the owner of the"
-                        + " bucket. This cannot be undone.")
+                description = "Protect each backup with S3 Object Lock for this long, e.g. 30d. Not even the bucket"
+                        + " owner can delete a locked backup. This cannot be undone.")
         private String lockFor;
 
         private record Initialised(String path, String repositoryId, String name, String keyId, Long lockForMillis) {}
@@ -102,12 +110,12 @@ public final class RepoCommand extends GroupCommand {
                     .line("repository ", id, " in ", address.text(), name == null ? "" : ", named " + name)
                     .name(name == null ? address.text() : name);
             lock.ifPresent(time -> report.line(
-                    "each backup is locked for ", HumanDuration.of(time), ": nobody can delete it before that"));
+                    "each backup is locked for ", HumanDuration.of(time), " and cannot be deleted during that time"));
             invocation.print(report);
             if (newKey) {
-                invocation.warn("the new key is only in " + keyPath.get()
-                        + ": copy that file to another place now, because without it the backups are lost"
-                        + " (raftkvctl repo key show prints it)");
+                invocation.warn("the only copy of the new key is in " + keyPath.get()
+                        + ": copy this file to a safe location now, because the backups cannot be restored without"
+                        + " it (raftkvctl repo key show prints the key)");
             }
             return ExitCode.OK;
         }
@@ -126,8 +134,8 @@ public final class RepoCommand extends GroupCommand {
                 throw new CtlException(
                         ExitCode.USAGE,
                         "--lock-for " + lockFor + " is not between 1s and " + HumanDuration.of(LOCK_MAX)
-                                + ", and no mistake could be corrected",
-                        "begin with --lock-for 30d");
+                                + "; a lock cannot be shortened later",
+                        "start with --lock-for 30d");
             }
             return Optional.of(time);
         }
@@ -169,9 +177,14 @@ public final class RepoCommand extends GroupCommand {
     @Command(
             name = "unlock",
             description = {
-                "Show who has locked a repository, ask for confirmation, and remove the locks.",
-                "This is rarely needed: the lock of a dead process expires after five minutes at the latest.",
-                "If a holder is still alive, it notices before it publishes or deletes anything."
+                "Remove a repository's locks.",
+                "The command lists the lock holders and asks for confirmation. It is rarely needed,"
+                        + " because a terminated process's lock expires within five minutes.",
+                "A holder that is still running detects the lost lock and stops before it adds or"
+                        + " deletes a backup."
+            },
+            footer = {
+                "raftkvctl repo unlock --repo main"
             })
     static final class RepoUnlockCommand extends CtlCommand {
         @Mixin
@@ -188,13 +201,13 @@ public final class RepoCommand extends GroupCommand {
             List<RepositoryLock.Held> holders = opened.holders();
             if (holders.isEmpty()) {
                 invocation.print(Report.of("RepositoryUnlocked", new Unlocked(opened.location(), List.of()))
-                        .line("nobody has locked ", opened.location()));
+                        .line("there are no locks on ", opened.location()));
                 return ExitCode.OK;
             }
             Plan plan = new Plan(
                     "Remove the locks on " + opened.location(),
                     holders.stream().map(RepoUnlockCommand::words).toList(),
-                    List.of("a holder that is still working stops before it publishes or deletes anything"));
+                    List.of("a holder that is still running stops before it adds or deletes a backup"));
             if (!new Confirmation(invocation, change).permits(plan, null)) {
                 return ExitCode.OK;
             }
@@ -206,14 +219,14 @@ public final class RepoCommand extends GroupCommand {
             }
             Report report = Report.of("RepositoryUnlocked", new Unlocked(opened.location(), removed));
             removed.forEach(
-                    held -> report.line("removed the lock of ", held.holder().words(Instant.now())));
+                    held -> report.line("removed the lock held by ", held.holder().words(Instant.now())));
             invocation.print(report);
             return ExitCode.OK;
         }
 
         private static String words(RepositoryLock.Held held) {
             return held.holder().words(Instant.now())
-                    + (held.stale() ? " (its process is gone: the lock no longer counts)" : "");
+                    + (held.stale() ? " (stale: the process is no longer running)" : "");
         }
     }
 }

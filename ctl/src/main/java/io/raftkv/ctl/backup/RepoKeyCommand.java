@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 /** {@code raftkvctl repo key}. */
 @Command(
         name = "key",
-        description = "Copy the key of an encrypted repository to a safe place, and prove that the copy works.",
+        description = "Export a repository's encryption key, or verify a copy of it.",
         subcommands = {RepoKeyShowCommand.class, RepoKeyCheckCommand.class})
 final class RepoKeyCommand extends GroupCommand {
     /** The id of the key that a repository needs. */
@@ -37,8 +37,8 @@ final class RepoKeyCommand extends GroupCommand {
         if (!key.id().equals(needed)) {
             throw new CtlException(
                     ExitCode.KEY_NEEDED,
-                    file + " has the key " + key.id() + ", but " + location.name() + " needs the key " + needed,
-                    "look for another copy: without that key, its backups cannot be restored");
+                    file + " contains key " + key.id() + ", but " + location.name() + " requires key " + needed,
+                    "find another copy of the key; the backups cannot be restored without it");
         }
     }
 
@@ -46,8 +46,13 @@ final class RepoKeyCommand extends GroupCommand {
     @Command(
             name = "show",
             description = {
-                "Print the key itself, to be written down or put into a vault. Whoever reads it can read the backups.",
-                "It can be typed back into a file: upper case, spaces and line breaks do not matter."
+                "Print a repository's encryption key for safekeeping.",
+                "Write the key down or store it in a vault. Anyone who has the key can decrypt the"
+                        + " backups. To recreate the key file, type the key into a text file; case, spaces and"
+                        + " line breaks are ignored."
+            },
+            footer = {
+                "raftkvctl repo key show --repo main"
             })
     static final class RepoKeyShowCommand extends CtlCommand {
         @Mixin
@@ -64,22 +69,26 @@ final class RepoKeyCommand extends GroupCommand {
             String needed = neededBy(invocation, location);
             BackupKey key = keyFile.key(invocation, location.keyFile())
                     .orElseThrow(() -> new CtlException(
-                            ExitCode.KEY_NEEDED, "no key file is known for " + location.name(), "--key-file FILE"));
+                            ExitCode.KEY_NEEDED, "no key file is configured for " + location.name(), "--key-file FILE"));
             require(needed, location, key, "the key file");
             Report report = Report.of("RepositoryKey", new ShownKey(location.name(), key.id(), key.forPaper()));
             key.forPaper().lines().forEach(report::line);
             invocation.print(report.name(key.id()));
             invocation
                     .output()
-                    .remark("to prove that a copy works: raftkvctl repo key check FILE --repo " + location.name());
+                    .remark("to verify a copy of the key: raftkvctl repo key check FILE --repo " + location.name());
             return ExitCode.OK;
         }
     }
 
     /** {@code raftkvctl repo key check}. */
-    @Command(name = "check", description = "Prove that a copy of the key opens the repository. Exit 17 if it does not.")
+    @Command(name = "check", description = {"Verify a copy of a repository's encryption key.",
+    "Exits with code 17 if the key does not match the repository."},
+            footer = {
+                "raftkvctl repo key check /media/vault/backup.key --repo main"
+            })
     static final class RepoKeyCheckCommand extends CtlCommand {
-        @Parameters(paramLabel = "FILE", description = "The copy: a key file, or what was typed back from paper.")
+        @Parameters(paramLabel = "FILE", description = "Key file to verify, either copied or retyped from paper.")
         private Path copy;
 
         @Mixin
@@ -93,7 +102,7 @@ final class RepoKeyCommand extends GroupCommand {
             String needed = neededBy(invocation, location);
             require(needed, location, BackupKey.read(copy), copy);
             invocation.print(Report.of("RepositoryKeyChecked", new CheckedKey(location.name(), needed))
-                    .line(Cell.of("✓ ", Style.GOOD), copy, " opens the backups in ", location.name()));
+                    .line(Cell.of("✓ ", Style.GOOD), copy, " can decrypt the backups in ", location.name()));
             return ExitCode.OK;
         }
     }

@@ -47,7 +47,8 @@ public final class RepositoryOption {
             paramLabel = "REPO",
             completionCandidates = RepositoryNames.class,
             description =
-                    "The repository: its directory or URL, or its name in the context file (also: RAFTKVCTL_REPO).")
+                    "Backup repository: a directory, a URL, or a name from the context file (also:"
+                            + " RAFTKVCTL_REPO).")
     private String repo;
 
     public boolean isGiven() {
@@ -68,8 +69,9 @@ public final class RepositoryOption {
                 ExitCode.USAGE,
                 known.isEmpty()
                         ? "no repository was given"
-                        : "there are several named repositories, and none was chosen",
-                "--repo DIR or NAME, or " + VARIABLE + "; to make a new one: raftkvctl repo init DIR --name NAME");
+                        : "there are several named repositories, and none was selected",
+                "--repo DIR or NAME, or " + VARIABLE
+                        + "; to create a repository: raftkvctl repo init DIR --name NAME");
     }
 
     static NamedRepository named(String typed, List<NamedRepository> known) {
@@ -108,19 +110,19 @@ public final class RepositoryOption {
         String given = HomePath.text(Values.bare(typed));
         if (OF_OTHER_TOOLS.matcher(given).matches() && !Files.exists(Path.of(given))) {
             throw new CtlException(
-                    ExitCode.USAGE, "'" + given + "' is not the address of a repository", ourForm(given));
+                    ExitCode.USAGE, "'" + given + "' is not a valid repository address", ourForm(given));
         }
         Matcher remote = AS_FOR_SCP.matcher(given);
         if (remote.matches() && !Files.exists(Path.of(given))) {
             String path = remote.group(2);
             throw new CtlException(
                     ExitCode.USAGE,
-                    "'" + given + "' names a file on another machine as scp does; a repository needs a URL",
+                    "'" + given + "' is an scp-style path; a remote repository requires a URL",
                     SftpPlace.SCHEME + "://" + remote.group(1) + (path.startsWith("/") ? path : "/~/" + path));
         }
         if (NO_PATH.matcher(given).matches() && !Files.exists(Path.of(given))) {
             throw new CtlException(
-                    ExitCode.USAGE, "'" + given + "' is not the address of a repository", ourForm(given));
+                    ExitCode.USAGE, "'" + given + "' is not a valid repository address", ourForm(given));
         }
         try {
             return new RepositoryAddress(given).absolute();
@@ -144,9 +146,9 @@ public final class RepositoryOption {
             return s3.group(1) == null ? place : place + "?endpoint=" + s3.group(1);
         }
         return given.contains("\\")
-                ? "mount that share here, and give the directory"
-                : "give a directory (./" + given
-                        + " for one of that name), s3://BUCKET/PREFIX or sftp://USER@HOST/PATH";
+                ? "mount the share on this machine, and specify the mounted directory"
+                : "specify a directory (./" + given
+                        + " for a directory with that name), s3://BUCKET/PREFIX or sftp://USER@HOST/PATH";
     }
 
     /** For the files that this machine keeps for a repository. */
@@ -205,8 +207,8 @@ public final class RepositoryOption {
             default ->
                 throw new CtlException(
                         ExitCode.USAGE,
-                        "a repository cannot be on " + address.scheme().orElseThrow() + "://",
-                        "give a directory, or a URL such as s3://BUCKET/PREFIX or sftp://USER@HOST/PATH");
+                        address.scheme().orElseThrow() + ":// is not supported for repositories",
+                        "specify a directory, or a URL such as s3://BUCKET/PREFIX or sftp://USER@HOST/PATH");
         };
     }
 

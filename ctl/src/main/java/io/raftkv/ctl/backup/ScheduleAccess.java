@@ -19,8 +19,8 @@ import java.util.Optional;
 record ScheduleAccess(Optional<ScheduleToken> own, boolean isNew, Optional<String> warning) {
     static final ScheduleAccess AS_GIVEN = new ScheduleAccess(Optional.empty(), false, Optional.empty());
     private static final String AGAIN =
-            "run raftkvctl backup schedule install again, with the same options, as an administrator (raftkvctl login"
-                    + " --host NODE): the schedule then gets a token of its own";
+            "run raftkvctl backup schedule install again, with the same options, as an administrator"
+                    + " (raftkvctl login --host NODE): the schedule then gets a dedicated token";
 
     /** @param token that it has, or would get */
     static ScheduleAccess choose(Invocation invocation, ScheduleToken token) {
@@ -36,7 +36,7 @@ record ScheduleAccess(Optional<ScheduleToken> own, boolean isNew, Optional<Strin
             who = invocation.client().whoAmI();
         } catch (CtlException e) {
             if (e instanceof AgentException refused && refused.errorCode() == ErrorCode.UNKNOWN_PATH) {
-                return without("agents of version 1.0 and 1.1 have no tokens for backups", given);
+                return without("agents of version 1.0 and 1.1 do not support backup tokens", given);
             }
             return given ? AS_GIVEN : without(e.getMessage(), false);
         }
@@ -45,8 +45,9 @@ record ScheduleAccess(Optional<ScheduleToken> own, boolean isNew, Optional<Strin
         }
         return given
                 ? warned(
-                        "the schedule uses an administrator's token, and fails when that ends. It gets one of its own if"
-                                + " you install it again without --token-file, after raftkvctl login")
+                        "the schedule uses an administrator's token and will fail when that token"
+                                + " expires. To give the schedule a dedicated token, run raftkvctl login and"
+                                + " reinstall the schedule without --token-file")
                 : new ScheduleAccess(Optional.of(token), true, Optional.empty());
     }
 
@@ -55,8 +56,9 @@ record ScheduleAccess(Optional<ScheduleToken> own, boolean isNew, Optional<Strin
      * @param given whether the operator named a file
      */
     static ScheduleAccess without(String reason, boolean given) {
-        return warned("the schedule uses your token, and fails when that ends. It gets one of its own if you install it"
-                + " again" + (given ? " without --token-file" : "") + " once this has changed: " + reason);
+        return warned("the schedule uses your token and will fail when that token expires. To give the schedule a"
+                + " dedicated token, reinstall it" + (given ? " without --token-file" : "")
+                + " after resolving this problem: " + reason);
     }
 
     private static ScheduleAccess warned(String warning) {
@@ -70,7 +72,7 @@ record ScheduleAccess(Optional<ScheduleToken> own, boolean isNew, Optional<Strin
                 WhoAmI who = invocation.client().whoAmI();
                 if (who.kind().equals("token") && who.isAdministrator()) {
                     invocation.warn("this schedule uses the administrator's token " + who.name()
-                            + ", and fails when that ends; " + AGAIN);
+                            + " and will fail when that token expires; " + AGAIN);
                 }
             }
         } catch (CtlException cannotTell) {

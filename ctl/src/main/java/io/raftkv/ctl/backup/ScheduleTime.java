@@ -64,14 +64,14 @@ final class ScheduleTime {
     static Optional<String> flawForCron(String when) {
         String[] fields = when.strip().split("\\s+");
         if (fields.length != FIELDS) {
-            return Optional.of("does not have the five fields of cron, e.g. \"0 4 * * *\"");
+            return Optional.of("is not a five-field cron expression, e.g. \"0 4 * * *\"");
         }
         Field[] known = Field.values();
         for (int i = 0; i < FIELDS; i++) {
             if (!known[i].accepts(fields[i])) {
                 return Optional.of(
-                        "is not a time for cron: the " + known[i].name().toLowerCase(Locale.ROOT) + " must be from "
-                                + known[i].first + " to " + known[i].last + ", not " + fields[i]);
+                        "is not a valid cron expression: the " + known[i].name().toLowerCase(Locale.ROOT)
+                                + " must be from " + known[i].first + " to " + known[i].last + ", not " + fields[i]);
             }
         }
         return Optional.empty();
@@ -80,14 +80,14 @@ final class ScheduleTime {
     /** @return what is wrong with a time for systemd, as far as this machine can tell */
     static Optional<String> flawForSystemd(String when, Host machine) {
         if (when.strip().split("\\s+").length == FIELDS) {
-            return Optional.of("is a time for cron; write it as systemd does, e.g. \"*-*-* 04:00\", or add --cron");
+            return Optional.of("is a cron expression; use the systemd format, e.g. \"*-*-* 04:00\", or add --cron");
         }
         CommandOutcome outcome = machine.run(HostCommand.of("systemd-analyze", "calendar", when));
         if (outcome.exitStatus() == NOT_THERE) {
             return Optional.empty();
         }
         if (!outcome.isSuccess()) {
-            return Optional.of("is not a time that systemd understands, e.g. \"*-*-* 04:00\" or hourly");
+            return Optional.of("is not a valid systemd calendar expression, e.g. \"*-*-* 04:00\" or hourly");
         }
         return outcome.text().contains("Next elapse: never")
                 ? Optional.of("is in the past, so the schedule would never run")

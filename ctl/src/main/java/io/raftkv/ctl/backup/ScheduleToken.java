@@ -136,7 +136,7 @@ record ScheduleToken(String name) {
         Files.deleteIfExists(file());
         try {
             if (!LastingOptions.namesCluster(invocation, cluster)) {
-                return left(invocation, cluster, "this command is for another cluster");
+                return left(invocation, cluster, "this command targets a different cluster");
             }
             invocation.client().revokeToken(name, false);
         } catch (CtlException e) {
@@ -149,7 +149,7 @@ record ScheduleToken(String name) {
     }
 
     private boolean left(Invocation invocation, String cluster, String reason) {
-        invocation.warn("the secret of the token " + name + " is deleted here, but the token is not revoked: " + reason
+        invocation.warn("the local file for token " + name + " was deleted, but the token was not revoked: " + reason
                 + ". As an administrator: raftkvctl token revoke " + name + " --" + cluster);
         return false;
     }

@@ -74,7 +74,7 @@ record ScheduleTrial(Host machine, String user) {
     void look(String... command) {
         String me = System.getProperty("user.name");
         if (me.equals(user) || me.equals(ROOT)) {
-            attempt("a look at the second repository", List.of(command), LASTING);
+            attempt("a read of the second repository", List.of(command), LASTING);
         }
     }
 
@@ -97,8 +97,8 @@ record ScheduleTrial(Host machine, String user) {
         if (!machine.run(test).isSuccess()) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    "the schedule would fail each time: user " + user + " may not read " + file,
-                    "let that user read it and enter its directory (chmod go+x " + file.getParent()
+                    "the schedule would fail each time: user " + user + " cannot read " + file,
+                    "specify that user access to the file and its directory (chmod go+x " + file.getParent()
                             + "), then install the schedule again; nothing was changed");
         }
     }
@@ -119,9 +119,9 @@ record ScheduleTrial(Host machine, String user) {
         if (lasting.contains(outcome.exitStatus())) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    "the schedule would fail each time: as user " + user + ", " + what + " ended with exit "
+                    "the schedule would fail each time: as user " + user + ", " + what + " exited with code "
                             + outcome.exitStatus() + ": " + outcome.errors().strip(),
-                    "fix that, then install the schedule again; nothing was changed");
+                    "fix the error, then install the schedule again; nothing was changed");
         }
     }
 
@@ -133,13 +133,13 @@ record ScheduleTrial(Host machine, String user) {
         if (!file.isAbsolute()) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    "a schedule starts in another directory, so " + program + " would not be found there",
+                    "scheduled jobs run in a different working directory, so " + program + " would not be found",
                     "--program " + file.toAbsolutePath().normalize());
         }
         if (!Files.isExecutable(file) || Files.isDirectory(file)) {
             throw new CtlException(
                     ExitCode.NOT_FOUND,
-                    "there is no program " + program + " on this machine, so the schedule could never run",
+                    "there is no executable " + program + " on this machine, so the schedule could never run",
                     "--program FILE, with the full path of raftkvctl");
         }
     }

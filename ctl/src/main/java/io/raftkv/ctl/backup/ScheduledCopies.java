@@ -19,8 +19,8 @@ public final class ScheduledCopies {
             paramLabel = "REPO",
             completionCandidates = RepositoryNames.class,
             description =
-                    "After each backup, copy it into this other repository, e.g. at another site. The same --keep-… rules apply"
-                            + " there.")
+                    "Copy each backup to this second repository, e.g. at another site. The --keep-*"
+                            + " options apply to both repositories.")
     private String second;
 
     /** Where the copies go, as the operator named it; empty if none are wanted. */

@@ -107,8 +107,8 @@ public final class TemporaryPlace implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException leftToTheNext) {
-            System.err.println("some of " + path()
-                    + " could not be removed; the next drill or restore of keys will remove it: " + leftToTheNext);
+            System.err.println(path() + " could not be fully removed; the next drill or key restore will remove it: "
+                    + leftToTheNext);
         }
     }
 
@@ -142,7 +142,8 @@ public final class TemporaryPlace implements AutoCloseable {
                 names = "--work-dir",
                 paramLabel = "DIR",
                 description =
-                        "Directory to restore into. It needs room for all the data (default: TMPDIR, or else /var/tmp).")
+                        "Directory to restore into. It needs enough disk space for all the data"
+                                + " (default: TMPDIR, or /var/tmp if unset).")
         private Path directory;
 
         public Path choose(Invocation invocation) {

@@ -73,7 +73,7 @@ public final class ThrowawayAgent implements AutoCloseable {
     private static List<String> configuration(TemporaryPlace place, String address, DrillAccess access)
             throws JsonProcessingException {
         return List.of(
-                "# A drill of raftkvctl, gone in a moment.",
+                "# Temporary configuration for a backup drill.",
                 "server:",
                 "  http_addr: " + quoted(address),
                 "storage:",
@@ -132,7 +132,7 @@ public final class ThrowawayAgent implements AutoCloseable {
         }
         return new CtlException(
                 ExitCode.FAILURE,
-                "the restored agent ended with " + process.exitValue() + " instead of serving: " + lastLine(),
+                "the restored agent exited with code " + process.exitValue() + " before it was ready: " + lastLine(),
                 "this does not mean that the backup is bad; run the drill again");
     }
 

@@ -22,7 +22,7 @@ import java.util.Optional;
 public record BackupChain(List<CatalogueEntry> archives) {
     public BackupChain {
         archives = List.copyOf(archives);
-        Check.argument(!archives.isEmpty(), "a chain without backups");
+        Check.argument(!archives.isEmpty(), "a backup chain must not be empty");
     }
 
     public CatalogueEntry first() {
@@ -110,7 +110,8 @@ public record BackupChain(List<CatalogueEntry> archives) {
         private static final Duration JITTER = Duration.ofMinutes(10);
 
         public ChainLimit {
-            Check.argument(fullEvery.compareTo(Duration.ofMinutes(1)) >= 0, "a full backup every %s", fullEvery);
+            Check.argument(fullEvery.compareTo(Duration.ofMinutes(1)) >= 0,
+                    "the full backup interval is less than one minute: %s", fullEvery);
         }
 
         public ChainLimit(Duration fullEvery) {
@@ -139,7 +140,7 @@ public record BackupChain(List<CatalogueEntry> archives) {
             Instant made = Instant.ofEpochMilli(chain.first().createdMillis());
             if (now.plus(JITTER).isBefore(made)) {
                 return Optional.of("the last full backup, " + chain.first().id()
-                        + ", is dated in the future, so its age is not known");
+                        + ", is dated in the future, so its age is unknown");
             }
             if (fullAt.isPresent()) {
                 return made.isBefore(last(fullAt.get(), zone, now).minus(JITTER))

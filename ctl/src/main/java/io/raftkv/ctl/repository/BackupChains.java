@@ -91,20 +91,21 @@ public final class BackupChains {
     private Optional<String> flaw(CatalogueEntry entry, List<CatalogueEntry> open) {
         if (entry.verification() != null && entry.verification().isDamage()) {
             return Optional.of(
-                    entry.id() + " is damaged: " + entry.verification().problem());
+                    entry.id() + " is corrupt: " + entry.verification().problem());
         }
         if (entry.continues().isEmpty()) {
             return Optional.empty();
         }
         CatalogueEntry parent = byId.get(entry.parent());
         if (parent == null) {
-            return Optional.of(entry.parent() + ", which " + entry.id() + " continues, is missing");
+            return Optional.of(entry.parent() + ", the parent of " + entry.id() + ", is missing");
         }
         boolean follows = parent.clusterId().equals(entry.clusterId())
                 && parent.epoch() == entry.epoch()
                 && parent.last().equals(entry.snapshot())
                 && !open.contains(parent);
-        return follows ? Optional.empty() : Optional.of(entry.id() + " does not continue " + parent.id());
+        return follows ? Optional.empty() : Optional.of(entry.id() + " is not contiguous with its parent "
+                + parent.id());
     }
 
     private void follow(CatalogueEntry entry) {
@@ -300,8 +301,8 @@ public final class BackupChains {
                 RestoreTarget target, String where, Optional<ReachablePoint> before, Optional<ReachablePoint> after) {
             super(
                     ExitCode.NOT_COVERED,
-                    "no backup in " + where + " covers " + target + "; the nearest point before it: "
-                            + before.map(ReachablePoint::words).orElse("none") + "; after it: "
+                    "no backup in " + where + " covers " + target + "; nearest earlier point: "
+                            + before.map(ReachablePoint::words).orElse("none") + "; nearest later point: "
                             + after.map(ReachablePoint::words).orElse("none"),
                     before.or(() -> after)
                             .map(point -> "raftkvctl restore plan " + point.backup() + " --to-index " + point.index())
@@ -314,14 +315,17 @@ public final class BackupChains {
         /** Usually such a moment lies after the last backup, and the nodes still have what was written since. */
         private static String afterAll(RestoreTarget target, String where, String nearest) {
             if (target instanceof RestoreTarget.AtIndex index && index.wanted() >= REVISIONS_BEGIN) {
-                return "if " + index.wanted() + " is the revision of a key, raftkvctl kv history KEY says when it was"
-                        + " written; use that time with --to-time";
+                return "if " + index.wanted()
+                        + " is a key's revision, raftkvctl kv history KEY shows when it was written; use that time"
+                        + " with --to-time";
             }
             if (target instanceof RestoreTarget.AtTime time && time.wanted().isAfter(Instant.now())) {
-                return "that time is in the future: check its date and its zone, or take the newest point: " + nearest;
+                return "that time is in the future: check the date and time zone, or restore the newest point: "
+                        + nearest;
             }
-            return "if a node still runs, back up what is missing, then repeat this command: raftkvctl backup create"
-                    + " --incremental --repo " + where + "; otherwise, go back further: " + nearest;
+            return "if a node is still running, back up the latest changes, then repeat this command: raftkvctl"
+                    + " backup create --incremental --repo " + where + "; otherwise, restore an earlier point: "
+                    + nearest;
         }
 
         public Optional<ReachablePoint> before() {
@@ -356,7 +360,7 @@ public final class BackupChains {
             Optional<CatalogueEntry> newest =
                     own.stream().filter(entry -> entry.epoch() == epoch).max(CatalogueEntry.PROGRESS);
             if (newest.isEmpty()) {
-                return none("the cluster was founded anew since its last backup");
+                return none("the cluster has started a new epoch since its last backup");
             }
             BackupChains chains = BackupChains.of(own);
             Optional<BackupChain> chain = chains.chain(newest.get().id());

@@ -25,7 +25,7 @@ public record BackupId(String value) implements Comparable<BackupId> {
     static final int NUMBER_MAX = 99;
 
     public BackupId {
-        Check.argument(VALUE.matcher(value).matches(), "'%s' is not the id of a backup", value);
+        Check.argument(VALUE.matcher(value).matches(), "'%s' is not a backup ID", value);
     }
 
     /** When it was begun, by the clock of the machine that made it; whole seconds. */

@@ -70,7 +70,7 @@ public record CatalogueEntry(
         Outcome drill,
         Long deletingSinceMillis) {
     public CatalogueEntry {
-        Check.argument(BackupId.isId(id), "'%s' is not the id of a backup", id);
+        Check.argument(BackupId.isId(id), "'%s' is not a backup ID", id);
         Check.argument(
                 BackupId.ofArchive(archive).filter(of -> of.value().equals(id)).isPresent(),
                 "'%s' is not an archive of %s",
@@ -78,8 +78,8 @@ public record CatalogueEntry(
                 id);
         Check.argument(sizeBytes >= 0, "negative size: %s", sizeBytes);
         Check.argument(sha256.matches("[0-9a-f]{64}"), "not a SHA-256: %s", sha256);
-        Check.argument(parent == null || BackupId.isId(parent), "'%s' is not the id of a backup", parent);
-        Check.argument(snapshot != null && last != null, "no position");
+        Check.argument(parent == null || BackupId.isId(parent), "'%s' is not a backup ID", parent);
+        Check.argument(snapshot != null && last != null, "the log position is missing");
     }
 
     /** What made an archive that says nothing of itself. */
@@ -308,24 +308,24 @@ public record CatalogueEntry(
             String text = new String(bytes, StandardCharsets.UTF_8);
             int end = text.indexOf('\n');
             if (end < 0 || !text.endsWith("\n")) {
-                throw new CatalogueDamagedException(name, "it is cut off");
+                throw new CatalogueDamagedException(name, "it is truncated");
             }
             byte[] line = text.substring(0, end).getBytes(StandardCharsets.UTF_8);
             if (!text.substring(end + 1).equals(SEAL + digest(line) + "\n")) {
-                throw new CatalogueDamagedException(name, "its digest does not match its content");
+                throw new CatalogueDamagedException(name, "its checksum does not match its content");
             }
             try {
                 JsonNode json = Json.mapper().readTree(line);
                 int version = json.path("format_version").asInt();
                 if (version != FORMAT_VERSION) {
                     throw new CatalogueDamagedException(
-                            name, "format version " + version + ", but this version knows " + FORMAT_VERSION);
+                            name, "format version " + version + ", but this version supports " + FORMAT_VERSION);
                 }
                 return Json.mapper().treeToValue(json, CatalogueEntry.class);
             } catch (CatalogueDamagedException e) {
                 throw e;
             } catch (IOException | IllegalArgumentException e) {
-                throw new CatalogueDamagedException(name, "it is not a catalogue entry");
+                throw new CatalogueDamagedException(name, "it is not a catalog entry");
             }
         }
 

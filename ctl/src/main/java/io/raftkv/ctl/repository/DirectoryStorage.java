@@ -107,7 +107,7 @@ public final class DirectoryStorage implements RepositoryStorage {
             long size = file.size();
             if (size > SMALL_BYTES_MAX) {
                 throw new CtlException(
-                        ExitCode.DAMAGED, directory.resolve(name) + " has " + size + " bytes, but should be small");
+                        ExitCode.DAMAGED, directory.resolve(name) + " is unexpectedly large: " + size + " bytes");
             }
             ByteBuffer content = ByteBuffer.allocate((int) size);
             while (content.hasRemaining() && file.read(content, content.position()) >= 0) {
@@ -229,7 +229,8 @@ public final class DirectoryStorage implements RepositoryStorage {
         if (open && refused) {
             throw new PlaceException(
                     ExitCode.REFUSED,
-                    directory + ": other users could read the backup, because its file system refuses to set modes",
+                    directory + ": other users could read the backup, because its file system does not allow setting"
+                            + " file permissions",
                     OpenArchive.REMEDY,
                     null);
         }

@@ -32,11 +32,11 @@ public final class FreshnessFile {
     private static final Map<String, String> HELP = new LinkedHashMap<>();
 
     static {
-        HELP.put(PREFIX + "last_success_timestamp_seconds", "When the newest backup was made.");
-        HELP.put(PREFIX + "last_verified_timestamp_seconds", "When a backup was last read back and verified.");
-        HELP.put(PREFIX + "last_drill_timestamp_seconds", "When a test restore of a backup last succeeded.");
+        HELP.put(PREFIX + "last_success_timestamp_seconds", "Unix time at which the newest backup was created.");
+        HELP.put(PREFIX + "last_verified_timestamp_seconds", "Unix time of the last successful backup verification.");
+        HELP.put(PREFIX + "last_drill_timestamp_seconds", "Unix time of the last successful test restore.");
         HELP.put(PREFIX + "size_bytes", "Size of the newest backup.");
-        HELP.put(PREFIX + "duration_seconds", "How long the last successful run took.");
+        HELP.put(PREFIX + "duration_seconds", "Duration of the last successful run.");
         HELP.put(PREFIX + "last_exit_code", "Exit code of the last run; 0 means success.");
         HELP.put(FAILURES, "Number of runs that failed.");
     }

@@ -71,7 +71,7 @@ public final class IncomingBackup implements AutoCloseable {
         if (!repository.storage().create(markName(id), mark)) {
             throw new CtlException(
                     ExitCode.LOCKED,
-                    id + " is being copied to " + repository.location() + " already",
+                    id + " is already being copied to " + repository.location(),
                     "try again later");
         }
         lock.keepAlive(markName(id), mark);
@@ -86,13 +86,13 @@ public final class IncomingBackup implements AutoCloseable {
         if (known.isPresent() && !known.get().sha256().equals(original.sha256())) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    repository.location() + " already has another backup with the id " + original.id(),
-                    "copy into a repository of its own: raftkvctl repo init");
+                    repository.location() + " already has another backup with the ID " + original.id(),
+                    "copy to a separate repository: raftkvctl repo init");
         }
         if (known.isEmpty() && isTaken(repository, original.backupId())) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    repository.location() + " has an archive of " + original.id() + " that is not in its catalogue",
+                    repository.location() + " has an archive of " + original.id() + " that is not in its catalog",
                     "raftkvctl repo check --rebuild --repo " + repository.location());
         }
     }
@@ -247,10 +247,11 @@ public final class IncomingBackup implements AutoCloseable {
         } catch (IOException e) {
             throw new CtlException(
                     ExitCode.PARTIAL,
-                    id + " was written and read back, but it could not be added to the catalogue: " + ProblemWords.of(e)
+                    id + " was written and verified, but it could not be added to the catalog: " + ProblemWords.of(e)
                             + "; the backup is kept",
-                    "free space in " + repository.location() + "; the next backup then adds it, or do it now:"
-                            + " raftkvctl repo check --rebuild --repo " + repository.location(),
+                    "free up disk space in " + repository.location()
+                            + "; the next backup then updates the catalog, or you can update it now: raftkvctl"
+                            + " repo check --rebuild --repo " + repository.location(),
                     e);
         }
         lockDown(entry);
@@ -263,7 +264,7 @@ public final class IncomingBackup implements AutoCloseable {
         } catch (PlaceException e) {
             throw new CtlException(
                     ExitCode.PARTIAL,
-                    id + " was written and read back, but it could not be locked: " + ProblemWords.of(e)
+                    id + " was written and verified, but it could not be locked: " + ProblemWords.of(e)
                             + "; the backup is kept",
                     e.remedy().map(remedy -> remedy + "; then lock it: ").orElse("lock it: ")
                             + "raftkvctl repo check --rebuild --repo " + repository.location(),

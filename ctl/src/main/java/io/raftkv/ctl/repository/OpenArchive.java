@@ -6,8 +6,9 @@ import java.nio.file.Path;
 
 /** An archive that others than its owner can read, because its file system does not keep the mode that it was given. */
 public final class OpenArchive {
-    static final String REMEDY = "mount it with file_mode=0600,dir_mode=0700 (CIFS) or umask=077 (FAT), or use a"
-            + " repository made with raftkvctl repo init --encrypt";
+    static final String REMEDY =
+            "mount the file system with file_mode=0600,dir_mode=0700 (CIFS) or umask=077 (FAT), or use a"
+            + " repository created with raftkvctl repo init --encrypt";
 
     private static final int OTHERS_READ = 0044;
     private static final int OTHERS_ENTER = 0011;
@@ -28,6 +29,7 @@ public final class OpenArchive {
     }
 
     public static String warning(String where) {
-        return where + " can be read by other users, because its file system does not keep modes; " + REMEDY;
+        return where + " can be read by other users, because its file system does not preserve file permissions; "
+                + REMEDY;
     }
 }

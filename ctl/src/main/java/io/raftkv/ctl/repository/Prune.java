@@ -47,14 +47,14 @@ public final class Prune {
                     || each.kind() == RepositoryCheck.Kind.ENTRY_DAMAGED) {
                 throw new CtlException(
                         ExitCode.REFUSED,
-                        each.name() + ": " + each.kind().words() + ", so it is not known which other backups it needs",
+                        each.name() + ": " + each.kind().words() + ", so its dependencies are unknown",
                         "raftkvctl repo check --rebuild --repo " + repository.location());
             }
         }
         Map<String, String> held = new HashMap<>();
         for (IncomingBackup.Mark mark : IncomingBackup.marks(repository, lock.now())) {
             if (mark.maker() != null && mark.maker().parent() != null) {
-                held.put(mark.maker().parent(), "needed by a backup that is being made");
+                held.put(mark.maker().parent(), "needed by a backup in progress");
             }
         }
         List<CatalogueEntry> entries = repository.catalogue().entries();
@@ -114,7 +114,7 @@ public final class Prune {
                     "the number of backups to keep must not be negative");
             Check.argument(
                     (long) last + hourly + daily + weekly + monthly > 0,
-                    "no backups to keep were given: that would delete everything");
+                    "no retention rule was specified, which would delete everything");
         }
 
         /** One rule: as many buckets as it keeps, each named by the time it covers. */
@@ -280,7 +280,8 @@ public final class Prune {
             for (CatalogueEntry entry : present) {
                 if (mayBeReadAgain(entry)) {
                     reasons.get(entry.id())
-                            .add("it could not be read, perhaps only for now: raftkvctl backup verify " + entry.id());
+                            .add("it could not be read, possibly because of a temporary error: raftkvctl"
+                                    + " backup verify " + entry.id());
                     waiting.add(entry.id());
                 }
             }
@@ -289,7 +290,8 @@ public final class Prune {
                 grown = false;
                 for (CatalogueEntry entry : entries) {
                     if (waiting.contains(entry.parent()) && waiting.add(entry.id())) {
-                        reasons.get(entry.id()).add("continues " + entry.parent() + ", which may still come back");
+                        reasons.get(entry.id()).add("depends on " + entry.parent()
+                                + ", which may become available again");
                         grown = true;
                     }
                 }
@@ -325,7 +327,7 @@ public final class Prune {
             return new Decision(
                     entry,
                     false,
-                    List.of(bad ? "it is damaged: " + entry.verification().problem() : "no rule keeps it"));
+                    List.of(bad ? "it is corrupt: " + entry.verification().problem() : "no retention rule matches"));
         }
     }
 }

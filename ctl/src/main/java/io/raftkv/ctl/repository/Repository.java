@@ -91,14 +91,14 @@ public final class Repository {
         if (there.stream().anyMatch(item -> !item.name().equals("lost+found"))) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    storage.location() + " is not empty: " + there.get(0).name() + " is in it",
-                    "give a separate directory; it need not exist yet");
+                    storage.location() + " is not empty: it contains " + there.get(0).name(),
+                    "specify a separate directory; it need not exist yet");
         }
         if (lockFor.isPresent() && storage.retention().isEmpty()) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    storage.location() + " cannot lock backups: only a bucket on S3 can",
-                    "leave out --lock-for, or give s3://BUCKET/PREFIX");
+                    storage.location() + " cannot lock backups: locking requires an S3 bucket",
+                    "omit --lock-for, or specify s3://BUCKET/PREFIX");
         }
         RepositoryMarker marker = new RepositoryMarker(
                 RepositoryMarker.FORMAT_VERSION,
@@ -132,9 +132,9 @@ public final class Repository {
     private static CtlException withoutItsFile(RepositoryStorage storage) {
         return new CtlException(
                 ExitCode.NOT_FOUND,
-                storage.location() + " has backups, but the file that makes it a repository is gone: "
+                storage.location() + " has backups, but its repository marker file is missing: "
                         + RepositoryMarker.FILE_NAME,
-                "raftkvctl repo check --rebuild --repo " + storage.location() + " writes it again");
+                "raftkvctl repo check --rebuild --repo " + storage.location() + " recreates the file");
     }
 
     /**
@@ -169,7 +169,8 @@ public final class Repository {
                         .orElse(null));
         storage.put(RepositoryMarker.FILE_NAME, marker.encode());
         storage.release(archive);
-        repaired.accept("the file that makes " + storage.location() + " a repository was gone, and is written again: "
+        repaired.accept("the repository marker file in " + storage.location()
+                + " was missing and has been recreated: "
                 + keyId.map(id -> "encrypted with key " + id).orElse("not encrypted"));
         return open(storage);
     }
@@ -226,7 +227,7 @@ public final class Repository {
         String name = CATALOGUE + "/" + id + SUFFIX;
         CatalogueEntry entry = CatalogueCodec.decode(name, bytes);
         if (!entry.id().equals(id.value())) {
-            throw new CatalogueDamagedException(name, "it is the entry of " + entry.id());
+            throw new CatalogueDamagedException(name, "it is the entry for " + entry.id());
         }
         return entry;
     }
@@ -305,8 +306,8 @@ public final class Repository {
                     ? new CtlException(ExitCode.NOT_FOUND, location() + " has no backup " + id, list)
                     : new CtlException(
                             ExitCode.USAGE,
-                            found.size() + " backups begin with " + id + ", such as "
-                                    + found.get(0).id() + " and " + found.get(1).id(),
+                            found.size() + " backup IDs begin with " + id + ", such as " + found.get(0).id()
+                                    + " and " + found.get(1).id(),
                             list);
         }
         return exactly.orElseGet(() -> found.get(0));
@@ -375,8 +376,9 @@ public final class Repository {
             if (kept.lockFor().orElse(Duration.ZERO).compareTo(marker.lockFor().orElse(Duration.ZERO)) > 0) {
                 storage.put(RepositoryMarker.FILE_NAME, bytes);
                 marker = kept;
-                repaired.accept("somebody changed " + RepositoryMarker.FILE_NAME + " in " + location()
-                        + " to lock backups less; it is as before again. Find out who has the credentials");
+                repaired.accept(RepositoryMarker.FILE_NAME + " in " + location()
+                        + " was modified to shorten the backup lock period; the original has been restored. Check"
+                        + " who has access to the credentials");
             }
         }
         Instant old = Instant.now().minus(MARKER_AGE_MAX);
@@ -593,9 +595,10 @@ public final class Repository {
                                 + (storage.directory().isPresent() ? ", or its disk is not mounted" : ""),
                         (storage.directory().isPresent() ? "check the mount" : "check the address")
                                 + (storage.retention().isPresent()
-                                        ? "; if somebody deleted it, read it as it was, with ?as_of=TIME behind the address"
+                                        ? "; if the repository was deleted, append ?as_of=TIME to the"
+                                                + " address to read an earlier version"
                                         : "")
-                                + "; to make a new repository: raftkvctl repo init " + storage.location());
+                                + "; to create a new repository: raftkvctl repo init " + storage.location());
             }
             return decode(storage, bytes.get());
         }
@@ -609,13 +612,13 @@ public final class Repository {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         storage.location() + " has format version " + marker.formatVersion()
-                                + ", but this version knows " + FORMAT_VERSION,
-                        "use the version that made it, or a newer one");
+                                + ", but this version supports " + FORMAT_VERSION,
+                        "use the version that created the repository, or a newer one");
             } catch (JsonProcessingException e) {
                 throw new CtlException(
                         ExitCode.DAMAGED,
-                        storage.location() + "/" + FILE_NAME + " is damaged",
-                        "the archives are not affected: verify them by their paths, then make a new repository",
+                        storage.location() + "/" + FILE_NAME + " is corrupt",
+                        "the archives are not affected: verify them by their paths, then create a new repository",
                         e);
             }
         }

@@ -52,15 +52,15 @@ public final class RepositoryCheck {
     /** What can be wrong. */
     public enum Kind {
         ARCHIVE_MISSING(true, "its archive is missing"),
-        ENTRY_MISSING(true, "it is not in the catalogue"),
-        ENTRY_DAMAGED(true, "its entry in the catalogue is damaged"),
+        ENTRY_MISSING(true, "it is not in the catalog"),
+        ENTRY_DAMAGED(true, "its catalog entry is corrupt"),
         SIZE_DIFFERS(true, "the size of its archive has changed"),
-        PARENT_MISSING(true, "the backup that it continues is missing"),
+        PARENT_MISSING(true, "its parent backup is missing"),
         KNOWN_BAD(true, "its last verification failed"),
         UNLOCKED(true, "it can be deleted, though it should still be locked"),
         DELETION_UNFINISHED(false, "its deletion was interrupted; the next prune finishes it"),
-        LEFTOVER(false, "it was left unfinished by a dead process; the next backup cleans it up"),
-        FOREIGN(false, "this file does not belong to the repository; left alone");
+        LEFTOVER(false, "it was left unfinished by a terminated process; the next backup cleans it up"),
+        FOREIGN(false, "this file does not belong to the repository; ignored");
 
         private final boolean problem;
         private final String words;
@@ -286,10 +286,9 @@ public final class RepositoryCheck {
                 return new Repair(
                         difference,
                         true,
-                        "read back and added to the catalogue, up to index "
-                                + read.last().index());
+                        "verified and added to the catalog, up to index " + read.last().index());
             } catch (BackupInvalidException e) {
-                return new Repair(difference, false, "left alone: " + e.reason());
+                return new Repair(difference, false, "not repaired: " + e.reason());
             } finally {
                 repository.storage().release(archive);
             }
@@ -298,7 +297,7 @@ public final class RepositoryCheck {
         private Repair forget(Difference difference, BackupId id) throws IOException {
             lock.requireHeld();
             repository.storage().delete(Repository.CATALOGUE + "/" + id + Repository.SUFFIX);
-            return new Repair(difference, true, "its archive is missing: removed from the catalogue");
+            return new Repair(difference, true, "its archive is missing: removed from the catalog");
         }
     }
 
@@ -344,7 +343,7 @@ public final class RepositoryCheck {
                         && read.follows().equals(entry.snapshot())
                         && read.knownState().stateHash().equals(entry.stateHash());
                 if (!same) {
-                    throw new BackupInvalidException(file, "it is intact, but it is not the archive in the catalogue");
+                    throw new BackupInvalidException(file, "it is intact, but does not match the catalog entry");
                 }
             });
         }
@@ -396,7 +395,7 @@ public final class RepositoryCheck {
             StoredArchive stored = StoredArchive.read(
                     file, entry.archive(), Optional.ofNullable(entry.keyId()), done -> progress.progress(done, size));
             if (!stored.sha256().equals(entry.sha256())) {
-                throw new BackupInvalidException(file, "its SHA-256 differs from the one in the catalogue");
+                throw new BackupInvalidException(file, "its SHA-256 differs from the one in the catalog");
             }
         }
     }

@@ -102,7 +102,7 @@ public final class RepositoryLock implements AutoCloseable {
             if (other.stale()) {
                 storage.revoke(other.name());
                 takenOver.accept(
-                        "removed the lock of a dead process: " + other.holder().words(Instant.now()));
+                        "removed a stale lock: " + other.holder().words(Instant.now()));
             } else if (holder.excludes(other.holder())) {
                 found = Optional.of(other);
             }
@@ -117,7 +117,7 @@ public final class RepositoryLock implements AutoCloseable {
                 .map(RepositoryStorage.Item::modified)
                 .findFirst()
                 .orElseThrow(() -> new CtlException(
-                        ExitCode.LOCKED, "somebody removed the lock on " + storage.location(), "try again"));
+                        ExitCode.LOCKED, "another process removed the lock on " + storage.location(), "try again"));
     }
 
     /** Everybody who has a file there, whether it still counts or not. */
@@ -155,7 +155,8 @@ public final class RepositoryLock implements AutoCloseable {
         return new CtlException(
                 ExitCode.LOCKED,
                 storage.location() + " is in use: " + other.holder().words(Instant.now()),
-                "wait until it has ended; if its process is dead: raftkvctl repo unlock --repo " + storage.location());
+                "wait for that operation to finish; if its process is no longer running: raftkvctl repo"
+                        + " unlock --repo " + storage.location());
     }
 
     private static void backOff() {
@@ -228,8 +229,8 @@ public final class RepositoryLock implements AutoCloseable {
             lost = true;
             throw new CtlException(
                     ExitCode.LOCKED,
-                    "the lock on " + storage.location() + " was lost: this process was paused for too long, or"
-                            + " somebody removed the lock",
+                    "the lock on " + storage.location()
+                            + " was lost: this process was paused for too long, or another process removed the lock",
                     "run the command again");
         }
     }
@@ -368,7 +369,8 @@ public final class RepositoryLock implements AutoCloseable {
 
         public LockTimes {
             Check.argument(
-                    heartbeat.multipliedBy(4).compareTo(expiry) <= 0, "a heartbeat of %s for %s", heartbeat, expiry);
+                    heartbeat.multipliedBy(4).compareTo(expiry) <= 0,
+                            "the heartbeat interval %s is too long for a lock expiry of %s", heartbeat, expiry);
         }
 
         /** A holder gives up this long before the expiry: in between, nobody believes that they have the lock. */

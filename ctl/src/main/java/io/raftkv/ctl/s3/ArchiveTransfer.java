@@ -236,7 +236,7 @@ final class ArchiveTransfer {
         Optional<S3Object> made = bucket.find(upload.key());
         if (made.isEmpty()) {
             throw refused.orElseGet(() -> new PlaceException(
-                    ExitCode.FAILURE, upload.key() + " was uploaded, but is not there", "run the command again", null));
+                    ExitCode.FAILURE, upload.key() + " was uploaded, but is missing from the bucket", "run the command again", null));
         }
         boolean same = made.get().size() == upload.sizeBytes()
                 && (upload.eTag().equals(made.get().eTag().replace("\"", "")) || isSame(upload, file));
@@ -247,8 +247,8 @@ final class ArchiveTransfer {
             bucket.delete(upload.key());
             throw new PlaceException(
                     ExitCode.DAMAGED,
-                    upload.key() + " has other bytes there than were sent, and is deleted again",
-                    "run the command again; if that repeats, the store is damaged",
+                    upload.key() + " does not match the uploaded data and has been deleted",
+                    "run the command again; if the error persists, the object store is corrupting data",
                     null);
         }
     }
@@ -310,7 +310,7 @@ final class ArchiveTransfer {
                                             return reader.read(body);
                                         } catch (IOException e) {
                                             throw RetryableException.create(
-                                                    "the connection was cut while " + key + " was read", e);
+                                                    "the connection was lost while reading " + key, e);
                                         }
                                     }));
         } catch (PlaceException e) {
@@ -351,7 +351,7 @@ final class ArchiveTransfer {
                 }
             }
             if (left != 0) {
-                throw new IOException("the answer was cut off");
+                throw new IOException("the response was truncated");
             }
         }
     }

@@ -63,8 +63,8 @@ final class Bucket {
         if (past.isPresent() && access.changes()) {
             throw new PlaceException(
                     ExitCode.NOT_WRITABLE,
-                    "bucket " + name + " is read as it was at " + past.get() + ", and the past cannot be changed",
-                    "leave out " + S3Address.AS_OF,
+                    "bucket " + name + " was opened as of " + past.get() + " and is therefore read-only",
+                    "omit " + S3Address.AS_OF,
                     null);
         }
         try {
@@ -164,7 +164,7 @@ final class Bucket {
         });
         if (content.isPresent() && content.get().length > SMALL_BYTES_MAX) {
             throw new CtlException(
-                    ExitCode.DAMAGED, key + " has more than " + SMALL_BYTES_MAX + " bytes, but should be small");
+                    ExitCode.DAMAGED, key + " is unexpectedly large: more than " + SMALL_BYTES_MAX + " bytes");
         }
         return content;
     }
@@ -173,7 +173,7 @@ final class Bucket {
         try {
             return body.readNBytes(SMALL_BYTES_MAX + 1);
         } catch (IOException e) {
-            throw RetryableException.create("the connection was cut while " + key + " was read", e);
+            throw RetryableException.create("the connection was lost while reading " + key, e);
         }
     }
 

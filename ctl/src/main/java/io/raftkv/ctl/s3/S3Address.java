@@ -52,7 +52,7 @@ public record S3Address(String bucket, String prefix, Map<String, String> settin
     static S3Address of(RepositoryAddress address) {
         String[] place = address.place().split("/", 2);
         if (place[0].isEmpty()) {
-            throw new CtlException(ExitCode.USAGE, "the address names no bucket", "s3://BUCKET/PREFIX");
+            throw new CtlException(ExitCode.USAGE, "the address has no bucket name", "s3://BUCKET/PREFIX");
         }
         String prefix = place.length == 1 ? "" : place[1].replaceAll("^/+|/+$", "");
         Map<String, String> settings = new LinkedHashMap<>(settings(address));
@@ -61,9 +61,9 @@ public record S3Address(String bucket, String prefix, Map<String, String> settin
                 // Without its value: somebody may have tried to give a secret.
                 throw new CtlException(
                         ExitCode.USAGE,
-                        "the address of a repository on S3 has no setting '" + name + "'",
+                        "unknown setting '" + name + "' in the S3 repository address",
                         "the settings are " + String.join(", ", NAMES)
-                                + "; credentials belong into a profile or into AWS_ACCESS_KEY_ID and"
+                                + "; credentials belong in an AWS profile or in AWS_ACCESS_KEY_ID and"
                                 + " AWS_SECRET_ACCESS_KEY");
             }
         }
@@ -139,9 +139,9 @@ public record S3Address(String bucket, String prefix, Map<String, String> settin
                 && !environment.getOrDefault(KEY_VARIABLE, "").isBlank()) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    "a schedule does not have the credentials that are in " + KEY_VARIABLE + " here",
-                    "write them into a profile (aws configure --profile raftkv), and add profile=raftkv to the address of"
-                            + " the repository");
+                    "a scheduled job cannot use the credentials from this shell's " + KEY_VARIABLE,
+                    "save the credentials in a profile (aws configure --profile raftkv), and add"
+                            + " profile=raftkv to the repository address");
         }
         Map<String, String> lasting = new LinkedHashMap<>(given.in(environment).settings());
         lasting.entrySet().removeIf(each -> FILES.contains(each.getKey()) && !Files.exists(Path.of(each.getValue())));

@@ -177,12 +177,12 @@ final class S3Connection {
             return profileReader.resolveCredentials();
         } catch (IllegalArgumentException | IllegalStateException e) {
             String remedy = property("login_session").isPresent()
-                    ? "make another profile with this line: credential_process = aws configure export-credentials"
-                            + " --profile " + profile + " --format process"
-                    : "try it with the AWS command line: aws sts get-caller-identity --profile " + profile;
+                    ? "create another profile with this line: credential_process = aws configure"
+                            + " export-credentials --profile " + profile + " --format process"
+                    : "test the profile with the AWS CLI: aws sts get-caller-identity --profile " + profile;
             throw new CtlException(
                     ExitCode.ACCESS_DENIED,
-                    "the profile '" + profile + "' gives no credentials: "
+                    "the profile '" + profile + "' provides no credentials: "
                             + ProblemWords.of(e).replaceFirst("\\.$", ""),
                     remedy,
                     e);
@@ -238,7 +238,7 @@ final class S3Connection {
             throw new CtlException(
                     ExitCode.USAGE,
                     "the certificate in " + file + " cannot be used: " + ProblemWords.of(e),
-                    "ca_file is a PEM file with the certificate of the authority",
+                    "ca_file must be a PEM file that contains the CA certificate",
                     e);
         }
     }

@@ -64,7 +64,7 @@ public final class S3Loader extends URLClassLoader {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (ReflectiveOperationException | URISyntaxException e) {
-            throw new IllegalStateException("the libraries for S3 cannot be loaded", e);
+            throw new IllegalStateException("the S3 libraries cannot be loaded", e);
         }
     }
 

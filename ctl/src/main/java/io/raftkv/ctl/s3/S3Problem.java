@@ -37,15 +37,15 @@ final class S3Problem {
 
     /** What was tried, and the permission that it takes. */
     enum Access {
-        LIST("list the objects of", "s3:ListBucket", ExitCode.ACCESS_DENIED),
-        LIST_VERSIONS("list the earlier versions of", "s3:ListBucketVersions", ExitCode.ACCESS_DENIED),
+        LIST("list the objects in", "s3:ListBucket", ExitCode.ACCESS_DENIED),
+        LIST_VERSIONS("list object versions in", "s3:ListBucketVersions", ExitCode.ACCESS_DENIED),
         READ("read from", "s3:GetObject", ExitCode.ACCESS_DENIED),
         WRITE("write to", "s3:PutObject", ExitCode.NOT_WRITABLE),
         DELETE("delete from", "s3:DeleteObject", ExitCode.NOT_WRITABLE),
-        LIST_UPLOADS("list the unfinished uploads of", "s3:ListBucketMultipartUploads", ExitCode.NOT_WRITABLE),
-        ABORT("end unfinished uploads of", "s3:AbortMultipartUpload", ExitCode.NOT_WRITABLE),
-        LOCK("lock objects of", "s3:PutObjectRetention", ExitCode.NOT_WRITABLE),
-        SEE_LOCKS("see how long objects are locked in", "s3:GetObjectRetention", ExitCode.ACCESS_DENIED);
+        LIST_UPLOADS("list multipart uploads in", "s3:ListBucketMultipartUploads", ExitCode.NOT_WRITABLE),
+        ABORT("abort multipart uploads in", "s3:AbortMultipartUpload", ExitCode.NOT_WRITABLE),
+        LOCK("lock objects in", "s3:PutObjectRetention", ExitCode.NOT_WRITABLE),
+        SEE_LOCKS("read object retention in", "s3:GetObjectRetention", ExitCode.ACCESS_DENIED);
 
         private final String words;
         private final String permission;
@@ -82,13 +82,13 @@ final class S3Problem {
             return new PlaceException(
                     ExitCode.USAGE,
                     "bucket " + address.bucket() + " is in another region: " + region.get(),
-                    "add region=" + region.get() + " to the address of the repository",
+                    "add region=" + region.get() + " to the repository address",
                     answer);
         }
         if (code.contains("Quota") || code.contains("StorageFull") || answer.statusCode() == FULL) {
             return new PlaceException(
                     ExitCode.NO_ROOM,
-                    "there is no room left in bucket " + address.bucket() + " (" + code + ")",
+                    "there is no space left in bucket " + address.bucket() + " (" + code + ")",
                     "raise its quota, or free some space: raftkvctl backup prune",
                     answer);
         }
@@ -96,9 +96,9 @@ final class S3Problem {
         if (locks && (code.equals("InvalidRequest") || answer.statusCode() == NOT_IMPLEMENTED)) {
             return new PlaceException(
                     ExitCode.REFUSED,
-                    "bucket " + address.bucket() + " cannot lock objects",
-                    "make a bucket that can: aws s3api create-bucket --bucket NAME --object-lock-enabled-for-bucket; or"
-                            + " leave out --lock-for",
+                    "bucket " + address.bucket() + " does not have Object Lock enabled",
+                    "create a bucket with Object Lock: aws s3api create-bucket --bucket NAME"
+                            + " --object-lock-enabled-for-bucket; or omit --lock-for",
                     answer);
         }
         return switch (code) {
@@ -106,25 +106,26 @@ final class S3Problem {
                 new PlaceException(
                         ExitCode.NOT_FOUND,
                         "there is no bucket '" + address.bucket() + "' at " + endpoint(),
-                        "make it (aws s3 mb s3://" + address.bucket() + "), or correct the address",
+                        "create the bucket (aws s3 mb s3://" + address.bucket() + "), or correct the address",
                         answer);
             case "InvalidAccessKeyId" ->
                 new PlaceException(
                         ExitCode.ACCESS_DENIED,
-                        endpoint() + " does not know the access key",
-                        "the key may be deleted, or belong to another store: check AWS_ACCESS_KEY_ID or the profile",
+                        endpoint() + " does not recognize the access key",
+                        "the key may have been deleted or belong to another object store: check"
+                                + " AWS_ACCESS_KEY_ID or the profile",
                         answer);
             case "SignatureDoesNotMatch" ->
                 new PlaceException(
                         ExitCode.ACCESS_DENIED,
-                        "the secret key does not belong to the access key",
+                        "the secret key does not match the access key",
                         "check AWS_SECRET_ACCESS_KEY or the profile",
                         answer);
             case "ExpiredToken", "ExpiredTokenException", "TokenRefreshRequired", "InvalidToken" -> expired(answer);
             case "RequestTimeTooSkewed" ->
                 new PlaceException(
                         ExitCode.REFUSED,
-                        "the clock of this machine is wrong: " + endpoint() + " has another time",
+                        "this machine's clock differs too much from the clock of " + endpoint(),
                         "set the clock: timedatectl set-ntp true",
                         answer);
             default -> other(answer, access, code, words);
@@ -142,7 +143,7 @@ final class S3Problem {
     private static PlaceException expired(Exception problem) {
         return new PlaceException(
                 ExitCode.ACCESS_DENIED,
-                "the credentials for S3 have expired",
+                "the S3 credentials have expired",
                 "log in again, for example with: aws sso login",
                 problem);
     }
@@ -154,30 +155,30 @@ final class S3Problem {
         if (answer.statusCode() >= SERVER_ERROR) {
             return new PlaceException(
                     ExitCode.FAILURE,
-                    endpoint() + " is in trouble: HTTP " + answer.statusCode() + " " + code,
+                    endpoint() + " returned a server error: HTTP " + answer.statusCode() + " " + code,
                     "try again later",
                     answer);
         }
         return code.isEmpty()
                 ? notS3(answer)
-                : new PlaceException(ExitCode.FAILURE, endpoint() + " refused: " + code + ": " + words, null, answer);
+                : new PlaceException(ExitCode.FAILURE, endpoint() + " rejected the request: " + code + ": " + words, null, answer);
     }
 
     /** Rights are the usual reason, but not the only one. */
     private PlaceException denied(AwsServiceException answer, Access access, String code, String words) {
-        String tried = "the credentials do not allow to " + access.words + " " + address.url();
+        String tried = "the credentials lack permission to " + access.words + " " + address.url();
         if (code.equals("InvalidObjectState")) {
             return new PlaceException(
                     access.denied,
                     "an object in " + address.url() + " is in cold storage, where it cannot be read",
-                    "bring the objects of the backup back first (aws s3api restore-object), and end the lifecycle rule"
-                            + " that moves them",
+                    "restore the backup's objects first (aws s3api restore-object), and disable the"
+                            + " lifecycle rule that moves them to cold storage",
                     answer);
         }
         if (words.contains("kms:")) {
             return new PlaceException(
                     access.denied,
-                    "the credentials may not use the key that encrypts the bucket: " + words,
+                    "the credentials lack permission to use the bucket's encryption key: " + words,
                     "allow kms:GenerateDataKey and kms:Decrypt for this key",
                     answer);
         }
@@ -185,17 +186,17 @@ final class S3Problem {
             return new PlaceException(
                     access.denied,
                     tried + ": " + words,
-                    "look for the rule that denies it, often in the bucket's policy; if it wants a header for encryption,"
-                            + " make that encryption the default of the bucket",
+                    "find the Deny rule, which is often in the bucket policy; if the rule requires an"
+                            + " encryption header, configure that encryption as the bucket's default",
                     answer);
         }
         if (!code.isEmpty() && !code.equals("AccessDenied") && !code.equals(String.valueOf(DENIED))) {
-            return new PlaceException(access.denied, endpoint() + " refused: " + code + ": " + words, null, answer);
+            return new PlaceException(access.denied, endpoint() + " rejected the request: " + code + ": " + words, null, answer);
         }
         return new PlaceException(
                 access.denied,
                 tried,
-                "allow " + access.permission + "; the whole policy: raftkvctl runbook show repository",
+                "allow " + access.permission + "; for the full policy: raftkvctl runbook show repository",
                 answer);
     }
 
@@ -203,8 +204,8 @@ final class S3Problem {
     private PlaceException notS3(Exception problem) {
         return new PlaceException(
                 ExitCode.USAGE,
-                endpoint() + " does not answer as S3 storage does",
-                "give the address of its S3 interface, not that of its web pages: endpoint=https://HOST:PORT",
+                endpoint() + " does not appear to be an S3 endpoint",
+                "specify the address of the S3 API, not the web console: endpoint=https://HOST:PORT",
                 problem);
     }
 
@@ -216,7 +217,7 @@ final class S3Problem {
         if (words.contains("credentials")) {
             return new PlaceException(
                     ExitCode.ACCESS_DENIED,
-                    "there are no credentials for S3",
+                    "no S3 credentials were found",
                     "aws configure --profile raftkv, and add profile=raftkv to the address; or set AWS_ACCESS_KEY_ID and"
                             + " AWS_SECRET_ACCESS_KEY",
                     problem);
@@ -224,7 +225,7 @@ final class S3Problem {
         if (problem instanceof ApiCallTimeoutException || problem instanceof ApiCallAttemptTimeoutException) {
             return new PlaceException(
                     ExitCode.TIMEOUT,
-                    endpoint() + " does not answer in time",
+                    endpoint() + " did not respond in time",
                     "check the network and proxies",
                     problem);
         }
@@ -247,26 +248,26 @@ final class S3Problem {
         if (cause instanceof UnknownHostException) {
             return new PlaceException(
                     ExitCode.FAILURE,
-                    "there is no host '" + cause.getMessage() + "'",
-                    "check endpoint= in the address, and the network; a store without a name for each bucket needs"
-                            + " path_style=true",
+                    "cannot resolve host '" + cause.getMessage() + "'",
+                    "check endpoint= in the address, and the network; an object store without per-bucket"
+                            + " host names requires path_style=true",
                     problem);
         }
         if (cause instanceof CertificateException || cause instanceof java.security.cert.CertPathBuilderException) {
             return new PlaceException(
                     ExitCode.FAILURE,
                     "the certificate of " + endpoint() + " is not trusted: " + cause.getMessage(),
-                    "if it has an authority of its own, add ca_file=/PATH/ca.pem to the address",
+                    "if the server uses a private CA, add ca_file=/PATH/ca.pem to the address",
                     problem);
         }
         if (cause instanceof SSLException) {
             return new PlaceException(
                     ExitCode.FAILURE,
-                    "no secure connection to " + endpoint() + ": " + cause.getMessage(),
-                    "if it has no TLS, write endpoint=http://HOST:PORT",
+                    "cannot establish a TLS connection to " + endpoint() + ": " + cause.getMessage(),
+                    "if the server does not use TLS, specify endpoint=http://HOST:PORT",
                     problem);
         }
-        String happened = cause instanceof ConnectException ? "cannot be reached" : "did not end its answer";
+        String happened = cause instanceof ConnectException ? "is unreachable" : "sent an incomplete response";
         return new PlaceException(
                 ExitCode.FAILURE,
                 endpoint() + " " + happened + ": " + cause.getMessage(),

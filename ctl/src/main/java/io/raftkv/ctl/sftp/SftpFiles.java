@@ -350,7 +350,7 @@ final class SftpFiles {
                 .map(Attributes::sizeBytes)
                 .orElse(0L);
         if (size > bytesMax) {
-            throw new IOException(file.path() + " has " + size + " bytes, but should be small");
+            throw new IOException(file.path() + " is unexpectedly large: " + size + " bytes");
         }
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         ByteBuffer block = content(file.start());

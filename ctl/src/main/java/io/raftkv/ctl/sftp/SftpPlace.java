@@ -40,7 +40,7 @@ public record SftpPlace(RepositoryAddress address, SshLogin login, String direct
         if (!place.matches()) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    "'" + address + "' is not the address of a place on an SFTP server",
+                    "'" + address + "' is not a valid SFTP address",
                     "e.g. sftp://backup@host/srv/raftkv, or with a port: sftp://backup@host:2222/srv/raftkv");
         }
         Map<String, String> settings = settings(address, environment);
@@ -66,7 +66,7 @@ public record SftpPlace(RepositoryAddress address, SshLogin login, String direct
             plain = RepositoryAddress.decoded(path).replaceAll("^/+", "/");
         } catch (IllegalArgumentException e) {
             throw new CtlException(
-                    ExitCode.USAGE, "'" + address + "': a percent sign in an address is written as %25", null, e);
+                    ExitCode.USAGE, "'" + address + "': a percent sign in an address must be encoded as %25", null, e);
         }
         return plain.equals("/~") ? "." : plain.startsWith("/" + HOME) ? plain.substring(1 + HOME.length()) : plain;
     }
@@ -84,8 +84,8 @@ public record SftpPlace(RepositoryAddress address, SshLogin login, String direct
             if (!List.of(CONFIGURATION, IDENTITY).contains(each.getKey())) {
                 throw new CtlException(
                         ExitCode.USAGE,
-                        "'" + each.getKey() + "' in the address of a repository is not known for " + SCHEME + "://",
-                        "it can have " + CONFIGURATION + "=FILE and " + IDENTITY + "=FILE");
+                        "unknown setting '" + each.getKey() + "' in the " + SCHEME + ":// repository address",
+                        "the supported settings are " + CONFIGURATION + "=FILE and " + IDENTITY + "=FILE");
             }
             String file = each.getValue().startsWith(HOME)
                     ? Path.of(home, each.getValue().substring(HOME.length())).toString()
@@ -93,7 +93,7 @@ public record SftpPlace(RepositoryAddress address, SshLogin login, String direct
             if (!file.startsWith("/")) {
                 throw new CtlException(
                         ExitCode.USAGE,
-                        each.getKey() + "=" + file + " in the address of a repository has to be a full path",
+                        each.getKey() + "=" + file + " in the repository address must be an absolute path",
                         each.getKey() + "=" + Path.of(file).toAbsolutePath().normalize());
             }
             each.setValue(file);

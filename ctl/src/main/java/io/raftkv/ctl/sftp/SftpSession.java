@@ -239,7 +239,7 @@ final class SftpSession implements AutoCloseable {
             while (true) {
                 int length = in.readInt();
                 if (length < 1 + Integer.BYTES || length > PACKET_BYTES_MAX) {
-                    throw new IOException("a packet of " + length + " bytes");
+                    throw new IOException("invalid SFTP packet length: " + length + " bytes");
                 }
                 byte[] packet = new byte[length];
                 in.readFully(packet);
@@ -265,7 +265,7 @@ final class SftpSession implements AutoCloseable {
         byte[] packet = new byte[length];
         in.readFully(packet);
         if (length == 0 || packet[0] != VERSION_REPLY) {
-            throw new IOException("no greeting");
+            throw new IOException("the server did not send an SFTP handshake");
         }
         Reply reply = new Reply(VERSION_REPLY, ByteBuffer.wrap(packet, 1 + Integer.BYTES, length - 1 - Integer.BYTES));
         Map<String, String> extensions = new TreeMap<>();
@@ -290,11 +290,11 @@ final class SftpSession implements AutoCloseable {
                 .orElse("");
         giveUp(() -> new HostException(
                 HostProblem.HOST_COMMAND_FAILED,
-                server + ": the login shell there prints text where files should come: "
+                server + ": the login shell prints text that interferes with SFTP: "
                         + line.replaceAll("\\p{Cntrl}.*", ""),
-                "in ~/.bashrc on that host, print only to people: [ -t 1 ] && echo …; or in its sshd_config:"
-                        + " Subsystem sftp internal-sftp"));
-        return new IOException("text instead of a greeting");
+                "in ~/.bashrc on that host, print only to a terminal: [ -t 1 ] && echo …; or in its"
+                        + " sshd_config: Subsystem sftp internal-sftp"));
+        return new IOException("received text instead of an SFTP handshake");
     }
 
     /** Called every second. */
@@ -305,8 +305,8 @@ final class SftpSession implements AutoCloseable {
         if (awaits && System.nanoTime() - heardNanos > patience.toNanos()) {
             giveUp(() -> new HostException(
                     HostProblem.HOST_TIMEOUT,
-                    server + ": the SFTP server has not answered for " + HumanDuration.of(patience),
-                    "look at that host: a disk or a network mount may hang there"));
+                    server + ": the SFTP server has not responded for " + HumanDuration.of(patience),
+                    "check that host for a hung disk or network mount"));
         }
     }
 

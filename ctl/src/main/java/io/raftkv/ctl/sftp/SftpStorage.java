@@ -88,8 +88,8 @@ public final class SftpStorage implements RepositoryStorage {
             boolean first = files == null;
             files = new SftpFiles(session());
             if (first && !files.canForce()) {
-                output.remark(place.address().key() + ": this server cannot be told to write files to its disk at once;"
-                        + " if it loses power, it may lose the last backup");
+                output.remark(place.address().key() +
+                        ": this server does not support fsync; if it loses power, it may lose the last backup");
             }
         }
         return files;
@@ -121,7 +121,7 @@ public final class SftpStorage implements RepositoryStorage {
                 if (!e.isWorthAnother() || attempt == ATTEMPTS_MAX || neverConnected()) {
                     throw e;
                 }
-                output.remark(e.getMessage() + "; connecting again");
+                output.remark(e.getMessage() + "; reconnecting");
                 pause(attempt);
             }
         }
@@ -136,7 +136,7 @@ public final class SftpStorage implements RepositoryStorage {
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS * attempt * attempt);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new CtlException(ExitCode.INTERRUPTED, "interrupted while connecting again", null, e);
+            throw new CtlException(ExitCode.INTERRUPTED, "interrupted while reconnecting", null, e);
         }
     }
 
@@ -182,8 +182,8 @@ public final class SftpStorage implements RepositoryStorage {
         if (e.isDenied()) {
             return new PlaceException(
                     ExitCode.NOT_WRITABLE,
-                    where + ": this account may not write there",
-                    "change the owner or the mode of the directory on the host, or give one that the account owns",
+                    where + ": this account does not have write permission",
+                    "change the directory's owner or mode on the host, or use a directory that the account owns",
                     e);
         }
         if (e.isMissing()) {
@@ -194,16 +194,16 @@ public final class SftpStorage implements RepositoryStorage {
             return new PlaceException(
                     ExitCode.NOT_WRITABLE,
                     where + ": its file system is mounted read-only",
-                    "look for errors of the disk on that host",
+                    "check that host for disk errors",
                     e);
         }
-        String free = "free space there: raftkvctl backup prune --repo " + location();
+        String free = "free up disk space on the server: raftkvctl backup prune --repo " + location();
         return space.isPresent() && space.get().freeBytes() < SMALL_BYTES_MAX
-                ? new PlaceException(ExitCode.NO_ROOM, where + ": the disk there is full", free, e)
+                ? new PlaceException(ExitCode.NO_ROOM, where + ": the server's disk is full", free, e)
                 : new PlaceException(
                         ExitCode.NO_ROOM,
-                        where + ": the server could not write it and does not say why ('" + e.getMessage()
-                                + "'); its disk has room, so probably a quota is used up",
+                        where + ": the write failed without a specific reason ('" + e.getMessage()
+                                + "'); the server has free disk space, so a quota was probably exceeded",
                         free,
                         e);
     }
@@ -245,7 +245,7 @@ public final class SftpStorage implements RepositoryStorage {
         return e.isDenied()
                 ? new PlaceException(
                         ExitCode.ACCESS_DENIED,
-                        whereabouts(name) + ": this account may not read it",
+                        whereabouts(name) + ": this account does not have read permission",
                         "log in as the owner of the repository: sftp://USER@HOST/PATH",
                         e)
                 : new FileSystemException(whereabouts(name), null, e.getMessage());
@@ -430,7 +430,7 @@ public final class SftpStorage implements RepositoryStorage {
                         place.address().key() + " has "
                                 + HumanSize.of(space.get().freeBytes()) + " free, but " + archive + " needs "
                                 + HumanSize.of(bytes),
-                        "free space there: raftkvctl backup prune --repo " + location(),
+                        "free up disk space on the server: raftkvctl backup prune --repo " + location(),
                         null);
             }
             return true;
@@ -452,8 +452,8 @@ public final class SftpStorage implements RepositoryStorage {
         if (!there.get().equals(sent)) {
             throw new PlaceException(
                     ExitCode.DAMAGED,
-                    whereabouts(incoming(archive)) + " does not have the bytes that were sent",
-                    "look for errors of its disk on that host, then run the command again",
+                    whereabouts(incoming(archive)) + " does not match the uploaded data",
+                    "check that host for disk errors, then run the command again",
                     null);
         }
     }

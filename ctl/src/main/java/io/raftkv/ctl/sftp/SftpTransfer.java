@@ -108,7 +108,7 @@ abstract class SftpTransfer {
             ByteBuffer buffer = ByteBuffer.wrap(block, 0, (int) Math.min(block.length, sizeBytes - offset));
             while (buffer.hasRemaining()) {
                 if (from.read(buffer, offset + buffer.position()) < 0) {
-                    throw new IOException("a file got shorter while it was sent");
+                    throw new IOException("a file was truncated during the upload");
                 }
             }
             return buffer.limit();
@@ -176,7 +176,8 @@ abstract class SftpTransfer {
             while (offset < end) {
                 int length = content.remaining();
                 if (length == 0) {
-                    throw new NoSuchFileException(from, null, "it ends after " + offset + " bytes of " + sizeBytes);
+                    throw new NoSuchFileException(from, null, "the file is truncated after " + offset + " of "
+                            + sizeBytes + " bytes");
                 }
                 digest(offset, content.array(), content.arrayOffset() + content.position(), length);
                 to.take(offset, content);

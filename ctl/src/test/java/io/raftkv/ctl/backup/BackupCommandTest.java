@@ -140,10 +140,10 @@ final class BackupCommandTest {
         assertThat(run.err())
                 .as("said also to who has said yes before")
                 .containsSubsequence(
-                        "warning: every byte of the archive is verified, but the restored keys",
+                        "warning: the archive is verified, but the restored keys",
                         "RAFTKV_AGENT is set to /none",
                         "KEPT: the state at index 100, ",
-                        "LOST: 0 entries of the log; the log there ends with entry 100, 1970-01-01T00:00:01.100Z",
+                        "LOST: 0 entries in the log; the existing log ends with entry 100, 1970-01-01T00:00:01.100Z",
                         "✓ unpack");
         assertThat(data.resolve("snapshots/snapshot-60/000012.sst")).hasContent("state at 60");
         assertThat(data.resolve("raft")).doesNotExist();
@@ -174,7 +174,7 @@ final class BackupCommandTest {
         CtlRun run = run("restore", "run", "nightly", "--data-dir", home + "/new", "--yes");
 
         assertThat(run.code()).isEqualTo(ExitCode.NOT_FOUND);
-        assertThat(run.err()).contains("nightly, and its name is not the id of a backup", "raftkvctl backup list");
+        assertThat(run.err()).contains("nightly, and its name is not a backup ID", "raftkvctl backup list");
     }
 
     @Test
@@ -188,7 +188,7 @@ final class BackupCommandTest {
         assertThat(run.out())
                 .startsWith("PLAN  Restore " + data)
                 .contains("KEPT: the state at index 100")
-                .contains("still runs elsewhere, add --new-cluster-id")
+                .contains("is still running elsewhere, add --new-cluster-id")
                 .contains("set " + data + " aside");
         assertThat(besideTheData()).containsExactly("node2-data");
     }

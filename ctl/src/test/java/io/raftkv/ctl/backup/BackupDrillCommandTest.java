@@ -119,7 +119,7 @@ final class BackupDrillCommandTest {
         CtlRun run = drill();
 
         assertThat(run.code()).isEqualTo(ExitCode.DAMAGED);
-        assertThat(run.err()).contains("the restore gave 6 instead of 7");
+        assertThat(run.err()).contains("the restore produced 6 instead of 7");
     }
 
     @Test
@@ -134,7 +134,7 @@ final class BackupDrillCommandTest {
 
         assertThat(run.code()).isEqualTo(ExitCode.OK);
         assertThat(run.out()).contains("Test backup " + first);
-        assertThat(run.err()).contains(second + " is damaged", "DRY RUN: nothing changed");
+        assertThat(run.err()).contains(second + " is corrupt", "DRY RUN: nothing changed");
         assertThat(work).isEmptyDirectory();
         assertThat(drill(second).code()).isEqualTo(ExitCode.DAMAGED);
     }
@@ -166,6 +166,6 @@ final class BackupDrillCommandTest {
 
         assertThat(run("backup", "status", "--max-age", "1h").code()).isEqualTo(ExitCode.UNHEALTHY);
         assertThat(run("backup", "create", "--incremental", "--dry-run").out())
-                .contains("a full backup: " + id + " is damaged");
+                .contains("a full backup: " + id + " is corrupt");
     }
 }

@@ -127,7 +127,7 @@ final class BackupDrillIT {
 
         assertThat(drill(honest.toString()).code()).isEqualTo(ExitCode.OK);
         assertThat(run.code()).isEqualTo(ExitCode.DAMAGED);
-        assertThat(run.err()).contains("state hash at index ", ": the restore gave ");
+        assertThat(run.err()).contains("state hash at index ", ": the restore produced ");
         assertThat(work).isEmptyDirectory();
     }
 

@@ -220,7 +220,7 @@ final class BackupScheduleCommandTest {
                 .isEqualTo(ExitCode.OK);
         assertThat(schedule("install", "--cron", "--program", "/" + "x".repeat(998))
                         .err())
-                .contains("cron runs none with more than 998");
+                .contains("cron allows at most 998");
     }
 
     /** A delay that is longer than the interval swallows every other run. */
@@ -255,7 +255,7 @@ final class BackupScheduleCommandTest {
 
         CtlRun denied = run(install);
         assertThat(denied.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(denied.err()).contains("as user " + me, "exit 19: no access");
+        assertThat(denied.err()).contains("as user " + me, "exited with code 19: no access");
         List<String> measured = new ArrayList<>(List.of(install));
         measured.addAll(List.of("--metrics-dir", home.resolve("none").toString()));
         assertThat(run(measured.toArray(String[]::new)).err()).contains("none, so no metrics would be written");

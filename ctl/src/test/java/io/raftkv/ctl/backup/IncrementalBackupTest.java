@@ -112,9 +112,9 @@ final class IncrementalBackupTest {
         write(130);
         CtlRun second = succeed("backup", "create", "--incremental");
 
-        assertThat(first.err()).contains("Making a full backup: there is no backup of this cluster yet");
+        assertThat(first.err()).contains("Creating a full backup: there is no backup of this cluster yet");
         assertThat(second.err()).doesNotContain("full");
-        assertThat(second.out()).contains("continues b-").contains("index 130");
+        assertThat(second.out()).contains("based on b-").contains("index 130");
         assertThat(run("backup", "list").out()).contains(" incr 1 ", " full ");
         assertThat(run("backup", "show").out())
                 .contains("2 archives")
@@ -144,7 +144,7 @@ final class IncrementalBackupTest {
         assertThat(succeed("restore", "plan", "--to-time", "1970-01-01T00:00:01.100Z", "--data-dir", home + "/plan")
                         .out())
                 .contains("the requested time is 1970-01-01T00:00:01.100Z", "KEPT: the state at index 100, ")
-                .contains("LOST: 60 entries of the log; the cluster is at index 160 now, ");
+                .contains("LOST: 60 entries in the log; the cluster is at index 160 now, ");
         assertThat(succeed("restore", "plan", "latest", "--new-cluster-id", "--data-dir", home + "/plan")
                         .out())
                 .as("beside the cluster, which loses nothing")
@@ -166,10 +166,10 @@ final class IncrementalBackupTest {
 
             assertThat(plan.out())
                     .contains(
-                            "LOST: everything that is there now. It belongs to ANOTHER CLUSTER, " + id,
+                            "LOST: all current data. It belongs to ANOTHER CLUSTER, " + id,
                             "--confirm " + id)
-                    .contains("the log there ends with entry 70, 1970-01-01T00:00:01.070Z")
-                    .contains("still runs elsewhere, add --new-cluster-id");
+                    .contains("the existing log ends with entry 70, 1970-01-01T00:00:01.070Z")
+                    .contains("is still running elsewhere, add --new-cluster-id");
             assertThat(refused.code()).isEqualTo(ExitCode.REFUSED);
             assertThat(refused.err()).contains("the backup is from another cluster", "--confirm " + id);
             assertThat(mistaken.code()).isEqualTo(ExitCode.REFUSED);
@@ -189,11 +189,11 @@ final class IncrementalBackupTest {
 
         assertThat(later.code()).isEqualTo(ExitCode.NOT_COVERED);
         assertThat(later.err())
-                .contains("the nearest point before it: index 160, 1970-01-01T00:00:01.160Z (" + last
-                        + "); after it: none")
+                .contains("nearest earlier point: index 160, 1970-01-01T00:00:01.160Z (" + last
+                        + "); nearest later point: none")
                 .contains("raftkvctl backup create --incremental --repo ");
         assertThat(earlier.code()).isEqualTo(ExitCode.NOT_COVERED);
-        assertThat(earlier.err()).contains("before it: none; after it: index 60, 1970-01-01T00:00:01.060Z");
+        assertThat(earlier.err()).contains("earlier point: none; nearest later point: index 60, 1970-01-01T00:00:01.060Z");
         assertThat(restore("no", "b-20200101T000000Z").code()).isEqualTo(ExitCode.NOT_FOUND);
         assertThat(restore("no").code()).isEqualTo(ExitCode.USAGE);
         assertThat(restore("no", "latest", "--to-time", "soon").code()).isEqualTo(ExitCode.USAGE);
@@ -212,9 +212,9 @@ final class IncrementalBackupTest {
         cluster.node(1).epoch(2);
         CtlRun founded = succeed("backup", "create", "--incremental");
 
-        assertThat(damaged.err()).contains("Making a full backup: " + ids.get(1) + " is damaged: ");
+        assertThat(damaged.err()).contains("Creating a full backup: " + ids.get(1) + " is corrupt: ");
         assertThat(due.code()).isEqualTo(ExitCode.OK);
-        assertThat(founded.err()).contains("Making a full backup: the cluster was founded anew since its last backup");
+        assertThat(founded.err()).contains("Creating a full backup: the cluster has started a new epoch since its last backup");
         assertThat(run("backup", "create", home + "/x.tar.gz", "--incremental").code())
                 .isEqualTo(ExitCode.USAGE);
         assertThat(run("backup", "create", "--full-every", "1d").code()).isEqualTo(ExitCode.USAGE);
@@ -235,7 +235,7 @@ final class IncrementalBackupTest {
 
         CtlRun run = succeed("backup", "create", "--incremental");
 
-        assertThat(run.err()).contains("Making a full backup: ");
+        assertThat(run.err()).contains("Creating a full backup: ");
         assertThat(run("backup", "show").out()).contains("none: this is a full backup");
     }
 
@@ -259,10 +259,10 @@ final class IncrementalBackupTest {
         Files.delete(repository.resolve("raftkv-repository.json"));
         String remedy = "raftkvctl repo check --rebuild --repo " + repository;
 
-        assertThat(run("backup", "create").err()).contains("has backups, but the file", remedy);
+        assertThat(run("backup", "create").err()).contains("has backups, but its repository marker file", remedy);
         assertThat(run("repo", "init", repository.toString()).err()).contains(remedy);
 
-        assertThat(succeed("repo", "check", "--rebuild").err()).contains("is written again: not encrypted");
+        assertThat(succeed("repo", "check", "--rebuild").err()).contains("has been recreated: not encrypted");
         assertThat(succeed("repo", "check").out()).contains("1 backup, no problems");
         write(130);
         succeed("backup", "create", "--incremental");
@@ -282,8 +282,8 @@ final class IncrementalBackupTest {
         assertThat(status.code()).isEqualTo(ExitCode.UNHEALTHY);
         assertThat(status.out())
                 .contains("last verified   never  TOO OLD")
-                .contains("no restore      " + ids.get(2) + ": " + ids.get(0) + ", which " + ids.get(1)
-                        + " continues, is missing");
+                .contains("unrestorable    " + ids.get(2) + ": " + ids.get(0) + ", the parent of " + ids.get(1)
+                        + ", is missing");
         assertThat(run("backup", "status").code()).isEqualTo(ExitCode.UNHEALTHY);
         assertThat(list.out()).contains("full BROKEN").contains("incr BROKEN").doesNotContain(" ago");
         assertThat(list.err()).contains(ids.get(0) + " cannot be restored: its archive is missing");

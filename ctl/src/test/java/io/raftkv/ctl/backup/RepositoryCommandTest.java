@@ -139,7 +139,7 @@ final class RepositoryCommandTest {
         init();
         String id = backUp();
 
-        assertThat(run("backup", "verify", id).out()).contains("every byte is as catalogued");
+        assertThat(run("backup", "verify", id).out()).contains("checksum matches the catalog");
         assertThat(run("backup", "verify", "latest", "--read-data").out()).contains("unpacked and compared");
         flip(repo.resolve(id + ".tar.gz"), 700);
         assertThat(run("backup", "verify").code()).isEqualTo(ExitCode.DAMAGED);
@@ -164,7 +164,7 @@ final class RepositoryCommandTest {
         String second = backUp();
         CtlRun ambiguous = run("backup", "verify", "b-2");
         assertThat(ambiguous.code()).isEqualTo(ExitCode.USAGE);
-        assertThat(ambiguous.err()).contains("2 backups begin with b-2", id, second);
+        assertThat(ambiguous.err()).contains("2 backup IDs begin with b-2", id, second);
         assertThat(run("backup", "verify", id, "-o", "name").outLines()).containsExactly(id);
         assertThat(run("backup", "verify", "b-1999").code()).isEqualTo(ExitCode.NOT_FOUND);
         assertThat(run("backup", "verify", "none.tar.gz").code()).isEqualTo(ExitCode.NOT_FOUND);
@@ -268,8 +268,8 @@ final class RepositoryCommandTest {
         CtlRun check = run("repo", "check");
         assertThat(check.code()).isEqualTo(ExitCode.DAMAGED);
         assertThat(check.out())
-                .contains(lost + "  it is not in the catalogue")
-                .contains(damaged + "  its entry in the catalogue is damaged")
+                .contains(lost + "  it is not in the catalog")
+                .contains(damaged + "  its catalog entry is corrupt")
                 .contains(gone + "  its archive is missing")
                 .contains("b-notes.txt  this file does not belong to the repository");
         assertThat(run("repo", "check", "--rebuild").code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
@@ -316,7 +316,7 @@ final class RepositoryCommandTest {
         assertThat(run("repo", "unlock").code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
         assertThat(run("repo", "unlock", "--dry-run").err()).contains("DRY RUN: nothing changed");
         assertThat(names(repo.resolve("locks"))).containsExactly("x.json");
-        assertThat(run("repo", "unlock", "--yes").out()).contains("removed the lock of backup prune by eva on ops7");
+        assertThat(run("repo", "unlock", "--yes").out()).contains("removed the lock held by backup prune by eva on ops7");
         assertThat(run("backup", "create", "--repo", "main").code()).isEqualTo(ExitCode.OK);
     }
 
@@ -329,7 +329,7 @@ final class RepositoryCommandTest {
         CtlRun second = run("repo", "init", home.resolve("second").toString(), init[0], init[1], init[2]);
 
         assertThat(first.code()).as(first.err()).isEqualTo(ExitCode.OK);
-        assertThat(first.err()).contains("only in " + key, "copy that file to another place now");
+        assertThat(first.err()).contains("the only copy of the new key is in " + key, "copy this file to a safe location now");
         assertThat(second.err()).isEmpty();
     }
 
@@ -375,10 +375,10 @@ final class RepositoryCommandTest {
         for (Path file : List.of(typed, other)) {
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         }
-        assertThat(run("repo", "key", "check", typed.toString()).out()).contains("opens the backups");
+        assertThat(run("repo", "key", "check", typed.toString()).out()).contains("can decrypt the backups");
         CtlRun wrong = run("repo", "key", "check", other.toString());
         assertThat(wrong.code()).isEqualTo(ExitCode.KEY_NEEDED);
-        assertThat(wrong.err()).contains("needs the key").doesNotContain("0000000000");
+        assertThat(wrong.err()).contains("requires key").doesNotContain("0000000000");
     }
 
     @Test
@@ -464,7 +464,7 @@ final class RepositoryCommandTest {
             Files.copy(in, bare);
         }
 
-        assertThat(run("backup", "verify", bare.toString()).out()).contains("every byte is correct");
+        assertThat(run("backup", "verify", bare.toString()).out()).contains("archive is intact");
 
         Files.write(bare, Arrays.copyOf(Files.readAllBytes(bare), (int) Files.size(bare) / 2));
         assertThat(run("backup", "verify", bare.toString()).code()).isEqualTo(ExitCode.DAMAGED);
@@ -482,7 +482,7 @@ final class RepositoryCommandTest {
         assertThat(refused.code()).isEqualTo(ExitCode.USAGE);
         assertThat(refused.err()).contains("--repo " + repo);
         assertThat(warned.code()).isEqualTo(ExitCode.OK);
-        assertThat(warned.err()).contains("will not be in its catalogue", "--repo " + plain);
+        assertThat(warned.err()).contains("will not be in its catalog", "--repo " + plain);
     }
 
     @Test
@@ -520,7 +520,7 @@ final class RepositoryCommandTest {
         init();
         backUp();
 
-        assertThat(run("backup", "create", "--rate", "20Mb/s").err()).contains("means bits");
+        assertThat(run("backup", "create", "--rate", "20Mb/s").err()).contains("is in bits");
         assertThat(run(
                                 "restore",
                                 "plan",

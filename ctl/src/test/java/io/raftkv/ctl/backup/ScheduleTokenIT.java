@@ -53,7 +53,7 @@ final class ScheduleTokenIT {
 
         CtlRun stranger = program.ctl(
                 "backup", "schedule", "install", "--cron", "--user=nobody", "--program=/bin/true", "--dry-run");
-        assertThat(stranger.err()).contains("user nobody may not read", "ca.pem");
+        assertThat(stranger.err()).contains("user nobody cannot read", "ca.pem");
 
         onMachine(install());
 
@@ -72,8 +72,8 @@ final class ScheduleTokenIT {
                 .doesNotContain("administrator");
         assertThat(program.succeed("backup", "drill", "--work-dir", home.toString(), given)
                         .out())
-                .contains("2 the same as in the live cluster");
-        assertThat(onMachine(install("--dry-run"))).doesNotContain("make the token");
+                .contains("2 match the live cluster");
+        assertThat(onMachine(install("--dry-run"))).doesNotContain("create the non-expiring token");
 
         program.succeed("token", "revoke", name, "--yes");
         CtlRun refused = program.ctl("backup", "create", "--no-overlap", given);

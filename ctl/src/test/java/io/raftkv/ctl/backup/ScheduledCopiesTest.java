@@ -161,7 +161,7 @@ final class ScheduledCopiesTest {
                         "raftkv_backup_last_verified_timestamp_seconds" + labels + "\"full\"}",
                         "raftkv_backup_last_exit_code" + labels + "\"copy\"} 4\n",
                         "raftkv_backup_failures_total" + labels + "\"copy\"} 1\n");
-        assertThat(run(status).out()).contains("offsite, not known: ", "ago  " + id + "\n");
+        assertThat(run(status).out()).contains("offsite, unknown: ", "ago  " + id + "\n");
         assertThat(run(status).code()).isEqualTo(ExitCode.UNHEALTHY);
         assertThat(run("backup", "status", "--repo", "main").code()).isEqualTo(ExitCode.OK);
     }

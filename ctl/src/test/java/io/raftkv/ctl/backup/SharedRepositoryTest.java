@@ -108,7 +108,7 @@ final class SharedRepositoryTest {
         CtlRun plan = run("restore", "plan", "latest", "--context", "own", "--data-dir", home + "/new");
 
         assertThat(plan.code()).isEqualTo(ExitCode.USAGE);
-        assertThat(plan.err()).contains("no backup with keys of this cluster", "give the id of a backup", lost);
+        assertThat(plan.err()).contains("no backup that contains keys from this cluster", "specify a backup ID", lost);
     }
 
     @Test
@@ -122,7 +122,7 @@ final class SharedRepositoryTest {
         CtlRun stale = run(status);
 
         assertThat(stale.code()).isEqualTo(ExitCode.UNHEALTHY);
-        assertThat(stale.out()).contains("TOO OLD; of cluster " + ANOTHER + " never");
+        assertThat(stale.out()).contains("TOO OLD; cluster " + ANOTHER + ": never");
         pinContextTo(DataDirectoryFixture.CLUSTER);
         assertThat(run(status).code()).isEqualTo(ExitCode.OK);
     }

@@ -184,7 +184,7 @@ final class StreamedBackupTest {
         CtlRun second = CtlRun.with(home).run("backup", "create", "--incremental", "--repo", repository);
 
         assertThat(second.code()).as(second.err()).isEqualTo(ExitCode.OK);
-        assertThat(second.err()).contains("Making a full backup: made to fail with CONFLICT");
+        assertThat(second.err()).contains("Creating a full backup: made to fail with CONFLICT");
         assertThat(cluster.node(3).requests())
                 .contains("GET /admin/backup?consistency=linearizable&parent="
                         + first.outLines().get(0) + "&cluster_id=7f3a0000-0000-4000-8000-000000000001"

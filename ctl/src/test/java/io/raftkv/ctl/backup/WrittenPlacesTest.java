@@ -28,10 +28,10 @@ final class WrittenPlacesTest {
         "s3:/bucket/x, s3://bucket/x",
         "minio:bucket/x, s3://BUCKET/PREFIX",
         "sftp:/host/x, sftp://USER@HOST/PATH",
-        "$HOME/backups, give a directory",
+        "$HOME/backups, specify a directory",
         "b2:bucket:x, s3://BUCKET/PREFIX",
-        "C:\\backups, mount that share",
-        "\\\\server\\backups, mount that share",
+        "C:\\backups, mount the share",
+        "\\\\server\\backups, mount the share",
         "ops@host:/srv/x, sftp://ops@host/srv/x"
     })
     void shouldNameTheFormThatWorks(String typed, String works) {

@@ -285,15 +285,15 @@ final class BackupChainsTest {
 
         assertThatThrownBy(() -> one.choose(new RestoreTarget.AtIndex(21), "/backup"))
                 .hasMessage(
-                        "no backup in /backup covers index 21; the nearest point before it: index 20, 1970-01-01T00:00:01Z ("
-                                + only.id() + "); after it: none");
+                        "no backup in /backup covers index 21; nearest earlier point: index 20, 1970-01-01T00:00:01Z ("
+                                + only.id() + "); nearest later point: none");
         assertThatThrownBy(() -> one.choose(new RestoreTarget.AtTime(Instant.ofEpochMilli(899)), "/backup"))
-                .hasMessageContaining("before it: none; after it: index 10, 1970-01-01T00:00:00.900Z");
+                .hasMessageContaining("earlier point: none; nearest later point: index 10, 1970-01-01T00:00:00.900Z");
         assertThatThrownBy(() -> one.choose(new RestoreTarget.AtIndex(4_294_967_305L), "/backup"))
                 .isInstanceOfSatisfying(
                         CtlException.class,
                         refused -> assertThat(refused.remedy().orElseThrow())
-                                .contains("4294967305 is the revision of a key", "--to-time"));
+                                .contains("4294967305 is a key's revision", "--to-time"));
         assertThatThrownBy(() -> BackupChains.of(List.of()).choose(RestoreTarget.LATEST, "/backup"))
                 .hasMessageContaining("no backup in /backup covers the end");
     }

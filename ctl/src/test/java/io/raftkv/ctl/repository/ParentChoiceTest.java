@@ -43,7 +43,7 @@ final class ParentChoiceTest {
     @Test
     void shouldBeginAnewWithAnotherHistory() {
         assertThat(choose(List.of(), 1, Duration.ZERO).reason()).isEqualTo("there is no backup of this cluster yet");
-        assertThat(choose(chain(2), 2, Duration.ofHours(1)).reason()).contains("founded anew");
+        assertThat(choose(chain(2), 2, Duration.ofHours(1)).reason()).contains("started a new epoch");
         assertThat(ParentChoice.of(chain(2), "two", 1, DAILY, START).parent()).isEmpty();
     }
 
@@ -84,6 +84,6 @@ final class ParentChoiceTest {
                 .isPresent();
         assertThat(choose(chain(ChainLimit.LENGTH_MAX), 1, Duration.ofHours(4)).reason())
                 .contains("has 200 backups");
-        assertThatThrownBy(() -> new ChainLimit(Duration.ofSeconds(5))).hasMessageContaining("full backup every");
+        assertThatThrownBy(() -> new ChainLimit(Duration.ofSeconds(5))).hasMessageContaining("full backup interval");
     }
 }

@@ -58,7 +58,7 @@ final class PruneTest {
         add(1, null);
         Files.writeString(directory.resolve("b-20260105T000000Z.tar.gz"), "what is this");
 
-        assertThatThrownBy(() -> prune(new KeepPolicy(1, 0, 0, 0, 0))).hasMessageContaining("not in the catalogue");
+        assertThatThrownBy(() -> prune(new KeepPolicy(1, 0, 0, 0, 0))).hasMessageContaining("not in the catalog");
         assertThat(remaining()).hasSize(2);
     }
 

@@ -93,7 +93,7 @@ final class RepositoryLockTest {
             lock.requireHeld();
         }
 
-        assertThat(takenOver).singleElement().asString().contains("eva on ops7").contains("a dead process");
+        assertThat(takenOver).singleElement().asString().contains("eva on ops7").contains("a stale lock");
     }
 
     @Test

@@ -147,13 +147,13 @@ final class ObjectLockTest {
         CtlRun bucket = run("repo", "init", REPO, "--lock-for", "30d");
 
         assertThat(bucket.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(bucket.err()).contains("bucket backups cannot lock objects", "--object-lock-enabled-for-bucket");
+        assertThat(bucket.err()).contains("bucket backups does not have Object Lock enabled", "--object-lock-enabled-for-bucket");
         assertThat(store.objects()).isEmpty();
         Path disk = home.resolve("repo");
         assertThat(run("repo", "init", disk.toString(), "--lock-for", "30d").err())
-                .contains("only a bucket on S3 can");
+                .contains("locking requires an S3 bucket");
         assertThat(disk).doesNotExist();
-        assertThat(run("repo", "init", REPO, "--lock-for", "30000d").err()).contains("no mistake could be corrected");
+        assertThat(run("repo", "init", REPO, "--lock-for", "30000d").err()).contains("a lock cannot be shortened later");
     }
 
     @Test
@@ -164,7 +164,7 @@ final class ObjectLockTest {
         store.keep(key, marker.replaceFirst(",\"lock_for_millis\":\\d+", "").getBytes(StandardCharsets.UTF_8));
         String[] create = {"backup", "create", "--repo", REPO, "--endpoints", cluster.endpoints(), "--quiet"};
 
-        assertThat(succeed(create).err()).contains("to lock backups less");
+        assertThat(succeed(create).err()).contains("to shorten the backup lock period");
         assertThat(succeed(create).err()).isEmpty();
 
         assertThat(succeed("repo", "check", "--repo", REPO).out()).contains("locked for 30d", "no problems");

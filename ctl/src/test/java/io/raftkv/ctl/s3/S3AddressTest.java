@@ -25,7 +25,7 @@ final class S3AddressTest {
         assertThat(address("s3://bucket").prefix()).isEmpty();
         assertThat(address("s3://bucket/").prefix()).isEmpty();
         assertThat(address("s3://bucket/a/b/").prefix()).isEqualTo("a/b/");
-        assertThatThrownBy(() -> address("s3:///a")).hasMessageContaining("names no bucket");
+        assertThatThrownBy(() -> address("s3:///a")).hasMessageContaining("has no bucket name");
     }
 
     @Test

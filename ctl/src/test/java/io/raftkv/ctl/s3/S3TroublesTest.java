@@ -86,18 +86,18 @@ final class S3TroublesTest {
                 "404 | NoSuchBucket | none | NOT_FOUND | there is no bucket 'backups' | aws s3 mb s3://backups",
                 "400 | AuthorizationHeaderMalformed | region 'us-east-1' is wrong; expecting 'eu-central-1' | USAGE"
                         + " | is in another region: eu-central-1 | add region=eu-central-1",
-                "403 | AccessDenied | Access Denied | ACCESS_DENIED | do not allow to list | s3:ListBucket",
+                "403 | AccessDenied | Access Denied | ACCESS_DENIED | lack permission to list | s3:ListBucket",
                 "403 | AccessDenied | not authorized to perform: kms:Decrypt on the resource | ACCESS_DENIED"
                         + " | kms:Decrypt on the resource | kms:GenerateDataKey",
                 "403 | AccessDenied | with an explicit deny in a resource-based policy | ACCESS_DENIED"
-                        + " | explicit deny in a resource-based policy | the bucket's policy",
+                        + " | explicit deny in a resource-based policy | the bucket policy",
                 "403 | InvalidObjectState | no | ACCESS_DENIED | in cold storage | restore-object",
                 "403 | AllAccessDisabled | All access has been disabled | ACCESS_DENIED"
                         + " | All access has been disabled | ''",
                 "400 | ExpiredToken | expired | ACCESS_DENIED | have expired | aws sso login",
-                "403 | InvalidAccessKeyId | unknown | ACCESS_DENIED | does not know the access key | AWS_ACCESS_KEY_ID",
-                "403 | SignatureDoesNotMatch | no | ACCESS_DENIED | the secret key does not belong | AWS_SECRET_ACCESS_KEY",
-                "403 | RequestTimeTooSkewed | no | REFUSED | the clock of this machine is wrong | timedatectl",
+                "403 | InvalidAccessKeyId | unknown | ACCESS_DENIED | does not recognize the access key | AWS_ACCESS_KEY_ID",
+                "403 | SignatureDoesNotMatch | no | ACCESS_DENIED | the secret key does not match | AWS_SECRET_ACCESS_KEY",
+                "403 | RequestTimeTooSkewed | no | REFUSED | this machine's clock differs | timedatectl",
                 "501 | NotImplemented | no | FAILURE | HTTP 501 NotImplemented | try again later",
                 "400 | SomethingElse | in its own words | FAILURE | SomethingElse: in its own words | ''"
             })
@@ -112,18 +112,18 @@ final class S3TroublesTest {
     void shouldTellThePermissionsThatAreMissing() {
         store.trouble(
                 request -> request.method().equals("PUT") ? Answer.error(403, "AccessDenied", "Access Denied") : null);
-        assertTold(init(), ExitCode.NOT_WRITABLE, "do not allow to write to s3://backups/raftkv/", "s3:PutObject");
+        assertTold(init(), ExitCode.NOT_WRITABLE, "lack permission to write to s3://backups/raftkv/", "s3:PutObject");
 
         store.trouble(request ->
                 request.method().equals("PUT") ? Answer.error(403, "QuotaExceeded", "Quota exceeded") : null);
-        assertTold(init(), ExitCode.NO_ROOM, "no room left in bucket backups", "backup prune");
+        assertTold(init(), ExitCode.NO_ROOM, "no space left in bucket backups", "backup prune");
     }
 
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {
-                "403 | QuotaExceeded | NO_ROOM | no room left in bucket backups",
+                "403 | QuotaExceeded | NO_ROOM | no space left in bucket backups",
                 "400 | ExpiredToken | ACCESS_DENIED | have expired",
                 "403 | AccessDenied | NOT_WRITABLE | allow s3:PutObject"
             })
@@ -152,20 +152,20 @@ final class S3TroublesTest {
     @Test
     void shouldRecogniseWhatIsNoStore() {
         store.trouble(request -> new Answer(200, "<!DOCTYPE html><html><body>Sign in<br></body></html>"));
-        assertTold(init(), ExitCode.USAGE, "does not answer as S3 storage does", "not that of its web pages");
+        assertTold(init(), ExitCode.USAGE, "does not appear to be an S3 endpoint", "not the web console");
 
         store.trouble(request -> new Answer(405, "<html><body>Method not allowed</body></html>"));
-        assertTold(init(), ExitCode.USAGE, "does not answer as S3 storage does");
+        assertTold(init(), ExitCode.USAGE, "does not appear to be an S3 endpoint");
     }
 
     @Test
     void shouldSayWhyNobodyAnswers() throws Exception {
         store.trouble(request -> new Answer(0, ""));
-        assertTold(init(), ExitCode.FAILURE, "did not end its answer", "run the command again");
+        assertTold(init(), ExitCode.FAILURE, "sent an incomplete response", "run the command again");
 
         CtlRun closed = run(
                 "s3://backups?endpoint=http://127.0.0.1:" + FreePorts.choose(1).get(0), "repo", "init");
-        assertTold(closed, ExitCode.FAILURE, "cannot be reached: Connection refused");
+        assertTold(closed, ExitCode.FAILURE, "is unreachable: Connection refused");
     }
 
     /** What most servers without TLS do. */
@@ -186,7 +186,7 @@ final class S3TroublesTest {
 
             CtlRun secure = run("s3://backups?endpoint=127.0.0.1:" + plain.getLocalPort(), "repo", "init");
 
-            assertTold(secure, ExitCode.FAILURE, "no secure connection to https://127.0.0.1", "endpoint=http://");
+            assertTold(secure, ExitCode.FAILURE, "cannot establish a TLS connection to https://127.0.0.1", "endpoint=http://");
         }
     }
 
@@ -226,7 +226,7 @@ final class S3TroublesTest {
     @Test
     void shouldAskForCredentialsAndSettings() {
         CtlRun none = CtlRun.with(home).run("repo", "init", "s3://backups?endpoint=" + store.url());
-        assertTold(none, ExitCode.ACCESS_DENIED, "there are no credentials for S3", "aws configure");
+        assertTold(none, ExitCode.ACCESS_DENIED, "no S3 credentials were found", "aws configure");
 
         assertTold(
                 run("s3://backups?profile=night", "repo", "init"),
@@ -234,7 +234,7 @@ final class S3TroublesTest {
                 "there is no profile 'night'",
                 "aws configure --profile night");
         CtlRun secret = run("s3://backups?secret_key=hunter2", "repo", "init");
-        assertTold(secret, ExitCode.USAGE, "has no setting 'secret_key'", "credentials belong into a profile");
+        assertTold(secret, ExitCode.USAGE, "unknown setting 'secret_key'", "credentials belong in an AWS profile");
         assertThat(secret.err()).doesNotContain("hunter2");
     }
 
@@ -329,7 +329,7 @@ final class S3TroublesTest {
             return null;
         });
 
-        assertThatThrownBy(() -> publish(storage)).hasMessageContaining("other bytes there than were sent");
+        assertThatThrownBy(() -> publish(storage)).hasMessageContaining("does not match the uploaded data");
 
         assertThat(store.objects()).isEmpty();
     }

@@ -79,11 +79,11 @@ final class SftpTroublesIT {
         assertFailed(
                 initWith("echo Welcome to the storage host, please behave; " + PLAIN),
                 ExitCode.FAILURE,
-                "the login shell there prints text where files should come: Welcome to the storage host",
+                "the login shell prints text that interferes with SFTP: Welcome to the storage host",
                 "~/.bashrc");
-        assertFailed(initWith(PLAIN + " -R"), ExitCode.NOT_WRITABLE, "this account may not write there");
+        assertFailed(initWith(PLAIN + " -R"), ExitCode.NOT_WRITABLE, "this account does not have write permission");
         assertFailed(
-                initWith("trap '' XFSZ; ulimit -f 0; " + PLAIN), ExitCode.NO_ROOM, "so probably a quota is used up");
+                initWith("trap '' XFSZ; ulimit -f 0; " + PLAIN), ExitCode.NO_ROOM, "so a quota was probably exceeded");
         assertThat(directory.resolve("repo")).isDirectory();
     }
 
@@ -91,7 +91,7 @@ final class SftpTroublesIT {
     void shouldUnderstandAddressesOrSayWhatIsWrong() {
         assertFailed(init("sftp:///srv"), ExitCode.USAGE, "sftp://backup@host/srv/raftkv");
         assertFailed(init("sftp://h/srv?key=x"), ExitCode.USAGE, "'key'", "identity=FILE");
-        assertFailed(init("sftp://h/srv?identity=id_backup"), ExitCode.USAGE, "has to be a full path", "/id_backup");
+        assertFailed(init("sftp://h/srv?identity=id_backup"), ExitCode.USAGE, "must be an absolute path", "/id_backup");
         assertFailed(init("sftp://h/100%/x"), ExitCode.USAGE, "%25");
         assertFailed(init("backup@host:/srv/raftkv"), ExitCode.USAGE, "sftp://backup@host/srv/raftkv");
         assertFailed(init("sftp:backup@host:/srv/raftkv"), ExitCode.USAGE, "sftp://backup@host/srv/raftkv");
