@@ -30,9 +30,16 @@ import picocli.CommandLine.Option;
 @Command(
         name = "compact",
         description = {
-            "Free the disk space of deleted values, one node at a time.",
-            "Each node compacts its database, takes and verifies a snapshot, and deletes older snapshots and WAL segments. It keeps serving clients. Existing backups still hold the deleted values.",
-            "Exit 3 if some nodes were not fully compacted. The default --timeout is six hours per node."
+            "Reclaim the disk space used by deleted values, one node at a time.",
+            "Each node compacts its database, takes and verifies a snapshot, and deletes older snapshots"
+                    + " and WAL segments. The node keeps serving clients. Existing backups still hold the"
+                    + " deleted values.",
+            "Exits with code 3 if some nodes were not fully compacted. The default --timeout is six"
+                    + " hours per node."
+        },
+        footer = {
+            "raftkvctl compact",
+            "raftkvctl compact --node node2"
         })
 public final class CompactCommand extends CtlCommand {
     private static final Duration TIMEOUT = Duration.ofHours(6);
@@ -50,7 +57,7 @@ public final class CompactCommand extends CtlCommand {
         ClusterStatus status = invocation.survey().take();
         if (!status.hasLeader()) {
             throw new CtlException(
-                    ExitCode.REFUSED, "compaction needs a leader, and none responds", "raftkvctl doctor");
+                    ExitCode.REFUSED, "compaction needs a leader, and no leader is reachable", "raftkvctl doctor");
         }
         List<NodeStatus> nodes = only != null
                 ? List.of(status.require(only))
@@ -89,7 +96,8 @@ public final class CompactCommand extends CtlCommand {
                 List.of(
                         "deleted and overwritten values can then be recovered only from a backup",
                         "existing backups still hold the deleted values",
-                        "the next incremental backup becomes a full one, and a node that is behind needs a snapshot"));
+                        "the next incremental backup becomes a full backup, and a lagging node will"
+                                + " need a snapshot"));
     }
 
     private static CompactResponse compact(Invocation invocation, NodeStatus node) {
@@ -98,7 +106,8 @@ public final class CompactCommand extends CtlCommand {
         }
         CompactResponse result;
         try (Interruption ignored = Interruption.tell(
-                        invocation.output(), () -> "interrupted; " + node.id() + " finishes its compaction");
+                        invocation.output(), () -> "interrupted; " + node.id()
+                                + " continues compacting in the background");
                 Progress progress = invocation.output().waiting("compacting " + node.id())) {
             result = invocation
                     .agentOf(node)

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
 /** {@code raftkvctl data}. */
 @Command(
         name = "data",
-        description = "Inspect the data of a stopped node, or rescue damaged data.",
+        description = "Inspect a stopped node's data, or salvage corrupt data.",
         subcommands = {DataVerifyCommand.class, DataHashCommand.class, DataWalDumpCommand.class, DataRepairCommand.class
         })
 public final class DataCommand extends GroupCommand {
@@ -36,8 +36,13 @@ public final class DataCommand extends GroupCommand {
     @Command(
             name = "hash",
             description = {
-                "Rebuild the state of a stopped node from its snapshot and log, and hash every key.",
-                "If two members have the same hash at the same index, they hold the same data."
+                "Compute a stopped node's state hash.",
+                "The command rebuilds the state from the node's snapshot and log, and hashes every key."
+                        + " If two members have the same hash at the same index, they hold the same data."
+            },
+            footer = {
+                "raftkvctl data hash /var/lib/raftkv",
+                "raftkvctl data hash --node node2 --at-index 48211"
             })
     static final class DataHashCommand extends OfflineCommand {
         @Option(
@@ -60,10 +65,16 @@ public final class DataCommand extends GroupCommand {
     @Command(
             name = "repair",
             description = {
-                "Copy what is still intact in a damaged data directory into a new one.",
-                "It copies an intact snapshot, and the log after it up to the first fault. The damaged directory is only read.",
-                "In a cluster, the other members have more data: use raftkvctl remove, then raftkvctl join, instead.",
-                "Exit 11 if nothing can be saved."
+                "Salvage intact data from a corrupt data directory into a new directory.",
+                "The command copies an intact snapshot and the subsequent log entries, up to the first"
+                        + " corrupt entry. The original directory is not modified.",
+                "In a multi-node cluster, the other members have more complete data, so run raftkvctl"
+                        + " remove and then raftkvctl join instead.",
+                "Exits with code 11 if nothing can be salvaged."
+            },
+            footer = {
+                "raftkvctl data repair /var/lib/raftkv --to /var/tmp/salvaged --dry-run",
+                "raftkvctl data repair --node node1 --to /var/tmp/salvaged"
             })
     static final class DataRepairCommand extends OfflineCommand {
         @Option(
@@ -73,7 +84,7 @@ public final class DataCommand extends GroupCommand {
                 description = "The new directory, on the same machine as the data. It must not exist yet.")
         private Path target;
 
-        @Option(names = "--dry-run", description = "Show what could be saved, and write nothing.")
+        @Option(names = "--dry-run", description = "Show what can be salvaged without writing anything.")
         private boolean dryRun;
 
         @Override
@@ -90,9 +101,16 @@ public final class DataCommand extends GroupCommand {
     @Command(
             name = "verify",
             description = {
-                "Read every byte that a stopped node needs, and report all damage with file and offset.",
-                "Exit 0 if the data is intact (a torn tail is harmless), 10 if the node can start without the damaged parts, 11"
-                        + " if it needs them."
+                "Check a stopped node's data for corruption.",
+                "The command reads all data that the node needs, and reports each problem with its"
+                        + " file and offset.",
+                "Exits with code 0 if the data is intact, 10 if the node can start despite the"
+                        + " corruption, or 11 if required data is corrupt. A torn write at the end of the WAL is"
+                        + " harmless and counts as intact."
+            },
+            footer = {
+                "raftkvctl data verify /var/lib/raftkv",
+                "raftkvctl data verify --node node2"
             })
     static final class DataVerifyCommand extends OfflineCommand {
         @Override
@@ -105,18 +123,24 @@ public final class DataCommand extends GroupCommand {
     @Command(
             name = "wal-dump",
             description = {
-                "Show the entries of a stopped node's log in order, each with its file and offset.",
-                "A damaged log is shown up to the damage, with exit 11. With -o json, each line is one object; the last one is"
-                        + " the verdict."
+                "Print a stopped node's WAL entries, with their files and offsets.",
+                "If the WAL is corrupt, the command prints the entries before the corruption and exits"
+                        + " with code 11. With -o json, each line is a JSON object, and the last line reports the"
+                        + " overall result."
+            },
+            footer = {
+                "raftkvctl data wal-dump --node node2 --from 9000",
+                "raftkvctl data wal-dump /var/lib/raftkv --from 9000 --to 9010 --values"
             })
     static final class DataWalDumpCommand extends OfflineCommand {
-        @Option(names = "--from", paramLabel = "N", description = "Start at this entry.")
+        @Option(names = "--from", paramLabel = "N", description = "Start at this log index.")
         private Long from;
 
-        @Option(names = "--to", paramLabel = "N", description = "Stop after this entry. Later entries are not checked.")
+        @Option(names = "--to", paramLabel = "N", description =
+                "Stop after this log index. Later entries are not checked.")
         private Long to;
 
-        @Option(names = "--values", description = "Show the values of the keys, not only their sizes.")
+        @Option(names = "--values", description = "Show values, not only their sizes.")
         private boolean values;
 
         @Override
@@ -195,8 +219,8 @@ public final class DataCommand extends GroupCommand {
             } catch (JsonProcessingException | ClassCastException e) {
                 throw new CtlException(
                         ExitCode.FAILURE,
-                        "raftkv-agent there did not answer with JSON: " + json.strip(),
-                        "check that both programs have the same version: raftkv-agent --version",
+                        "raftkv-agent on that host did not return JSON: " + json.strip(),
+                        "check that the CLI and the agent have the same version: raftkv-agent --version",
                         e);
             }
         }

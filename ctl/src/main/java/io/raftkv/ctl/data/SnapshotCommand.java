@@ -70,10 +70,15 @@ public final class SnapshotCommand extends GroupCommand {
             name = "create",
             description = {
                 "Take a snapshot, and wait until it is durable.",
-                "It is taken on a follower that has caught up, unless you give --node. The default --timeout is ten minutes."
+                "The snapshot is taken on an up-to-date follower, unless you specify --node. The default"
+                        + " --timeout is ten minutes."
+            },
+            footer = {
+                "raftkvctl snapshot create",
+                "raftkvctl snapshot create --node node2"
             })
     static final class SnapshotCreateCommand extends CtlCommand {
-        @Option(names = "--node", paramLabel = "ID", description = "Take it on this node.")
+        @Option(names = "--node", paramLabel = "ID", description = "Take the snapshot on this node.")
         private String node;
 
         @Mixin
@@ -129,8 +134,12 @@ public final class SnapshotCommand extends GroupCommand {
     @Command(
             name = "diff",
             description = {
-                "Compare two snapshots on this machine: keys added, removed and changed, and members.",
-                "Values are never shown. The agents that took the snapshots may be running."
+                "Compare two snapshots on this machine.",
+                "The output covers added, removed and changed keys, and membership changes. Values are"
+                        + " never shown. The agents that took the snapshots may be running."
+            },
+            footer = {
+                "raftkvctl snapshot diff /var/tmp/raftkv-old /var/lib/raftkv --keys 20"
             })
     static final class SnapshotDiffCommand extends CtlCommand {
         @Option(
@@ -143,10 +152,12 @@ public final class SnapshotCommand extends GroupCommand {
         @Parameters(
                 index = "0",
                 paramLabel = "A",
-                description = "A directory snapshot-<index>, or a data directory, for its newest snapshot.")
+                description = "First snapshot: a snapshot-<index> directory, or a data directory to use its"
+                        + " newest snapshot.")
         private Path a;
 
-        @Parameters(index = "1", paramLabel = "B", description = "The same, usually the later one.")
+        @Parameters(index = "1", paramLabel = "B", description =
+                "Second snapshot, usually the later one, in the same form as A.")
         private Path b;
 
         @Override
@@ -165,12 +176,16 @@ public final class SnapshotCommand extends GroupCommand {
     /** {@code raftkvctl snapshot inspect}. */
     @Command(
             name = "inspect",
-            description = {"Read a snapshot on this machine, and verify every byte of it.", "Exit 11 if it is damaged."
+            description = {"Verify a snapshot on this machine and show its details.",
+                    "Exits with code 11 if the snapshot is corrupt."
+            },
+            footer = {
+                "raftkvctl snapshot inspect /var/lib/raftkv"
             })
     static final class SnapshotInspectCommand extends CtlCommand {
         @Parameters(
                 paramLabel = "DIR",
-                description = "A directory snapshot-<index>, or a data directory, for its newest snapshot.")
+                description = "A snapshot-<index> directory, or a data directory to use its newest snapshot.")
         private Path directory;
 
         @Override
@@ -194,7 +209,7 @@ public final class SnapshotCommand extends GroupCommand {
                             manifest.files().size(),
                             ", ",
                             HumanSize.of(manifest.sizeBytes()),
-                            ", all SHA-256 correct")
+                            ", all SHA-256 checksums match")
                     .name(snapshot.toString()));
             return ExitCode.OK;
         }
@@ -217,8 +232,14 @@ public final class SnapshotCommand extends GroupCommand {
     @Command(
             name = "list",
             description = {
-                "List the snapshots of the nodes, on this machine and over ssh.",
-                "This covers every node of the context, or one data directory here. The agents need not be running."
+                "List each node's snapshots.",
+                "The command reads the data directory of every node in the context, locally or over SSH."
+                        + " With --data-dir, it reads only that local directory. The agents do not need"
+                        + " to be running."
+            },
+            footer = {
+                "raftkvctl snapshot list",
+                "raftkvctl snapshot list --data-dir /var/lib/raftkv"
             })
     static final class SnapshotListCommand extends CtlCommand {
         /** Of each snapshot: its path, its files with their sizes, and its manifest, each ended by a NUL. */
@@ -267,7 +288,7 @@ public final class SnapshotCommand extends GroupCommand {
             if (places.isEmpty() && remote.isEmpty()) {
                 throw new CtlException(
                         ExitCode.NOT_FOUND,
-                        "the context names no data directory on this machine, and no host for ssh",
+                        "the context has no local data directory and no SSH host",
                         "--data-dir DIR");
             }
             for (Place place : places) {
@@ -323,7 +344,7 @@ public final class SnapshotCommand extends GroupCommand {
                     List<String> files = parts[i + 1].lines().toList();
                     Optional<String> problem = manifest.files().stream()
                             .filter(file -> !files.contains(file.name() + " " + file.sizeBytes()))
-                            .map(file -> "file " + file.name() + " is missing or has another size")
+                            .map(file -> "file " + file.name() + " is missing or has the wrong size")
                             .findFirst();
                     items.add(item(
                             host.node(),

@@ -86,7 +86,7 @@ final class JournalFile implements Closeable {
     private static JournalLines.Content content(Path path, DiskFile file) throws IOException {
         long size = file.size();
         if (size > SIZE_BYTES_MAX) {
-            throw new JournalDamagedException(path, 1, 0, "its " + size + " bytes are not a journal");
+            throw new JournalDamagedException(path, 1, 0, "the file (" + size + " bytes) is not a valid journal");
         }
         ByteBuffer bytes = ByteBuffer.allocate((int) size);
         while (bytes.hasRemaining() && file.read(bytes, bytes.position()) >= 0) {
@@ -103,7 +103,7 @@ final class JournalFile implements Closeable {
                     path,
                     1,
                     0,
-                    "format " + begun.formatVersion() + ", but this version knows only "
+                    "format " + begun.formatVersion() + ", but this version supports only "
                             + JournalRecord.FORMAT_VERSION);
         }
         try {
@@ -129,7 +129,7 @@ final class JournalFile implements Closeable {
     }
 
     private void write(JournalRecord record) throws IOException {
-        Check.state(!broken, "a journal that could not be written is not written to again");
+        Check.state(!broken, "the journal cannot be appended to after a failed write");
         broken = true;
         byte[] line = JournalLines.encode(record);
         file.write(ByteBuffer.wrap(line), sizeBytes);
@@ -200,7 +200,7 @@ final class JournalFile implements Closeable {
             String computed = Checksum.of(Arrays.copyOfRange(bytes, json, end));
             return written.equals(computed)
                     ? Optional.empty()
-                    : Optional.of("its checksum is " + computed + ", but the file says " + written);
+                    : Optional.of("its checksum is " + computed + ", but the stored checksum is " + written);
         }
 
         private static int lineFeed(byte[] bytes, int from) {
@@ -218,7 +218,8 @@ final class JournalFile implements Closeable {
                 return Json.mapper().readValue(content, JournalRecord.class);
             } catch (InvalidTypeIdException e) {
                 throw new JournalDamagedException(
-                        file, line, start, "a record '" + e.getTypeId() + "', written by a newer raftkvctl");
+                        file, line, start, "unknown record type '" + e.getTypeId()
+                                + "', written by a newer raftkvctl");
             } catch (IOException e) {
                 throw new JournalDamagedException(file, line, start, "this is not a journal record");
             }
@@ -232,7 +233,7 @@ final class JournalFile implements Closeable {
         JournalDamagedException(Path file, int line, long offset, String problem) {
             super(
                     ExitCode.DAMAGED,
-                    file + " is damaged at line " + line + ", byte " + offset + ": " + problem,
+                    file + " is corrupt at line " + line + ", byte " + offset + ": " + problem,
                     "read the file and check the cluster, then move the file away: mv " + file + " " + file
                             + ".damaged");
         }

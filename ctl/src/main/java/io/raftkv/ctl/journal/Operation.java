@@ -31,7 +31,8 @@ public record Operation(Begun begun, List<StepState> steps, boolean aborting, Op
 
     /** @throws IllegalArgumentException when the records are no journal */
     static Operation of(List<JournalRecord> records) {
-        Check.argument(!records.isEmpty() && records.get(0) instanceof Begun, "a journal begins with a record 'begun'");
+        Check.argument(!records.isEmpty() && records.get(0) instanceof Begun,
+                "a journal must start with a 'begun' record");
         Operation operation = begin((Begun) records.get(0));
         for (JournalRecord record : records.subList(1, records.size())) {
             operation = operation.with(record);
@@ -48,7 +49,7 @@ public record Operation(Begun begun, List<StepState> steps, boolean aborting, Op
     }
 
     Operation with(JournalRecord record) {
-        Check.argument(ended.isEmpty(), "nothing can follow the record 'ended'");
+        Check.argument(ended.isEmpty(), "no record may follow the 'ended' record");
         long at = record.atMillis();
         if (record instanceof Intended intended) {
             return changed(step(intended.step()).intended(at), at);
@@ -57,7 +58,7 @@ public record Operation(Begun begun, List<StepState> steps, boolean aborting, Op
         } else if (record instanceof Failed failed) {
             return changed(step(failed.step()).failed(failed.error(), at), at);
         } else if (record instanceof Undone undone) {
-            Check.argument(aborting, "a step is undone before the record 'abort_begun'");
+            Check.argument(aborting, "a step is undone before the 'abort_begun' record");
             Optional<String> remark = Optional.ofNullable(undone.remark());
             return changed(step(undone.step()).undone(undone.undone(), remark, at), at);
         } else if (record instanceof AbortBegun) {
@@ -65,12 +66,12 @@ public record Operation(Begun begun, List<StepState> steps, boolean aborting, Op
         } else if (record instanceof Ended end) {
             return new Operation(begun, steps, aborting, Optional.of(end), at);
         }
-        Check.argument(record instanceof Resumed, "the record 'begun' can only be the first");
+        Check.argument(record instanceof Resumed, "the 'begun' record must be the first record");
         return new Operation(begun, steps, aborting, ended, at);
     }
 
     private StepState step(int number) {
-        Check.argument(number >= 1 && number <= steps.size(), "there is no step %s among the %s", number, steps.size());
+        Check.argument(number >= 1 && number <= steps.size(), "there is no step %s; the operation has %s steps", number, steps.size());
         return steps.get(number - 1);
     }
 

@@ -155,7 +155,8 @@ public final class OperationRun {
             throw e;
         }
         if (!step.isProven()) {
-            throw new CtlException(ExitCode.FAILURE, step.name() + ": the step was done, but has had no effect");
+            throw new CtlException(ExitCode.FAILURE, step.name() +
+                    ": the step ran, but did not have the expected effect");
         }
     }
 

@@ -334,14 +334,14 @@ public final class OperationStore {
                 if (!taken) {
                     throw new CtlException(
                             ExitCode.LOCKED,
-                            what + " is being carried out by "
+                            what + " is being run by "
                                     + before.map(holder -> "process " + holder.pid())
                                             .orElse("another process"),
                             "raftkvctl op list");
                 }
                 if (before.isPresent()) {
                     takenOver.accept(what + ": process " + before.get().pid()
-                            + ", which was running it, is gone; this process takes over");
+                            + " is no longer running; taking over the operation");
                 }
                 write(channel, ProcessIdentity.ofThisProcess().format());
                 return new OperationLock(channel);

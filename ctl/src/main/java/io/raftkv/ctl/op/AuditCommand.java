@@ -40,9 +40,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "audit",
         description = {
-            "Show who changed what, on this machine and on the nodes.",
-            "This covers commands that changed something and were run here, and every change that the agents were asked"
-                    + " to make. Values of keys and secrets are never recorded."
+            "Read the audit logs on this machine and on the nodes.",
+            "The local audit log records the commands run on this machine that changed something. Each"
+                    + " node's audit log records the changes requested from its agent. Stored values and secrets"
+                    + " are never recorded."
         },
         subcommands = AuditListCommand.class)
 public final class AuditCommand extends GroupCommand {
@@ -50,9 +51,13 @@ public final class AuditCommand extends GroupCommand {
     @Command(
             name = "list",
             description = {
-                "List who did what, newest first.",
-                "The events come from this user's audit trail on this machine, and from the audit trails of all nodes.",
-                "Exit 3 if a node did not answer. Its events are then missing from the list."
+                "List audit events, newest first.",
+                "The events come from your audit log on this machine and from the audit logs of all nodes.",
+                "Exits with code 3 if a node did not respond. Its events are then missing from the list."
+            },
+            footer = {
+                "raftkvctl audit list --since 24h",
+                "raftkvctl audit list --node node1 --limit 50 -o json"
             })
     static final class AuditListCommand extends CtlCommand {
         private static final int LIMIT_MAX = 100_000;
@@ -72,20 +77,21 @@ public final class AuditCommand extends GroupCommand {
                 names = "--limit",
                 paramLabel = "N",
                 defaultValue = "1000",
-                description = "Show at most N events, the newest ones (default: 1000).")
+                description = "Show only the newest N events (default: 1000).")
         private int limit;
 
-        @Option(names = "--node", paramLabel = "ID", split = ",", description = "Show only what these nodes recorded.")
+        @Option(names = "--node", paramLabel = "ID", split = ",", description =
+                "Show only events recorded by these nodes.")
         private List<String> nodes;
 
         @ArgGroup
         private Where where;
 
         private static final class Where {
-            @Option(names = "--local", description = "Show only what this user did on this machine.")
+            @Option(names = "--local", description = "Show only events from your audit log on this machine.")
             private boolean local;
 
-            @Option(names = "--cluster", description = "Show only what the nodes recorded.")
+            @Option(names = "--cluster", description = "Show only events recorded by the nodes.")
             private boolean cluster;
         }
 

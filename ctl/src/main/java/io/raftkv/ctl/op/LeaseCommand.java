@@ -21,9 +21,10 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "lease",
         description = {
-            "Show or break the lease of the operation that changes the cluster.",
-            "Only one operation at a time can hold the lease; the others exit with 9. Commands take, renew and release it by"
-                    + " themselves. The lease of a dead process expires by itself."
+            "Show or break the lease, the cluster-wide lock for operations.",
+            "Only one operation, such as a restore or an upgrade, can hold the lease at a time; other"
+                    + " operations exit with code 9. Commands acquire, renew and release the lease automatically."
+                    + " If the holder crashes, the lease expires."
         },
         subcommands = {LeaseShowCommand.class, LeaseBreakCommand.class})
 public final class LeaseCommand extends GroupCommand {
@@ -31,9 +32,15 @@ public final class LeaseCommand extends GroupCommand {
     @Command(
             name = "break",
             description = {
-                "End the lease of a dead process now, instead of waiting until it expires.",
-                "You have to type the holder's name. --confirm HOLDER gives it in advance; --yes is not enough.",
-                "If the holder is still alive, its next change is refused. Exit 9 if somebody else has taken the lease meanwhile."
+                "Revoke a crashed operation's lease without waiting for it to expire.",
+                "To confirm, type the holder's name at the prompt or pass --confirm HOLDER. The --yes"
+                        + " option is not sufficient.",
+                "If the holder is still running, the cluster rejects its next change. Exits with code 9"
+                        + " if another operation has acquired the lease in the meantime."
+            },
+            footer = {
+                "raftkvctl lease break --dry-run",
+                "raftkvctl lease break"
             })
     static final class LeaseBreakCommand extends CtlCommand {
         @Mixin
@@ -45,7 +52,7 @@ public final class LeaseCommand extends GroupCommand {
         protected ExitCode run(Invocation invocation) throws IOException {
             LeaseResponse lease = StandingLease.read(invocation.client());
             if (!lease.held()) {
-                invocation.say("nobody holds the lease");
+                invocation.say("no operation holds the lease");
                 invocation.print(Report.of("LeaseBroken", new Broken(lease.lease(), null, null)));
                 return ExitCode.OK;
             }
@@ -54,7 +61,8 @@ public final class LeaseCommand extends GroupCommand {
             }
             StandingLease.end(invocation.client(), lease);
             invocation.print(Report.of("LeaseBroken", new Broken(lease.lease(), lease.holder(), lease.operation()))
-                    .line("lease ", lease.lease(), " of ", lease.holder(), " is broken; the next operation can start")
+                    .line("lease ", lease.lease(), " of ", lease.holder(),
+                            " was revoked; the next operation can start")
                     .name(lease.holder()));
             return ExitCode.OK;
         }
@@ -63,29 +71,33 @@ public final class LeaseCommand extends GroupCommand {
             return new Plan(
                     "Break the lease of " + lease.holder() + " in "
                             + invocation.context().name(),
-                    List.of("end lease " + lease.lease() + " for '" + lease.operation() + "', held since "
+                    List.of("revoke lease " + lease.lease() + " for '" + lease.operation() + "', held since "
                             + lease.since()),
                     List.of(
                             "if " + lease.holder()
-                                    + " is still alive, its next change is refused and its operation stays half done",
-                            "if you do not break it: " + StandingLease.until(lease)));
+                                    + " is still running, its next change is rejected and its operation"
+                                    + " remains incomplete",
+                            "if you do not break the lease: " + StandingLease.until(lease)));
         }
     }
 
     /** {@code raftkvctl lease show}. */
-    @Command(name = "show", description = "Show who holds the lease to change the cluster, for what, and until when.")
+    @Command(name = "show", description = "Show the lease's holder, operation and expiration time.",
+            footer = {
+                "raftkvctl lease show"
+            })
     static final class LeaseShowCommand extends CtlCommand {
         @Override
         protected ExitCode run(Invocation invocation) {
             LeaseResponse lease = StandingLease.read(invocation.client());
             Report report = Report.of("Lease", lease);
             if (!lease.held()) {
-                report.line("free: nobody holds the lease");
+                report.line("free: no operation holds the lease");
             } else {
                 report.line("lease ", lease.lease(), "  ", lease.holder(), "  ", lease.operation())
                         .line("  since  ", lease.since())
                         .line("  until  ", StandingLease.until(lease))
-                        .line("  if that process is dead, break its lease: raftkvctl lease break")
+                        .line("  if that process is no longer running, break its lease: raftkvctl lease break")
                         .name(lease.holder());
             }
             invocation.print(report);

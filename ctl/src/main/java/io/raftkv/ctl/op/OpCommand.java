@@ -35,8 +35,9 @@ import picocli.CommandLine.Parameters;
         name = "op",
         description = {
             "Show, resume or roll back operations started on this machine.",
-            "Each user sees only their own. Ended operations are kept for 90 days, at most 200 of them; unfinished ones are"
-                    + " kept forever."
+            "An operation is one run of a multi-step command, such as a restore. Each user sees only"
+                    + " their own operations. Up to 200 finished operations are kept for 90 days. Unfinished"
+                    + " operations are kept indefinitely."
         },
         subcommands = {OpListCommand.class, OpShowCommand.class, OpResumeCommand.class, OpAbortCommand.class})
 public final class OpCommand extends GroupCommand {
@@ -45,7 +46,7 @@ public final class OpCommand extends GroupCommand {
         @Parameters(
                 paramLabel = "ID",
                 completionCandidates = OperationIds.class,
-                description = "Id of the operation, from raftkvctl op list.")
+                description = "Operation ID, as shown by raftkvctl op list.")
         String id;
     }
 
@@ -53,15 +54,21 @@ public final class OpCommand extends GroupCommand {
     @Command(
             name = "abort",
             description = {
-                "Roll back an interrupted operation, the last step first.",
-                "Exit 3 if something could not be rolled back, 4 if there is no such operation, 6 if it is already done, 9 if a"
-                        + " process is still running it."
+                "Roll back an interrupted operation by undoing its steps in reverse order.",
+                "Exits with code 3 if a step could not be rolled back, 4 if there is no such operation,"
+                        + " 6 if it has already finished, or 9 if a process is still running it."
+            },
+            footer = {
+                "raftkvctl op abort 9f2c",
+                "# Mark the operation as failed without rolling it back",
+                "raftkvctl op abort 9f2c --as-it-stands"
             })
     static final class OpAbortCommand extends OneOperationCommand {
         @Option(
                 names = "--as-it-stands",
                 description =
-                        "Roll nothing back, only mark the operation as failed. Use this if you repaired the cluster in another way.")
+                        "Mark the operation as failed without rolling it back. Use this if you repaired"
+                                + " the cluster in another way.")
         private boolean asItStands;
 
         @Mixin
@@ -97,8 +104,8 @@ public final class OpCommand extends GroupCommand {
             String what = operation.id() + ": " + operation.begun().title();
             if (asItStands) {
                 List<String> stays = new ArrayList<>(
-                        done.stream().map(name -> "stays as it is: " + name).toList());
-                return new Plan("Give up " + what, List.of("mark the operation as failed"), stays);
+                        done.stream().map(name -> "not rolled back: " + name).toList());
+                return new Plan("Abandon " + what, List.of("mark the operation as failed"), stays);
             }
             List<String> back = new ArrayList<>();
             done.forEach(name -> back.add(0, "roll back: " + name));
@@ -111,7 +118,11 @@ public final class OpCommand extends GroupCommand {
             name = "list",
             description = {
                 "List the operations started on this machine, newest first.",
-                "Exit 11 if a journal is damaged."
+                "Exits with code 11 if an operation journal is corrupt."
+            },
+            footer = {
+                "raftkvctl op list",
+                "raftkvctl op list --unfinished"
             })
     static final class OpListCommand extends CtlCommand {
         @Option(names = "--unfinished", description = "Show only operations that are running or were interrupted.")
@@ -139,9 +150,12 @@ public final class OpCommand extends GroupCommand {
     @Command(
             name = "resume",
             description = {
-                "Resume an interrupted operation, at the first step that is not done.",
-                "Exit 4 if there is no such operation, 6 if it was aborted, 9 if a process is still running it. Otherwise the exit"
-                        + " code is that of the operation's own command."
+                "Resume an interrupted operation from its first incomplete step.",
+                "Exits with code 4 if there is no such operation, 6 if it was aborted, or 9 if a process"
+                        + " is still running it. Otherwise the exit code is the same as for the original command."
+            },
+            footer = {
+                "raftkvctl op resume 9f2c"
             })
     static final class OpResumeCommand extends OneOperationCommand {
         @Mixin
@@ -178,7 +192,10 @@ public final class OpCommand extends GroupCommand {
     /** {@code raftkvctl op show}. */
     @Command(
             name = "show",
-            description = "Show one operation: who started it, the state of each step, and how to continue.")
+            description = "Show who started an operation, the state of each step, and how to continue.",
+            footer = {
+                "raftkvctl op show 9f2c"
+            })
     static final class OpShowCommand extends OneOperationCommand {
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {

@@ -55,7 +55,7 @@ record AbsentKey(String key, String meant) {
             return name + ": did you mean " + meant + "?";
         }
         return key.endsWith(ALL_BELOW)
-                ? name + ": for all keys below it, give --prefix " + key.substring(0, key.length() - 1)
+                ? name + ": for all keys with this prefix, use --prefix " + key.substring(0, key.length() - 1)
                 : name;
     }
 }

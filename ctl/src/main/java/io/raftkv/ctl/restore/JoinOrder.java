@@ -52,7 +52,7 @@ final class JoinOrder {
     private static CtlException lonely(Joiner joiner, String serving) {
         return new CtlException(
                 ExitCode.REFUSED,
-                joiner.node() + " would not find the cluster again: its raft.join_addr has "
+                joiner.node() + " would be unable to rejoin the cluster: its raft.join_addr has "
                         + (joiner.asks().isEmpty()
                                 ? "no address"
                                 : "only addresses of lost nodes, " + String.join(", ", joiner.asks())),
@@ -98,7 +98,7 @@ final class JoinOrder {
                             .findFirst())
                     .orElseThrow(() -> refused(
                             nodes.get(0),
-                            "no node is configured to found the restored cluster",
+                            "no node is configured to bootstrap the restored cluster",
                             "raft.bootstrap: true"));
             List<Candidate> others =
                     nodes.stream().filter(node -> !node.equals(founder)).toList();
@@ -106,7 +106,7 @@ final class JoinOrder {
                 nodes.stream().filter(Candidate::isAlone).findFirst().ifPresent(alone -> {
                     throw refused(
                             alone,
-                            alone.joiner().node() + " would not join the others: Raft is turned off",
+                            alone.joiner().node() + " would not join the others: Raft is disabled",
                             "raft.enabled: true");
                 });
             }

@@ -21,8 +21,9 @@ import java.util.Optional;
  */
 record LiveTokens(Invocation invocation, NodeGroup nodes) {
     static final String CONSEQUENCE =
-            "tokens stay as they are now, if a node can still be asked. If not, they are those of the"
-                    + " backup: look at raftkvctl token list afterwards; if yours is refused, raftkvctl login --host NODE";
+            "the current tokens are preserved if a node is still reachable. Otherwise, the backup's"
+                    + " tokens are restored: check raftkvctl token list afterward, and run raftkvctl login --host"
+                    + " NODE if your token is rejected";
 
     /** @param unpacked the founder's next data directory */
     void leaveIn(Path unpacked) {

@@ -118,7 +118,7 @@ record NewEpoch(NodeGroup nodes, List<DataPlace> places) {
         try {
             return data(number).hasBegunAnew();
         } catch (IOException | CtlException e) {
-            listener.note(node(number).id() + " cannot be reached: " + e.getMessage());
+            listener.note(node(number).id() + " is unreachable: " + e.getMessage());
             return false;
         }
     }
@@ -141,7 +141,7 @@ record NewEpoch(NodeGroup nodes, List<DataPlace> places) {
                             answers[0] += now.isPresent() ? 1 : 0;
                             long applied = now.map(Progress::applied).orElse(0L);
                             String words = now.filter(told -> told.applied() < told.last())
-                                    .map(told -> "at entry " + told.applied() + " of " + told.last() + " of its log")
+                                    .map(told -> "applying log entry " + told.applied() + " of " + told.last())
                                     .orElse("not ready yet");
                             return Optional.of(new Missing(words, joins ? answers[0] : applied));
                         },
@@ -150,7 +150,7 @@ record NewEpoch(NodeGroup nodes, List<DataPlace> places) {
                                 ? new OutOfSightException(node.id(), node.http())
                                 : new CtlException(
                                         ExitCode.TIMEOUT,
-                                        node.id() + " is running, but does not serve clients yet",
+                                        node.id() + " is running, but is not serving clients yet",
                                         "raftkvctl node logs " + node.id() + "; to wait longer: --timeout 1h"));
     }
 }

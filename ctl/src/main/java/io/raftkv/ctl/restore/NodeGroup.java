@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 record NodeGroup(Cluster cluster, List<Node> all) {
     NodeGroup {
         all = List.copyOf(all);
-        Check.argument(!all.isEmpty(), "a cluster without nodes");
+        Check.argument(!all.isEmpty(), "a cluster must have at least one node");
     }
 
     /** Of the inventory. */
@@ -53,7 +53,7 @@ record NodeGroup(Cluster cluster, List<Node> all) {
                     .map(cluster::node)
                     .orElseThrow(() -> new CtlException(
                             ExitCode.REFUSED,
-                            "'" + invocation.context().name() + "' no longer has a " + place.node()
+                            "'" + invocation.context().name() + "' no longer has a node " + place.node()
                                     + " with its data in " + place.data(),
                             "raftkvctl context show; to add the node again: raftkvctl context add --replace")));
         }

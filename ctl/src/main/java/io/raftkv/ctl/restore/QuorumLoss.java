@@ -34,7 +34,7 @@ record QuorumLoss(List<Survivor> survivors, Set<String> down, List<Member> membe
         if (survivors.isEmpty()) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    "no member with data is left to go on from",
+                    "no surviving member has data to recover from",
                     "restore a backup: raftkvctl backup list, raftkvctl restore plan");
         }
         requireOneCluster();
@@ -54,11 +54,11 @@ record QuorumLoss(List<Survivor> survivors, Set<String> down, List<Member> membe
         if (clusters.size() > 1) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    "the survivors do not belong together: "
+                    "the survivors belong to different clusters: "
                             + survivors.stream()
-                                    .map(each -> each.node() + " is of cluster " + each.clusterId())
+                                    .map(each -> each.node() + " belongs to cluster " + each.clusterId())
                                     .collect(Collectors.joining(", ")),
-                    "name the nodes of one cluster only in the context: raftkvctl context add --replace");
+                    "list only one cluster's nodes in the context: raftkvctl context add --replace");
         }
     }
 
@@ -69,9 +69,10 @@ record QuorumLoss(List<Survivor> survivors, Set<String> down, List<Member> membe
             if (each.supersededBy() > highest) {
                 throw new CtlException(
                         ExitCode.REFUSED,
-                        each.node() + " is not the newest: " + each.problem()
-                                + ". Whoever is in that epoch is ahead of every survivor",
-                        "start that one; if it is lost, too, restore a backup: raftkvctl restore plan");
+                        each.node() + " is outdated: " + each.problem()
+                                + ". The nodes in that epoch have newer data than any survivor",
+                        "start a node from that epoch; if those nodes are also lost, restore a backup:"
+                                + " raftkvctl restore plan");
             }
         }
     }
@@ -93,12 +94,13 @@ record QuorumLoss(List<Survivor> survivors, Set<String> down, List<Member> membe
         List<String> toStart = left.stream().filter(down::contains).toList();
         throw new CtlException(
                 ExitCode.REFUSED,
-                "no majority is lost: " + String.join(", ", left) + (left.size() == 1 ? " has its" : " have their")
-                        + " data, and " + quorum.majority() + " of " + voters.size()
-                        + (voters.size() == 1 ? " voter is" : " voters are") + " enough",
+                "quorum is not permanently lost: " + String.join(", ", left)
+                        + (left.size() == 1 ? " has its" : " have their") + " data, and " + quorum.majority()
+                        + " of " + voters.size() + (voters.size() == 1 ? " voter is" : " voters are") + " enough",
                 toStart.isEmpty()
-                        ? "they run and elect a leader once they reach each other: raftkvctl wait --for=leader"
-                        : "start what is down, nothing is lost then: "
+                        ? "the nodes are running and will elect a leader once they can reach each other:"
+                                + " raftkvctl wait --for=leader"
+                        : "start the stopped nodes to regain quorum without data loss: "
                                 + toStart.stream()
                                         .map(node -> "raftkvctl node start " + node)
                                         .collect(Collectors.joining("; ")));
@@ -124,7 +126,7 @@ record QuorumLoss(List<Survivor> survivors, Set<String> down, List<Member> membe
             if (given.contains(each.node())) {
                 throw new CtlException(
                         ExitCode.REFUSED,
-                        "--lost: " + each.node() + " is not lost, its data is there: " + each.reach(),
+                        "--lost: " + each.node() + " is not lost; its data still exists: " + each.reach(),
                         "--lost " + String.join(",", missing()));
             }
         }

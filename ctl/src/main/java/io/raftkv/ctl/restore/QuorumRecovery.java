@@ -84,7 +84,7 @@ final class QuorumRecovery {
         Plan plan = Plan.of(kind.procedure(parameters, id));
         List<String> remarks = new ArrayList<>(plan.consequences());
         for (String member : parameters.lost()) {
-            String why = seen.gone().getOrDefault(member, "it is not in the inventory, and it does not answer");
+            String why = seen.gone().getOrDefault(member, "it is not in the inventory and is unreachable");
             String named = member + ": ";
             remarks.add(
                     member + " is treated as lost: " + (why.startsWith(named) ? why.substring(named.length()) : why));
@@ -128,12 +128,12 @@ final class QuorumRecovery {
         throw new CtlException(
                 ExitCode.CONFIRMATION_NEEDED,
                 open.isEmpty()
-                        ? "nothing was done: this would give up all data that "
+                        ? "nothing was done: this would discard all data that "
                                 + (parameters.lost().isEmpty()
                                         ? parameters.chosen().node() + " does not have"
                                         : "only " + String.join(", ", parameters.lost()) + " had")
                         : "nothing was done: you have not confirmed that " + String.join(", ", open)
-                                + " will never come back." + " If the machine can be repaired, no data is lost",
+                                + " will never return. If the machine can be repaired, no data is lost",
                 consenting());
     }
 
@@ -160,12 +160,12 @@ final class QuorumRecovery {
     }
 
     private void startAgain(Set<String> stopped, Exception because) {
-        invocation.say("starting " + String.join(", ", stopped) + " again");
+        invocation.say("restarting " + String.join(", ", stopped));
         try {
             NodeGroup.of(invocation, stopped).start(stopped);
         } catch (RuntimeException e) {
             because.addSuppressed(e);
-            invocation.warn("not all of them started: " + e.getMessage());
+            invocation.warn("some nodes failed to start: " + e.getMessage());
         }
     }
 
@@ -187,8 +187,9 @@ final class QuorumRecovery {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         String.join(", ", read.running())
-                                + " starts again each time it is stopped, so its files cannot be read; nothing was changed",
-                        "turn off whatever starts it, then run the same command again");
+                                + " restarts each time it is stopped, so its files cannot be read;"
+                                        + " nothing was changed",
+                        "disable the automatic restart, then run the same command again");
             }
             stopped.addAll(read.running());
             read = stopAndLook(read.running());
@@ -213,7 +214,7 @@ final class QuorumRecovery {
             progress.started(0, stop);
             NodeGroup.of(invocation, running).stop();
             progress.done(0, stop);
-            String look = "read every byte that the survivors hold";
+            String look = "verify the survivors' data";
             progress.started(0, look);
             Seen read = survey.look();
             progress.done(0, look);

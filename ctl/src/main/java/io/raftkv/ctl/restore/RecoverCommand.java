@@ -20,8 +20,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "recover",
         description = {
-            "Last resort: recover a cluster that has lost its majority.",
-            "If no member survives, there is nothing to recover: use raftkvctl restore to restore a backup."
+            "Recover a cluster that has permanently lost quorum (last resort).",
+            "Recovery requires at least one surviving member. If there is none, restore a backup with"
+                    + " raftkvctl restore."
         },
         subcommands = RecoverQuorumCommand.class)
 public final class RecoverCommand extends GroupCommand {
@@ -29,33 +30,38 @@ public final class RecoverCommand extends GroupCommand {
     @Command(
             name = "quorum",
             description = {
-                "Continue from one member when a majority is lost for good.",
-                "Begin with --dry-run: it changes nothing.",
-                "The survivor with the newest data opens a new epoch with everything it holds. The others join it as new nodes;"
-                        + " their old data is set aside. Writes that only the lost members had are gone.",
-                "If the recovery is interrupted, resume it: raftkvctl op resume. Until the chosen member is started, you can also"
-                        + " roll it back: raftkvctl op abort.",
-                "Exit 6 if it is enough to start the remaining nodes, 11 if every survivor is damaged, 13 if you have not confirmed"
-                        + " what is given up."
+                "Rebuild the cluster from one surviving member after permanent quorum loss.",
+                "Run with --dry-run first to review the plan without changing anything.",
+                "The survivor with the newest data starts a new epoch (cluster generation) and keeps all"
+                        + " of its data. The other survivors move their data aside and rejoin as new nodes. Writes"
+                        + " that were stored only on the lost members cannot be recovered.",
+                "If the recovery is interrupted, resume it with raftkvctl op resume. Until the selected"
+                        + " survivor has started, you can also roll it back with raftkvctl op abort.",
+                "Exits with code 6 if starting the remaining nodes would restore quorum, 11 if every"
+                        + " survivor's data is corrupt, or 13 if you have not confirmed the data loss."
+            },
+            footer = {
+                "raftkvctl recover quorum --dry-run",
+                "raftkvctl recover quorum --lost node2,node3 --accept-data-loss=7f3a1c52-0d5b-4c1e-9a55-2f6d1f0e8b11"
             })
     static final class RecoverQuorumCommand extends CtlCommand {
         @Option(
                 names = "--lost",
                 paramLabel = "ID",
                 split = ",",
-                description = "Members whose data will never come back. Name all that are missing.")
+                description = "Members whose data is permanently lost. List every missing member.")
         private Set<String> lost = new LinkedHashSet<>();
 
         @Option(
                 names = "--use",
                 paramLabel = "ID",
-                description = "Continue from this survivor, whatever the others hold.")
+                description = "Recover from this survivor, even if another survivor has newer data.")
         private String use;
 
         @Option(
                 names = "--accept-data-loss",
                 paramLabel = "CLUSTER_ID",
-                description = "Confirm the data loss with the full cluster id; --dry-run shows it.")
+                description = "Confirm the data loss with the full cluster ID; --dry-run shows it.")
         private String accepted;
 
         @Mixin

@@ -94,7 +94,7 @@ public final class RecoverKind implements OperationKind {
                     parameters.chosen().node() + " was started in the new epoch: a rollback would lose what clients"
                             + " have written since; nothing was changed",
                     "raftkvctl op resume " + operation.id()
-                            + "; to stop here and keep everything as it is: raftkvctl op abort --as-it-stands "
+                            + "; to stop here and keep the current state: raftkvctl op abort --as-it-stands "
                             + operation.id());
         }
     }
@@ -104,24 +104,25 @@ public final class RecoverKind implements OperationKind {
         String chosen = parameters.chosen().node();
         String lost = String.join(", ", parameters.lost());
         List<String> consequences = new ArrayList<>();
-        consequences.add("KEPT: everything that " + chosen + " holds, up to " + point.reach()
+        consequences.add("KEPT: all data on " + chosen + ", up to " + point.reach()
                 + (point.keyCount() == null ? "" : ", keys: " + point.keyCount()));
         if (!point.exact()) {
             consequences.add(
-                    "this is an estimate from the running agents; the files decide once the agents are stopped");
+                    "this is an estimate from the running agents; the exact values are read from disk"
+                            + " after the agents have stopped");
         }
         if (point.uncertain() != null) {
             consequences.add("entries " + point.uncertain() + " to " + point.index()
-                    + " may never have been acknowledged to a client; they are kept and valid from now on");
+                    + " may never have been acknowledged to a client; they are kept and become committed");
         }
         consequences.add("LOST: "
                 + (lost.isEmpty()
                         ? "all writes that " + chosen + " does not have"
                         : "later writes that only " + lost + " had")
-                + "; nobody can know how many");
+                + "; their number cannot be determined");
         consequences.addAll(parameters.remarks());
         if (!lost.isEmpty()) {
-            consequences.add(lost + " will be fenced: a node that comes back with its old data serves no clients");
+            consequences.add(lost + " will be fenced: a node that returns with its old data rejects client requests");
         }
         return consequences;
     }
@@ -158,10 +159,9 @@ public final class RecoverKind implements OperationKind {
         int voters = parameters.nodes().size();
         int tolerated = new Quorum(voters).tolerates();
         return report.line("  the old data of " + String.join(", ", parameters.lost())
-                        + " is fenced: such a node serves nobody if it comes back (SUPERSEDED); "
-                        + "to let it in again, move its data directory away there and start it (runbook page"
-                        + " quorum-loss)")
-                .line("  next: raftkvctl backup create; then add nodes (page join): " + voters
+                + " is fenced: a node that returns with it rejects client requests (SUPERSEDED); to rejoin the"
+                + " node, move its data directory aside and start it (see the quorum-loss runbook)")
+                .line("  next: raftkvctl backup create; then add nodes (see the join runbook): " + voters
                         + (voters == 1 ? " voter tolerates " : " voters tolerate ") + tolerated
                         + (tolerated == 1 ? " failure" : " failures"));
     }

@@ -110,7 +110,7 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
                     && invocation.contextStore().repositories().isEmpty();
             return none // that must not stop anybody
                     ? Optional.empty()
-                    : Optional.of("NOT KNOWN: whether a backup has newer data, because " + ProblemWords.of(e));
+                    : Optional.of("UNKNOWN: whether a backup has newer data, because " + ProblemWords.of(e));
         }
         List<CatalogueEntry> present = opened.present();
         BackupChains chains = BackupChains.of(present);
@@ -119,9 +119,8 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
                 .filter(entry -> chains.chain(entry.id()).isPresent())
                 .max(Comparator.comparingLong(CatalogueEntry::epoch).thenComparing(CatalogueEntry::last));
         return furthest.filter(entry -> chosen.isBehind(entry.epoch(), entry.last()))
-                .map(entry -> "BETTER: backup " + entry.id() + " has newer data: index "
-                        + entry.last().index() + " of term " + entry.last().term() + ", "
-                        + Instant.ofEpochMilli(entry.lastStampMillis())
+                .map(entry -> "ALTERNATIVE: backup " + entry.id() + " has newer data: index " + entry.last().index()
+                        + " of term " + entry.last().term() + ", " + Instant.ofEpochMilli(entry.lastStampMillis())
                         + ". To restore it instead: raftkvctl restore plan " + entry.id() + " --repo "
                         + opened.location());
     }

@@ -62,7 +62,7 @@ final class RecoverySteps {
                     new SetAsideStep(
                             joiner.id() + ": set its data aside", nodes.cluster(), joiner, places.get(i), false),
                     "its old data is in "
-                            + places.get(i).aside().map(Object::toString).orElse("no place")));
+                            + places.get(i).aside().map(Object::toString).orElse("no known directory")));
             steps.add(serve("start " + joiner.id() + ": it joins as new and receives the data", epoch, i));
         }
         if (places.size() > 1) {
@@ -96,7 +96,8 @@ final class RecoverySteps {
                     () -> new CtlException(
                             ExitCode.TIMEOUT,
                             node.id()
-                                    + " is running, but its agent does not answer: the state of this step is not known",
+                                    + " is running, but its agent does not respond: the state of this"
+                                            + " step is unknown",
                             "raftkvctl node logs " + node.id()));
             return epoch > epochBefore;
         }

@@ -55,18 +55,19 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
         Optional<ReplacedState> there = ReplacedState.ofCluster(now, local, point.index(), Instant.now());
         List<String> notes = new ArrayList<>(there.map(state -> state.lostBy(subject))
                 .orElse(List.of(
-                        "LOST: everything written after that. Nobody can tell how much: no node answers, and no log can"
-                                + " be read here")));
+                        "LOST: everything written after that point. The amount is unknown, because no"
+                                + " node responds and no log is readable from this machine")));
         if (mayHaveLocks(invocation, now)) {
             notes.add(
-                    "a lock that was taken after that point may get a second holder before the first one notices; keys"
-                            + " with a ttl get back the time that they had left");
+                    "a lock acquired after that point may be granted to a second holder before the first"
+                            + " holder notices; keys with a TTL are restored with the TTL that remained"
+                            + " at that point");
         }
         Optional<String> other = there.flatMap(state -> other(state, point));
         if (other.isEmpty()) {
             other = invocation.pinnedCluster().filter(id -> !id.equals(point.clusterId()));
             other.ifPresent(id -> notes.add("the backup is from ANOTHER CLUSTER, " + point.clusterId()
-                    + "; according to the" + " context, this one is " + id));
+                    + "; according to the context, the target cluster is " + id));
         }
         return withOther(notes, other);
     }
@@ -88,7 +89,7 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
     static ReplacedCluster ofDirectory(RestoreParameters parameters, ClusterStatus now, RestoreSubject subject) {
         Path directory = Path.of(parameters.places().get(0).data());
         Optional<ReplacedState> stored =
-                ReplacedState.stored("the log there", directory, subject.point().index());
+                ReplacedState.stored("the existing log", directory, subject.point().index());
         if (stored.isPresent()) {
             return withOther(stored.get().lostBy(subject), other(stored.get(), subject.point()));
         }
@@ -107,7 +108,7 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
 
     private static ReplacedCluster withOther(List<String> notes, Optional<String> other) {
         List<String> all = new ArrayList<>(notes);
-        other.ifPresent(id -> all.add("so --yes is not enough: --confirm " + id));
+        other.ifPresent(id -> all.add("replacing a different cluster requires more than --yes: add --confirm " + id));
         return new ReplacedCluster(all, other);
     }
 
@@ -170,7 +171,7 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
                             log.operations(),
                             log.holdsKeys(),
                             whose
-                                    + (log.isWhole() ? " ends with entry " : " is damaged after entry ")
+                                    + (log.isWhole() ? " ends with entry " : " is corrupt after entry ")
                                     + log.lastIndex()
                                     + (log.lastStampMillis() == 0
                                             ? ""
@@ -209,19 +210,20 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
             if (isOfAnotherCluster(point)) {
                 return List.of(
                         holdsKeys
-                                ? "LOST: everything that is there now. It belongs to ANOTHER CLUSTER, " + clusterId
-                                : "LOST: the cluster that is there now, " + clusterId + "; it has no keys",
+                                ? "LOST: all current data. It belongs to ANOTHER CLUSTER, " + clusterId
+                                : "LOST: the current cluster, " + clusterId + "; it has no keys",
                         "the backup is from " + point.clusterId() + "; " + words);
             }
             if (epoch != null && epoch < subject.epoch()) {
-                return List.of("LOST: everything that is there now, from an older epoch than the backup; " + words);
+                return List.of("LOST: all current data, which is from an older epoch than the backup; " + words);
             }
             if (epoch == null || epoch != subject.epoch()) {
                 return List.of(
-                        "LOST: everything written since the cluster was founded anew, after that point; " + words);
+                        "LOST: everything written in the cluster's newer epoch, which started after that point; "
+                                + words);
             }
             long entries = Math.max(0, lastIndex - point.index());
-            String extent = entries + (entries == 1 ? " entry" : " entries") + " of the log";
+            String extent = entries + (entries == 1 ? " entry" : " entries") + " in the log";
             return List.of("LOST: "
                     + (operations.isEmpty()
                             ? extent

@@ -110,8 +110,7 @@ record Restore(
         RestoreKind kind = new RestoreKind(invocation);
         kind.whyUnproven(parameters)
                 .ifPresent(reason -> invocation.warn(
-                        "every byte of the archive is verified, but the restored keys are neither counted"
-                                + " nor hashed: " + reason));
+                        "the archive is verified, but the restored keys are neither counted nor hashed: " + reason));
         ReplacedCluster replaced = nodes == null
                 ? ReplacedCluster.ofDirectory(parameters, now, subject)
                 : ReplacedCluster.of(invocation, nodes, now, subject);
@@ -121,8 +120,9 @@ record Restore(
         // Where nobody answers, these may be new machines beside a living cluster.
         if (parameters.newCluster().isEmpty() && !source.equals(now.clusterId())) {
             notes.add(
-                    "if the cluster of the backup, " + source + ", still runs elsewhere, add --new-cluster-id: both can"
-                            + " then run, and otherwise the restored nodes refuse to start");
+                    "if the backup's source cluster, " + source
+                            + ", is still running elsewhere, add --new-cluster-id so that both clusters can run;"
+                            + " otherwise the restored nodes will refuse to start");
         }
         return new Restore(
                 selection,
@@ -167,7 +167,7 @@ record Restore(
             return repository.get().lockShared("restore", invocation.output()::remark)::close;
         } catch (IOException e) {
             invocation.warn("cannot lock " + repository.get().location() + " (" + ProblemWords.of(e)
-                    + "): make sure that nobody prunes it before this restore ends");
+                    + "): do not prune the repository until this restore has finished");
             return () -> {};
         }
     }
@@ -298,7 +298,7 @@ record Restore(
                         first.getMessage() + "; nothing was changed",
                         lost.size() == chosen.size()
                                 ? first.remedy().orElse(null)
-                                : "bring it back first, or restore only the others: --without "
+                                : "make the host reachable first, or restore only the other" + " nodes: --without "
                                         + String.join(",", lost),
                         first);
             }
@@ -332,9 +332,9 @@ record Restore(
                                 ExitCode.REFUSED,
                                 other.id() + " is running and has " + node.id()
                                         + " as a member: if you restore only one of them, there will be two clusters",
-                                "to take the whole cluster back to the backup, restore " + other.id()
-                                        + " too. If only the data of " + node.id()
-                                        + " is lost, the other nodes still have it: raftkvctl replace " + node.id());
+                                "to restore the whole cluster, include " + other.id() + ". If only the data of "
+                                        + node.id() + " is lost, the other nodes still have it: raftkvctl replace "
+                                        + node.id());
                     });
         }
 
@@ -350,7 +350,7 @@ record Restore(
                                 node.id() + " keeps its data in " + directory + ", but the inventory says "
                                         + node.dataDirectory(),
                                 "raftkvctl context add " + context.name() + " --replace, with data_dir=" + directory
-                                        + " for it");
+                                        + " for that node");
                     });
             return new Candidate(told.joiner(), told.isTrue("raft.enabled"), told.isTrue("raft.bootstrap"));
         }

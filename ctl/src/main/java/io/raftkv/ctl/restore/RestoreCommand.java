@@ -33,16 +33,20 @@ import picocli.CommandLine.Parameters;
 /** {@code raftkvctl restore}. */
 @Command(
         name = "restore",
-        description = "Restore a cluster, a stopped node or some keys from a backup.",
+        description = "Restore a cluster, a stopped node or selected keys from a backup.",
         subcommands = {RestorePlanCommand.class, RestoreRunCommand.class, RestoreKeysCommand.class})
 public final class RestoreCommand extends GroupCommand {
     /** {@code raftkvctl restore plan}. */
     @Command(
             name = "plan",
             description = {
-                "Verify an archive and show what a restore would do. Changes nothing.",
-                "Archives of a remote repository are not fetched for that, if its catalogue says enough. The restore verifies them"
-                        + " before anything is stopped."
+                "Verify a backup and preview a restore without changing anything.",
+                "Archives in a remote repository are not downloaded if the catalog has enough"
+                        + " information for the plan. The actual restore verifies them before it stops any node."
+            },
+            footer = {
+                "raftkvctl restore plan latest --repo main",
+                "raftkvctl restore plan --repo main --to-time '2h ago'"
             })
     static final class RestorePlanCommand extends CtlCommand {
         @Mixin
@@ -61,12 +65,23 @@ public final class RestoreCommand extends GroupCommand {
     @Command(
             name = "run",
             description = {
-                "Restore a backup, or any point in time that the backups cover: --to-time, --to-index.",
-                "Every archive is verified before anything is stopped. The old data is set aside, never deleted.",
-                "If the restore is interrupted, resume it or roll it back: raftkvctl op resume, raftkvctl op abort.",
-                "Exit 6 if the backup would replace a different cluster, unless --confirm gives the id of that cluster.",
-                "Exit 9 if an agent uses the data, 11 if an archive is damaged, 12 if the restore failed and the old data was put"
-                        + " back, 20 if no backup covers the index or time; the message then gives the nearest points."
+                "Restore a cluster or a stopped node from a backup.",
+                "For a point-in-time restore, use --to-time or --to-index with any point that the backups cover.",
+                "Every archive is verified before any node is stopped. The existing data is moved to"
+                        + " another directory, not deleted.",
+                "If the restore is interrupted, resume it with raftkvctl op resume or roll it back with"
+                        + " raftkvctl op abort.",
+                "Exits with code 6 if the backup would replace a different cluster, unless you pass that"
+                        + " cluster's ID to --confirm.",
+                "Exits with code 9 if an agent is using the data directory, 11 if an archive is corrupt,"
+                        + " or 12 if the restore failed and was rolled back. Exits with code 20 if no backup"
+                        + " covers the index or time, and reports the nearest restorable points."
+            },
+            footer = {
+                "raftkvctl restore run latest --repo main",
+                "raftkvctl restore run --repo main --to-time '2026-12-17 13:55'",
+                "# Restore the data directory of a stopped node",
+                "raftkvctl restore run before-upgrade.tar.gz --data-dir /var/lib/raftkv"
             })
     static final class RestoreRunCommand extends CtlCommand {
         @Mixin
@@ -99,7 +114,8 @@ public final class RestoreCommand extends GroupCommand {
                         ExitCode.REFUSED,
                         "the backup is from another cluster, and would replace this one, " + other.get()
                                 + "; nothing was changed",
-                        "raftkvctl restore plan shows both; to replace it all the same: --confirm " + other.get());
+                        "raftkvctl restore plan shows both clusters; to replace this cluster anyway: --confirm "
+                                + other.get());
             }
             return confirmation.permits(restore.plan(), other.get());
         }
@@ -122,7 +138,7 @@ public final class RestoreCommand extends GroupCommand {
                         "Restore up to this time: 2026-12-17T02:00:00Z, \"2026-12-17 03:00\" (local time), or \"2h ago\".")
         private String toTime;
 
-        @Option(names = "--latest", description = "Restore up to the last entry that any backup has.")
+        @Option(names = "--latest", description = "Restore up to the newest log entry in any backup.")
         private boolean latest;
 
         @Mixin
@@ -140,7 +156,7 @@ public final class RestoreCommand extends GroupCommand {
         /** The instant that is asked for; empty for the end of what was named. */
         Optional<RestoreTarget> target() {
             if ((toIndex == null ? 0 : 1) + (toTime == null ? 0 : 1) + (latest ? 1 : 0) > 1) {
-                throw new CtlException(ExitCode.USAGE, "give only one of --to-index, --to-time and --latest");
+                throw new CtlException(ExitCode.USAGE, "specify only one of --to-index, --to-time and --latest");
             }
             if (toIndex != null) {
                 return Optional.of(GivenValue.parse(() -> new RestoreTarget.AtIndex(toIndex)));
@@ -182,8 +198,8 @@ public final class RestoreCommand extends GroupCommand {
             if (what.size() > 1) {
                 throw new CtlException(
                         ExitCode.USAGE,
-                        "give only one id: the earlier backups that it needs are found by themselves",
-                        "or give the paths of several archives");
+                        "specify only one ID: the earlier backups that it depends on are found automatically",
+                        "or specify the paths of several archives");
             }
             return what.stream().filter(each -> !each.equals(Repository.LATEST)).findFirst();
         }
@@ -209,9 +225,10 @@ public final class RestoreCommand extends GroupCommand {
                 paramLabel = "ID|FILE",
                 completionCandidates = BackupIds.class,
                 description = {
-                    "The id of a backup in a repository, latest, or an archive file. A plain tar archive of a data directory"
-                            + " works too.",
-                    "Several FILEs: a full backup and the incremental ones that follow it, in this order."
+                    "A backup ID from a repository, latest, or an archive file. A plain tar archive of a"
+                            + " data directory is also accepted.",
+                    "To restore a chain of files, list the full backup first, then its incremental"
+                            + " backups in order."
                 })
         private List<String> what = List.of();
 
@@ -220,14 +237,15 @@ public final class RestoreCommand extends GroupCommand {
 
         @Option(
                 names = "--new-cluster-id",
-                description = "Restore as a new cluster, which can run beside the original one.")
+                description = "Restore as a new cluster, which can run alongside the original.")
         private boolean newClusterId;
 
         @Option(
                 names = "--data-dir",
                 paramLabel = "DIR",
                 description =
-                        "Restore only this data directory of a stopped node (default: the whole cluster of the context).")
+                        "Restore only this data directory, whose node must be stopped (default: restore"
+                                + " the context's whole cluster).")
         private Path dataDirectory;
 
         @Mixin
@@ -257,7 +275,8 @@ public final class RestoreCommand extends GroupCommand {
                 names = "--node",
                 paramLabel = "ID",
                 description =
-                        "Restore only this node, as a cluster of one on its host. Refused if it is a member of a live cluster.")
+                        "Restore only this node, as a single-node cluster on its host. The node must not"
+                                + " be a member of a running cluster.")
         private String node;
 
         @Option(
@@ -265,7 +284,8 @@ public final class RestoreCommand extends GroupCommand {
                 paramLabel = "ID",
                 split = ",",
                 description =
-                        "Restore without these nodes, whose hosts are lost or down. If they come back, they serve no clients.")
+                        "Exclude these nodes because their hosts are lost or down. If they return, they"
+                                + " are fenced and reject client requests.")
         private List<String> without = List.of();
 
         /** {@code null} for a cluster */

@@ -36,27 +36,37 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "keys",
         description = {
-            "Bring some keys back into the living cluster, as they were at an earlier time. Nothing else changes there.",
-            "Keys that were deleted since then come back. Keys that have another value now stay as they are, unless you give"
-                    + " --overwrite; keys that are new stay, unless you give --delete-new. --dry-run names them all.",
-            "A key with a ttl comes back with the time that it had left. Keys that belong to a session, then or now, are never"
-                    + " touched: a lock of a session stays with its holder.",
-            "The backup is restored into a temporary agent on this machine, which needs raftkv-agent and room for all its data."
-                    + " If the time is after the last backup, the log since then is backed up first.",
-            "If it is interrupted, run it again: what is back already is left out. Give the printed index then, not an age.",
-            "Exit 3 if a key was changed in the meantime and therefore left alone, or if only some of the given names exist; 4"
-                    + " if nothing was written because a name does not exist; 20 if no backup covers that time."
+            "Restore selected keys from a backup into the running cluster.",
+            "By default, only keys that were deleted after the restore point are restored. Use"
+                    + " --overwrite to also revert modified keys, and --delete-new to delete keys created after"
+                    + " that point. Keys outside the selection are not affected. Use --dry-run to list the changes.",
+            "A key with a TTL is restored with the TTL that remained at the restore point. Keys that are"
+                    + " attached to a session, either now or in the backup, are skipped, so session locks keep"
+                    + " their holders.",
+            "The backup is restored into a temporary agent on this machine. This requires raftkv-agent"
+                    + " and enough disk space for the whole backup. If the restore point is later than the last"
+                    + " backup, the newer log entries are backed up first.",
+            "If the command is interrupted, run it again; keys that were already restored are skipped."
+                    + " To get the same restore point, pass the printed index to --to-index instead of using a"
+                    + " relative time.",
+            "Exits with code 3 if a key was skipped because it was modified concurrently, or if only"
+                    + " some of the specified keys exist. Exits with code 4 if nothing was written because a key"
+                    + " does not exist, or 20 if no backup covers the requested time."
+        },
+        footer = {
+            "raftkvctl restore keys --prefix orders/ --to-time '20m ago' --dry-run",
+            "raftkvctl restore keys config/app --backup b-20261217T020001Z --overwrite"
         })
 final class RestoreKeysCommand extends CtlCommand {
     private static final int NAMED_MAX = 20;
 
-    @Parameters(arity = "0..*", paramLabel = "KEY", description = "Bring back these keys.")
+    @Parameters(arity = "0..*", paramLabel = "KEY", description = "Keys to restore.")
     private List<String> keys = List.of();
 
     @Option(
             names = "--prefix",
             paramLabel = "PREFIX",
-            description = "Bring back the keys that begin with PREFIX. May be given several times.")
+            description = "Restore the keys that begin with PREFIX. Can be repeated.")
     private List<String> prefixes = List.of();
 
     @Mixin
@@ -67,14 +77,16 @@ final class RestoreKeysCommand extends CtlCommand {
             paramLabel = "ID|FILE",
             completionCandidates = BackupIds.class,
             description =
-                    "Use this backup (default: what the repository has for that time). Several FILEs: a full backup"
-                            + " and the incremental ones that follow it.")
+                    "Backup to restore from (default: the repository's backup that covers the restore"
+                            + " point). For a chain of files, specify the full backup first, then its"
+                            + " incremental backups.")
     private List<String> backups = List.of();
 
-    @Option(names = "--overwrite", description = "Also bring back the earlier value of keys that have another one now.")
+    @Option(names = "--overwrite", description =
+            "Also restore keys whose values have changed since the restore point.")
     private boolean overwrite;
 
-    @Option(names = "--delete-new", description = "Also delete keys that did not exist then.")
+    @Option(names = "--delete-new", description = "Also delete keys that did not exist at the restore point.")
     private boolean deleteNew;
 
     @Mixin
@@ -106,7 +118,7 @@ final class RestoreKeysCommand extends CtlCommand {
             throw new CtlException(
                     ExitCode.USAGE,
                     "no keys were given",
-                    "give KEYs or --prefix PREFIX; for the whole cluster: raftkvctl restore run");
+                    "specify KEYs or --prefix PREFIX; for the whole cluster: raftkvctl restore run");
         }
         prefixes.forEach(prefix -> KeyPrefix.warnIfPattern(invocation, prefix));
         keys.forEach(key -> KeyPrefix.warnIfPrefix(invocation, key));
@@ -156,7 +168,7 @@ final class RestoreKeysCommand extends CtlCommand {
             if (beyond.after().isPresent() || beyond.before().isEmpty() || living.isEmpty() || isInFuture()) {
                 throw beyond;
             }
-            invocation.say("No backup reaches that far yet: the log since the last one is backed up first");
+            invocation.say("No backup covers that point yet; backing up the newer log entries first");
             FreshBackup.continueChain(invocation, point.repository().location(invocation));
             return afterwards(invocation, living);
         }
@@ -187,20 +199,20 @@ final class RestoreKeysCommand extends CtlCommand {
         for (Kind kind : Kind.values()) {
             Found found = changes.found(kind);
             if (isWanted(kind) && found.count() > 0) {
-                steps.add((kind == Kind.CREATED ? "delete " : "bring back ") + words(kind, found));
+                steps.add((kind == Kind.CREATED ? "delete " : "restore ") + words(kind, found));
             }
         }
         List<String> remarks = leftAsTheyAre(changes);
         remarks.addAll(absent(changes));
         if (changes.anyTimed(this::isWanted).isPresent()) {
-            remarks.add("keys with a ttl come back with the time that they had left then");
+            remarks.add("keys with a TTL are restored with the TTL that remained at that point");
         }
         remarks.addAll(timed.consequences());
         String origin = then.clusterId().toString();
         if (living.filter(origin::equals).isEmpty()) {
-            remarks.add("the backup is of ANOTHER CLUSTER, " + origin);
+            remarks.add("the backup is from ANOTHER CLUSTER, " + origin);
         }
-        return new Plan("Bring keys of " + cluster + " back as they were at " + words(then), steps, remarks);
+        return new Plan("Restore keys in " + cluster + " as they were at " + words(then), steps, remarks);
     }
 
     private List<String> leftAsTheyAre(KeyChanges changes) {
@@ -209,14 +221,14 @@ final class RestoreKeysCommand extends CtlCommand {
             Found found = changes.found(kind);
             if (!isWanted(kind) && found.count() > 0) {
                 String option = kind == Kind.CREATED ? "--delete-new" : "--overwrite";
-                left.add("without " + option + " these stay as they are: " + words(kind, found));
+                left.add("skipped without " + option + ": " + words(kind, found));
             }
         }
         Found bound = changes.ofSessions();
         if (bound.count() > 0) {
             left.add(bound.count()
-                    + (bound.count() == 1 ? " key of a session is" : " keys of sessions are")
-                    + " left alone: " + names(bound));
+                    + (bound.count() == 1 ? " session key is" : " session keys are")
+                    + " skipped: " + names(bound));
         }
         return left;
     }
@@ -225,10 +237,10 @@ final class RestoreKeysCommand extends CtlCommand {
         List<AbsentKey> absent = changes.absent();
         List<String> lines = new ArrayList<>(absent.stream()
                 .limit(NAMED_MAX)
-                .map(each -> "there was no key, and is none, called " + each.words())
+                .map(each -> "key not found in the backup or the cluster: " + each.words())
                 .toList());
         if (absent.size() > NAMED_MAX) {
-            lines.add("and " + (absent.size() - NAMED_MAX) + " more names without a key");
+            lines.add("and " + (absent.size() - NAMED_MAX) + " more keys not found");
         }
         return lines;
     }
@@ -269,15 +281,15 @@ final class RestoreKeysCommand extends CtlCommand {
         if (written.count() == 0) {
             report.line("nothing was written: "
                     + (changes.absent().isEmpty()
-                            ? cluster + " has what can come back already, " + moment
-                            : "look at the names"));
+                            ? cluster + " already has all restorable keys, " + moment
+                            : "check the key names"));
         } else {
-            report.line(written.count() + (written.count() == 1 ? " key is back, " : " keys are back, ") + moment);
+            report.line(written.count() + (written.count() == 1 ? " key restored, " : " keys restored, ") + moment);
         }
         leftAsTheyAre(changes).forEach(line -> report.line("  " + line));
         absent(changes).forEach(line -> report.line("  " + line));
         if (written.leftAlone().count() > 0) {
-            report.line("  changed by somebody else in the meantime, and left alone: " + names(written.leftAlone()));
+            report.line("  skipped because of a concurrent change: " + names(written.leftAlone()));
         }
         return report;
     }

@@ -114,7 +114,8 @@ public final class RestoreKind implements OperationKind {
     private static String archives(RestoreParameters parameters) {
         int before = parameters.continued().size();
         return parameters.shownArchive()
-                + (before == 0 ? "" : " and the " + (before == 1 ? "one" : before + " backups") + " that it continues");
+                + (before == 0 ? "" : " and the " + (before == 1 ? "one" : before + " backups")
+                        + " that it depends on");
     }
 
     /** The node whose host unpacks the archive; empty where this machine does, with the rights of this user. */
@@ -199,9 +200,8 @@ public final class RestoreKind implements OperationKind {
                 .beganMillis()
                 .map(millis -> " since " + Instant.ofEpochMilli(millis))
                 .orElse("");
-        return List.of("LOST TO CLIENTS: everything they have written" + since + "; it is kept in "
-                + known.places().get(0).in(operation.id()).aborted() + " on "
-                + known.nodes().get(0));
+        return List.of("NO LONGER VISIBLE: everything that clients have written" + since + "; that data is kept in "
+                + known.places().get(0).in(operation.id()).aborted() + " on " + known.nodes().get(0));
     }
 
     private List<String> consequences(RestoreParameters parameters, List<String> notes) {
@@ -210,24 +210,26 @@ public final class RestoreKind implements OperationKind {
                 List.of("KEPT: the state at index " + point.index() + ", " + point.stamp() + ": " + extent(point)));
         consequences.addAll(notes);
         if (parameters.cluster() != null) {
-            consequences.add("DOWN: clients get no answer from step " + RestoreSteps.STOP + " until step "
+            consequences.add("DOWNTIME: the cluster is unavailable from step " + RestoreSteps.STOP + " until step "
                     + parameters.foundingStep() + " is done");
         }
         consequences.add("nothing is deleted: the current data is set aside, with everything written after that point");
         consequences.addAll(point.warnings());
         if (parameters.newClusterId() != null) {
-            consequences.add("it becomes a new cluster, " + parameters.newClusterId()
-                    + ", which can run beside the old one; its first incremental backup will be a full one");
+            consequences.add("the restore creates a new cluster, " + parameters.newClusterId()
+                    + ", which can run alongside the original; its first backup will be a full backup, even with"
+                    + " --incremental");
         }
         if (parameters.cluster() == null) {
-            consequences.add("no lease is taken: the directory of a stopped node is protected by its own lock");
+            consequences.add("no lease is acquired: a stopped node's data directory is protected by its own lock");
             consequences.add(
-                    "when you start the agent, it founds a new epoch from this data; in a cluster, it needs raft.bootstrap: true");
+                    "when you start the agent, it bootstraps a new epoch from this data; in a cluster,"
+                            + " it needs raft.bootstrap: true");
         }
         if (parameters.cluster() != null) {
             leftOut(parameters).ifPresent(consequences::add);
             consequences.add(
-                    "other changes to the cluster are refused meanwhile, as long as the cluster is up to refuse them");
+                    "while the cluster is up, it rejects other operations until the restore has finished");
         }
         return consequences;
     }
@@ -249,8 +251,8 @@ public final class RestoreKind implements OperationKind {
                 .toList();
         return others.isEmpty()
                 ? Optional.empty()
-                : Optional.of("LEFT ALONE: " + String.join(", ", others)
-                        + ". A node that comes back with old data serves no clients (SUPERSEDED); "
+                : Optional.of("NOT RESTORED: " + String.join(", ", others)
+                        + ". A node that returns with its old data rejects client requests (SUPERSEDED); "
                         + Readmission.of("ID"));
     }
 
@@ -285,6 +287,7 @@ public final class RestoreKind implements OperationKind {
         return report.line(
                 parameters.cluster() == null
                         ? "  next: start the agent"
-                        : "  next: raftkvctl health; delete the data that was set aside once you are sure that nobody needs it");
+                        : "  next: raftkvctl health; delete the data that was set aside once you are sure"
+                                + " that it is no longer needed");
     }
 }

@@ -180,9 +180,9 @@ record RestoreParameters(
         if (!Point.of(found).equals(point)) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    archive + " is not the archive that this restore started with: that one held index " + point.index()
-                            + ", " + point.stamp(),
-                    "put the original archive back there, then try again");
+                    archive + " is not the archive that this restore started with: the original contained index "
+                            + point.index() + ", " + point.stamp(),
+                    "put the original archive back at that path, then try again");
         }
         return found;
     }

@@ -55,8 +55,8 @@ record RestoreSelection(
         if (options.namesNothing()) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    "nothing to restore was given",
-                    "give a backup, latest, or a file; or a point in time: --to-time \"2h ago\"");
+                    "no backup or restore point was specified",
+                    "specify a backup, latest, or a file; or a point in time: --to-time \"2h ago\"");
         }
         Optional<RestoreTarget> target = options.target();
         List<Path> files = options.files();
@@ -115,8 +115,8 @@ record RestoreSelection(
             if (!Files.exists(file)) {
                 throw new CtlException(
                         ExitCode.NOT_FOUND,
-                        "there is no file " + file + ", and its name is not the id of a backup",
-                        "raftkvctl backup list shows the ids");
+                        "there is no file " + file + ", and its name is not a backup ID",
+                        "raftkvctl backup list shows the IDs");
             }
         }
     }
@@ -161,7 +161,7 @@ record RestoreSelection(
     private static String because(BackupChains chains, CatalogueEntry passedOver) {
         return chains.chain(passedOver.id())
                 .flatMap(chain -> chain.end().doubt())
-                .map(doubt -> doubt + "; to use it all the same, give its id")
+                .map(doubt -> doubt + "; to use it anyway, specify its ID")
                 .or(() -> chains.flaw(passedOver.id()))
                 .orElse("it cannot be restored");
     }
@@ -194,10 +194,10 @@ record RestoreSelection(
         }
         throw new CtlException(
                 ExitCode.USAGE,
-                known.map(id -> repository.location() + " has no backup with keys of this cluster, " + id)
+                known.map(id -> repository.location() + " has no backup that contains keys from this cluster, " + id)
                         .orElse(repository.location() + " has backups of " + newest.size()
-                                + " clusters, and no node answers to tell which one this is"),
-                "give the id of a backup, not latest. The newest ones: "
+                                + " clusters, and no node is reachable to identify the target cluster"),
+                "specify a backup ID instead of latest. The newest backups are: "
                         + newest.entrySet().stream()
                                 .map(each -> each.getValue() + " of cluster " + each.getKey())
                                 .collect(Collectors.joining(", ")));
@@ -217,9 +217,9 @@ record RestoreSelection(
             }
             throw new CtlException(
                     ExitCode.NOT_COVERED,
-                    "no backup of this cluster holds " + target + "; " + other.id() + " does, of cluster "
-                            + other.clusterId(),
-                    "if you mean that one, give its id: raftkvctl restore plan " + other.id(),
+                    "no backup of this cluster covers " + target + "; backup " + other.id()
+                            + " covers it, but is from cluster " + other.clusterId(),
+                    "to use that backup, specify its ID: raftkvctl restore plan " + other.id(),
                     e);
         }
     }
@@ -235,14 +235,14 @@ record RestoreSelection(
                         ExitCode.DAMAGED,
                         named.id() + " cannot be restored: "
                                 + chains.flaw(named.id()).orElse("its archive is missing, or its size has changed"),
-                        "to restore the newest one that can be: raftkvctl restore plan latest --repo "
+                        "to restore the newest usable backup: raftkvctl restore plan latest --repo "
                                 + repository.location()));
     }
 
     private static String alternative(BackupChain other) {
         CatalogueEntry end = other.end();
-        return "another history has that point too: cluster " + end.clusterId() + ", epoch " + end.epoch()
-                + "; the newest one is used. To use the other one, give " + end.id();
+        return "another backup chain also covers that point: cluster " + end.clusterId() + ", epoch " + end.epoch()
+                + "; the newest chain is used. To use the other chain, specify " + end.id();
     }
 
     /**

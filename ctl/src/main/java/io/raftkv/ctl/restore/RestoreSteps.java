@@ -281,8 +281,8 @@ record RestoreSteps(RestoreParameters parameters, String operation, Unpacker unp
             if (!stateHash.equals(point.stateHash()) || keys != point.keyCount()) {
                 throw new CtlException(
                         ExitCode.DAMAGED,
-                        "the restored data differs from what the archive says: " + keys + " keys with hash " + stateHash
-                                + " instead of " + point.keyCount() + " with " + point.stateHash(),
+                        "the restored data does not match the archive's manifest: " + keys + " keys with hash "
+                                + stateHash + " instead of " + point.keyCount() + " with " + point.stateHash(),
                         "restore another backup: raftkvctl backup list");
             }
         }
@@ -306,7 +306,7 @@ record RestoreSteps(RestoreParameters parameters, String operation, Unpacker unp
             if (usable < needed) {
                 throw new CtlException(
                         ExitCode.NO_ROOM,
-                        node + ": " + HumanSize.of(usable) + " are free beside the data directory, but "
+                        node + ": " + HumanSize.of(usable) + " are free on the data directory's file system, but "
                                 + HumanSize.of(needed) + " are needed, because the old data is kept",
                         "check with df -h " + place + " on that node; move older *.backup.* directories away");
             }

@@ -48,7 +48,7 @@ final class StoppedMember {
         String start = report.path("start").asText("ok");
         String fenced = report.path("fenced").asText("");
         if (!start.equals("ok")) {
-            return Optional.of(survivor(report, Health.UNUSABLE, "its agent would not start: " + start));
+            return Optional.of(survivor(report, Health.UNUSABLE, "its agent would fail to start: " + start));
         }
         if (!fenced.isEmpty()) {
             return Optional.of(survivor(report, Health.UNUSABLE, "it is " + fenced));
@@ -133,7 +133,7 @@ final class StoppedMember {
                         + finding.path("problem").asText();
             }
         }
-        return "its data is damaged";
+        return "its data is corrupt";
     }
 
     /**
@@ -165,9 +165,8 @@ final class StoppedMember {
         } catch (JsonProcessingException e) {
             throw new CtlException(
                     ExitCode.FAILURE,
-                    node + ": raftkv-agent there did not answer with JSON: "
-                            + text.toString().strip(),
-                    "check that both programs have the same version: raftkv-agent --version",
+                    node + ": raftkv-agent on that host did not return JSON: " + text.toString().strip(),
+                    "check that the CLI and the agent have the same version: raftkv-agent --version",
                     e);
         }
     }

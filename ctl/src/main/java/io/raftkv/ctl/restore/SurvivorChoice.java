@@ -38,7 +38,8 @@ record SurvivorChoice(Survivor chosen, List<String> remarks) {
                 .orElseThrow(() -> noneUsable(survivors));
         List<String> remarks = new ArrayList<>();
         if (chosen.health() == Survivor.Health.DEGRADED) {
-            remarks.add(chosen.node() + " is damaged, but not in a part that is needed here: " + chosen.problem());
+            remarks.add(chosen.node() + " has corrupt data, but the recovery does not need the affected part: "
+                    + chosen.problem());
         }
         for (Survivor other : survivors) {
             if (!other.equals(chosen)) {
@@ -59,8 +60,8 @@ record SurvivorChoice(Survivor chosen, List<String> remarks) {
         if (!named.isUsable()) {
             throw new CtlException(
                     ExitCode.DAMAGED,
-                    "--use: the cluster cannot continue from " + node + ": " + named.problem(),
-                    "leave out --use, to continue from the best of the others");
+                    "--use: the cluster cannot be recovered from " + node + ": " + named.problem(),
+                    "omit --use to select the best survivor automatically");
         }
         return named;
     }
@@ -68,7 +69,7 @@ record SurvivorChoice(Survivor chosen, List<String> remarks) {
     private static CtlException noneUsable(List<Survivor> survivors) {
         return new CtlException(
                 ExitCode.DAMAGED,
-                "the cluster cannot continue from any survivor: "
+                "the cluster cannot be recovered from any survivor: "
                         + survivors.stream()
                                 .map(each -> each.node() + ": " + each.problem())
                                 .collect(Collectors.joining("; ")),
@@ -80,12 +81,14 @@ record SurvivorChoice(Survivor chosen, List<String> remarks) {
         if (!other.isUsable()) {
             return Optional.of(other.node() + " is not used: " + other.problem()
                     + (further
-                            ? ". It had newer data, up to " + other.reach() + ": data that only it has is given up"
+                            ? ". It had newer data, up to " + other.reach()
+                                    + ": data stored only on that node will be lost"
                             : ". It had nothing that " + chosen.node() + " lacks"));
         }
         if (further) {
             return Optional.of(
-                    other.node() + " has newer data, up to " + other.reach() + ": data that only it has is given up");
+                    other.node() + " has newer data, up to " + other.reach()
+                            + ": data stored only on that node will be lost");
         }
         return Survivor.REACH.compare(chosen, other) == 0
                 ? Optional.of(other.node() + " has exactly the same data")

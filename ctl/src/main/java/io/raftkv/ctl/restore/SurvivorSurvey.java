@@ -89,8 +89,10 @@ final class SurvivorSurvey {
     private static NotSettled leaderFollowed(String who, String leader) {
         return new NotSettled(
                 ExitCode.REFUSED,
-                who + " " + leader + ", which does not answer here. They may still reach it; then nothing is lost",
-                "if that leader is really gone, they soon stop following it: then run this again");
+                who + " " + leader
+                        + ", which is unreachable from this machine. If the nodes can still reach that leader,"
+                        + " quorum is not lost",
+                "if the leader has failed, the nodes will detect it shortly; then run this command again");
     }
 
     /**
@@ -124,15 +126,16 @@ final class SurvivorSurvey {
                     ExitCode.USAGE,
                     "context " + context.name() + " has no nodes, so their hosts cannot be reached",
                     "raftkvctl context add " + context.name()
-                            + " --replace --node id=node1,http=http://node1:8080,ssh=node1, and so on for each");
+                            + " --replace --node id=node1,http=http://node1:8080,ssh=node1, with one --node"
+                            + " for each node");
         }
         ClusterStatus clusterStatus = invocation.survey().take();
         if (clusterStatus.hasLeader()) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    clusterStatus.leader() + " leads " + context.name()
-                            + ": the cluster has a majority, so nothing is lost",
-                    "raftkvctl status; to take a dead node out: raftkvctl remove ID");
+                    clusterStatus.leader() + " is the leader of " + context.name()
+                            + ": the cluster has quorum and does not need recovery",
+                    "raftkvctl status; to remove a failed node: raftkvctl remove ID");
         }
         if (!clusterStatus.leader().isEmpty()) {
             throw leaderFollowed("the agents of " + context.name() + " follow", clusterStatus.leader());

@@ -48,7 +48,7 @@ final class JournalDamageTest {
             assertThatThrownBy(() -> JournalLines.decode(GOLDEN, flipped))
                     .as("byte %d", at)
                     .isInstanceOf(JournalDamagedException.class)
-                    .hasMessageContaining("is damaged at line " + line(whole, position) + ", byte ");
+                    .hasMessageContaining("is corrupt at line " + line(whole, position) + ", byte ");
         }
     }
 

@@ -131,7 +131,7 @@ final class OperationRunTest {
             public void act(ProgressListener listener) {}
         });
 
-        assertThatThrownBy(() -> carryOut(open, () -> false)).hasMessageContaining("has had no effect");
+        assertThatThrownBy(() -> carryOut(open, () -> false)).hasMessageContaining("did not have the expected effect");
 
         assertThat(open.operation().ended()).isEmpty();
         assertThat(open.operation().steps().get(0).progress()).isEqualTo(StepState.Progress.FAILED);

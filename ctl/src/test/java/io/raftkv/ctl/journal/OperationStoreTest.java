@@ -121,7 +121,7 @@ final class OperationStoreTest {
             assertThat(store.read(id).state()).isEqualTo(StoredOperation.State.INTERRUPTED);
             store.open(id, said::add).close();
 
-            assertThat(said).hasSize(1).first().asString().contains("process " + own.pid(), "takes over");
+            assertThat(said).hasSize(1).first().asString().contains("process " + own.pid(), "taking over");
         }
         assertThat(lock).isEmptyFile();
     }

@@ -37,7 +37,7 @@ final class LeaseCommandTest {
 
     @Test
     void shouldShowWhoHoldsTheLeaseAndHowToTakeItOver() throws Exception {
-        assertThat(run("lease", "show").out()).contains("nobody holds the lease");
+        assertThat(run("lease", "show").out()).contains("no operation holds the lease");
         cluster.lease().heldBy(ALICE, "upgrade run");
 
         assertThat(run("lease", "show").out())
@@ -60,7 +60,7 @@ final class LeaseCommandTest {
         assertThat(unasked.err()).contains("--confirm " + ALICE);
         assertThat(run("lease", "break", "--confirm", "bob@ops1 pid 4711").code())
                 .isEqualTo(ExitCode.CONFIRMATION_NEEDED);
-        assertThat(run("lease", "break", "--dry-run").out()).contains("end lease 1 for 'upgrade run'");
+        assertThat(run("lease", "break", "--dry-run").out()).contains("revoke lease 1 for 'upgrade run'");
         assertThat(cluster.lease().holder().holder()).isEqualTo(ALICE);
 
         CtlRun broken = run("lease", "break", "--confirm", ALICE);
@@ -79,7 +79,7 @@ final class LeaseCommandTest {
 
         CtlRun no = person.input("yes\n").run("lease", "break");
         assertThat(no.code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
-        assertThat(no.err()).contains("Type " + ALICE + " to continue:", "its next change is refused");
+        assertThat(no.err()).contains("Type " + ALICE + " to continue:", "its next change is rejected");
         assertThat(cluster.lease().isHeld()).isTrue();
 
         assertThat(person.input(ALICE + "\n").run("lease", "break").code()).isEqualTo(ExitCode.OK);
@@ -90,6 +90,6 @@ final class LeaseCommandTest {
     void shouldFindNothingToBreakWhenNobodyHoldsIt() {
         CtlRun run = run("lease", "break");
         assertThat(run.code()).isEqualTo(ExitCode.OK);
-        assertThat(run.err()).contains("nobody holds the lease");
+        assertThat(run.err()).contains("no operation holds the lease");
     }
 }

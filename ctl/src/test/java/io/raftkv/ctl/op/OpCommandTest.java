@@ -224,8 +224,8 @@ final class OpCommandTest {
         CtlRun plan = run("op", "abort", ID, "--as-it-stands", "--dry-run");
         assertThat(plan.code()).isEqualTo(ExitCode.OK);
         assertThat(plan.out())
-                .startsWith("PLAN  Give up 9f2c: Convert prod\n")
-                .contains("stays as it is: install on node2", "stays as it is: restart node2");
+                .startsWith("PLAN  Abandon 9f2c: Convert prod\n")
+                .contains("not rolled back: install on node2", "not rolled back: restart node2");
         assertThat(journal()).isEqualTo(before);
 
         CtlRun run = run("op", "abort", ID, "--as-it-stands", "--yes");

@@ -67,7 +67,7 @@ final class FounderChoiceTest {
 
     @Test
     void shouldRefuseWhenNobodyWouldFound() {
-        assertRefused("no node is configured to found", "on a, in", other("a", url("b")), other("b", url("a")));
+        assertRefused("no node is configured to bootstrap", "on a, in", other("a", url("b")), other("b", url("a")));
     }
 
     /** What it lacks it will say itself when it starts; what is known of the others still counts. */
@@ -82,7 +82,7 @@ final class FounderChoiceTest {
 
     @Test
     void shouldRefuseAJoinerThatFindsNobody() {
-        assertRefused("b would not find the cluster", "raft.join_addr: [\"http://a:8080\"]", founder("a"), other("b"));
-        assertRefused("b would not find", "http://a:8080", founder("a"), other("b", url("left-out")));
+        assertRefused("b would be unable to rejoin the cluster", "raft.join_addr: [\"http://a:8080\"]", founder("a"), other("b"));
+        assertRefused("b would be unable to rejoin", "http://a:8080", founder("a"), other("b", url("left-out")));
     }
 }

@@ -32,7 +32,7 @@ final class JoinOrderTest {
     @Test
     void shouldRefuseWhoAsksOnlyTheLostAndSayWhatToWrite() {
         assertThatThrownBy(() -> JoinOrder.of(url("first"), List.of(joiner("a", url("lost"))), LOST))
-                .hasMessageContaining("a would not find the cluster again")
+                .hasMessageContaining("a would be unable to rejoin the cluster")
                 .isInstanceOfSatisfying(
                         CtlException.class,
                         e -> assertThat(e.remedy().orElseThrow())
@@ -42,7 +42,7 @@ final class JoinOrderTest {
         assertThatThrownBy(() ->
                         JoinOrder.of(url("first"), List.of(joiner("a", url("b")), joiner("b", url("a"))), LOST))
                 .as("two that ask each other")
-                .hasMessageContaining("a would not find");
+                .hasMessageContaining("a would be unable to rejoin");
     }
 
     @Test

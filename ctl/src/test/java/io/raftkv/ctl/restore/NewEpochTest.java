@@ -168,7 +168,7 @@ final class NewEpochTest {
                 notes.add(words);
             }
         });
-        assertThat(notes).hasSize(LOOKS).startsWith("at entry 1 of " + LOOKS + " of its log");
+        assertThat(notes).hasSize(LOOKS).startsWith("applying log entry 1 of " + LOOKS);
     }
 
     @Test

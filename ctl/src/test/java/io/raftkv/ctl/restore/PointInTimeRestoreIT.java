@@ -128,9 +128,9 @@ final class PointInTimeRestoreIT {
             CtlRun run = program.ctl(
                     "restore", "run", target[0], target[1], "--repo", repository, "--data-dir", home + "/no", "--yes");
             assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.NOT_COVERED);
-            assertThat(run.err()).contains("the nearest point before it: ", "after it: ", "--to-index ");
+            assertThat(run.err()).contains("nearest earlier point: ", "nearest later point: ", "--to-index ");
             if (target[1].equals(String.valueOf(gap.state().index()))) {
-                assertThat(run.err()).contains("the nearest point before it: index " + chainEnd + ", ");
+                assertThat(run.err()).contains("nearest earlier point: index " + chainEnd + ", ");
             }
         }
         assertThat(home.resolve("no")).doesNotExist();

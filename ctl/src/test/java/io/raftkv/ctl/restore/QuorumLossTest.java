@@ -83,7 +83,7 @@ final class QuorumLossTest {
                 SurvivorChoiceTest.survivor("node2", 1, 1, Health.WHOLE));
 
         assertThat(refusal(new QuorumLoss(survivors, Set.of("node2"), members)).remedy())
-                .hasValue("start what is down, nothing is lost then: raftkvctl node start node2");
+                .hasValue("start the stopped nodes to regain quorum without data loss: raftkvctl node start node2");
     }
 
     @Test
@@ -92,7 +92,7 @@ final class QuorumLossTest {
         Survivor other = new Survivor("node2", "d", 1, Extent.told(1, 1), Health.WHOLE, 0, null, List.of());
 
         assertThatThrownBy(new QuorumLoss(List.of(one, other), Set.of(), List.of())::require)
-                .hasMessageContaining("node1 is of cluster c, node2 is of cluster d");
+                .hasMessageContaining("node1 belongs to cluster c, node2 belongs to cluster d");
     }
 
     /** Its agent runs and answers, and the files of it would say no more than that it was left behind. */
@@ -113,7 +113,7 @@ final class QuorumLossTest {
         Survivor ahead = new Survivor("node1", "c", 7, Extent.told(1, 1), Health.WHOLE, 0, null, List.of());
 
         assertThatThrownBy(new QuorumLoss(List.of(old, fenced), Set.of(), List.of())::require)
-                .hasMessageContaining("node2 is not the newest");
+                .hasMessageContaining("node2 is outdated");
         assertThatCode(new QuorumLoss(List.of(ahead, fenced), Set.of(), List.of())::require)
                 .as("the one that is ahead survives")
                 .doesNotThrowAnyException();

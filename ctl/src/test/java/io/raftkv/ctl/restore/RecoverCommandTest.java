@@ -98,7 +98,7 @@ final class RecoverCommandTest {
         assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
         assertThat(run.outLines().get(0)).isEqualTo("PLAN  Recover prod from node1, without node2, node3");
         assertThat(run.out())
-                .contains("KEPT: everything that node1 holds, up to index 120 of term 4, keys: 57")
+                .contains("KEPT: all data on node1, up to index 120 of term 4, keys: 57")
                 .contains("entries 101 to 120 may never have been acknowledged")
                 .contains("LOST: later writes that only node2, node3 had")
                 .contains("node2 is treated as lost: host2 is unreachable over SSH")
@@ -123,7 +123,7 @@ final class RecoverCommandTest {
             assertThat(run.out()).isEmpty();
             assertThat(run.err()).endsWith("--lost node2,node3 --accept-data-loss=" + CLUSTER + "\n");
         }
-        assertThat(half.err()).contains("you have not confirmed that node2 will never come back");
+        assertThat(half.err()).contains("you have not confirmed that node2 will never return");
         assertThat(mistaken.code()).isEqualTo(ExitCode.REFUSED);
         assertThat(mistaken.err()).contains("not abc").endsWith("--accept-data-loss=" + CLUSTER + "\n");
         assertThat(hosts.calls()).doesNotContain(" stop ", "recover --accept");
@@ -150,7 +150,7 @@ final class RecoverCommandTest {
             run("repo", "init", home.resolve(name).toString(), "--name", name);
         }
 
-        assertThat(run("recover", "quorum", "--dry-run").out()).contains("NOT KNOWN: whether a backup has newer data");
+        assertThat(run("recover", "quorum", "--dry-run").out()).contains("UNKNOWN: whether a backup has newer data");
     }
 
     @Test
@@ -160,7 +160,7 @@ final class RecoverCommandTest {
         CtlRun run = run("recover", "quorum", "--dry-run");
 
         assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(run.err()).contains("node1 leads prod", "nothing is lost");
+        assertThat(run.err()).contains("node1 is the leader of prod", "does not need recovery");
     }
 
     /** A leader behind a broken line of the operator's serves the others all the same. */
@@ -176,7 +176,7 @@ final class RecoverCommandTest {
                 "recover", "quorum", "--lost", "node1", "--accept-data-loss=" + CLUSTER, "--yes", "--timeout", "1s");
 
         assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(run.err()).contains("follow node1, which does not answer here");
+        assertThat(run.err()).contains("follow node1, which is unreachable from this machine");
         assertThat(hosts.calls()).doesNotContain(" stop ");
     }
 
@@ -203,7 +203,7 @@ final class RecoverCommandTest {
         CtlRun run = run("recover", "quorum", "--lost", "node2", "--accept-data-loss=" + CLUSTER, "--yes");
 
         assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(run.err()).contains("no majority is lost", "raftkvctl node start node1; raftkvctl node start node3");
+        assertThat(run.err()).contains("quorum is not permanently lost", "raftkvctl node start node1; raftkvctl node start node3");
         assertThat(hosts.calls()).doesNotContain(" stop ");
     }
 
@@ -224,7 +224,7 @@ final class RecoverCommandTest {
                 .contains("node3: set its data aside");
         CtlRun named = run("recover", "quorum", "--dry-run", "--use", "node3");
         assertThat(named.code()).isEqualTo(ExitCode.DAMAGED);
-        assertThat(named.err()).contains("the cluster cannot continue from node3: 0001.wal: bad checksum");
+        assertThat(named.err()).contains("the cluster cannot be recovered from node3: 0001.wal: bad checksum");
     }
 
     /**
@@ -251,7 +251,7 @@ final class RecoverCommandTest {
                 .contains("to do this, run: raftkvctl recover quorum --context prod --accept-data-loss=" + CLUSTER);
         CtlRun unconfirmed = run("recover", "quorum", "--yes");
         assertThat(unconfirmed.code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
-        assertThat(unconfirmed.err()).contains("give up all data that node1 does not have");
+        assertThat(unconfirmed.err()).contains("discard all data that node1 does not have");
     }
 
     /** One that replays a long log does not answer for minutes, and then serves. */
@@ -270,7 +270,7 @@ final class RecoverCommandTest {
         CtlRun run = run("recover", "quorum", "--dry-run", "--timeout", "1s");
 
         assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(run.err()).contains("no majority is lost: node1, node2 have their data");
+        assertThat(run.err()).contains("quorum is not permanently lost: node1, node2 have their data");
     }
 
     /** They answer, and none of them will ever elect a leader. */
@@ -302,7 +302,7 @@ final class RecoverCommandTest {
         CtlRun run = run("recover", "quorum", "--dry-run");
 
         assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(run.err()).contains("node1 is not the newest", "epoch 9, told by node3", "start that one");
+        assertThat(run.err()).contains("node1 is outdated", "epoch 9, told by node3", "start a node from that epoch");
     }
 
     @Test
@@ -314,7 +314,7 @@ final class RecoverCommandTest {
         CtlRun run = run("recover", "quorum", "--dry-run");
 
         assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(run.err()).contains("no member with data is left", "raftkvctl restore plan");
+        assertThat(run.err()).contains("no surviving member has data", "raftkvctl restore plan");
     }
 
     @Test

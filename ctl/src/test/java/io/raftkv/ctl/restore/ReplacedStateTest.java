@@ -77,7 +77,7 @@ final class ReplacedStateTest {
                 "node3", home.resolve("none"));
 
         assertThat(of(local).orElseThrow().lostBy(backupUpTo(100)))
-                .containsExactly("LOST: 60 operations in 30 entries of the log; the log of node2 ends with entry 130,"
+                .containsExactly("LOST: 60 operations in 30 entries in the log; the log of node2 ends with entry 130,"
                         + " 2023-11-14T22:13:20Z");
     }
 
@@ -86,7 +86,7 @@ final class ReplacedStateTest {
         assertThat(of(Map.of("node1", log("node1", 2, 120))).orElseThrow().lostBy(backupUpTo(100)))
                 .singleElement()
                 .asString()
-                .startsWith("LOST: everything written since the cluster was founded anew");
+                .startsWith("LOST: everything written in the cluster's newer epoch");
     }
 
     @Test

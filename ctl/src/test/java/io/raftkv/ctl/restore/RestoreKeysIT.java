@@ -61,9 +61,9 @@ final class RestoreKeysIT {
                 SteadyWriter.start(List.copyOf(program.agents().values()))) {
             CtlRun look = program.succeed("restore", "keys", "--prefix", "app/", "--to-time", then, "--dry-run");
             assertThat(look.out())
-                    .contains("bring back 2 deleted keys: app/gone, app/late é")
-                    .contains("without --overwrite these stay as they are: 1 changed key: app/changed")
-                    .contains("without --delete-new these stay as they are: 1 new key: app/new");
+                    .contains("restore 2 deleted keys: app/gone, app/late é")
+                    .contains("skipped without --overwrite: 1 changed key: app/changed")
+                    .contains("skipped without --delete-new: 1 new key: app/new");
             assertThat(value("app/gone")).isEmpty();
 
             program.succeed("restore", "keys", "--prefix", "app/", "--to-time", then, "--yes");
@@ -157,14 +157,14 @@ final class RestoreKeysIT {
         CtlRun restored = program.succeed(
                 "restore", "keys", "--prefix", "run/", "--backup", "latest", "--overwrite", "--delete-new", "--yes");
 
-        assertThat(restored.out()).contains("3 keys of sessions are left alone: run/held, run/released, run/taken");
+        assertThat(restored.out()).contains("3 session keys are skipped: run/held, run/released, run/taken");
         assertThat(program.succeed("kv", "list", "run/", "-o", "name").outLines())
                 .containsExactly("run/cached", "run/held", "run/taken");
         assertThat(List.of(described("run/held"), described("run/taken")))
                 .isEqualTo(locks)
                 .allSatisfy(lock -> assertThat(lock.path("session").asText()).isEqualTo(holder));
         assertThat(described("run/cached").path("expires_in_ms").asLong()).isBetween(3_000_000L, 3_610_000L);
-        assertThat(program.succeed("restore", "plan", "latest").out()).contains("may get a second holder");
+        assertThat(program.succeed("restore", "plan", "latest").out()).contains("may be granted to a second holder");
     }
 
     private String openSession() throws Exception {

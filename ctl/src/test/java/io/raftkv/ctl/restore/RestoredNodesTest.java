@@ -100,7 +100,7 @@ final class RestoredNodesTest {
                 .contains(DataDirectoryFixture.CLUSTER + "; it has no keys")
                 .doesNotContain("--confirm");
         assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(run.err()).contains("to replace it all the same: --confirm " + DataDirectoryFixture.CLUSTER);
+        assertThat(run.err()).contains("to replace this cluster anyway: --confirm " + DataDirectoryFixture.CLUSTER);
         assertThat(hosts.calls()).doesNotContain(" stop ", " start ");
     }
 
@@ -132,12 +132,12 @@ final class RestoredNodesTest {
     @Test
     void shouldSayWhatAConfigurationLacks() throws Exception {
         isTold(2, false, 1);
-        assertRefused(ExitCode.REFUSED, "no node is configured to found", "raft.bootstrap: true");
+        assertRefused(ExitCode.REFUSED, "no node is configured to bootstrap", "raft.bootstrap: true");
         isTold(2, true);
         isTold(1, false);
         assertRefused(
                 ExitCode.REFUSED,
-                "node1 would not find the cluster",
+                "node1 would be unable to rejoin the cluster",
                 home + "/host1/config.yaml: raft.join_addr: [\""
                         + cluster.node(2).url() + "\"]");
     }
@@ -164,7 +164,7 @@ final class RestoredNodesTest {
         assertRefused(
                 ExitCode.REFUSED,
                 "node3 is running and has node1 as a member",
-                "restore node3 too",
+                "include node3",
                 "--without",
                 "node3");
     }

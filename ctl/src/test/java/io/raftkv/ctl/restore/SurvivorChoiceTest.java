@@ -85,7 +85,7 @@ final class SurvivorChoiceTest {
         for (Survivor other : survivors) {
             boolean further = figure(other) > figure(chosen);
             assertThat(choice.remarks().stream()
-                            .anyMatch(words -> words.startsWith(other.node()) && words.endsWith("is given up")))
+                            .anyMatch(words -> words.startsWith(other.node()) && words.endsWith("will be lost")))
                     .as("%s, chosen %s: %s", other, chosen, choice.remarks())
                     .isEqualTo(further);
         }
