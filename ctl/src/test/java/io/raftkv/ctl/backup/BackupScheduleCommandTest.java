@@ -260,7 +260,7 @@ final class BackupScheduleCommandTest {
         measured.addAll(List.of("--metrics-dir", home.resolve("none").toString()));
         assertThat(run(measured.toArray(String[]::new)).err()).contains("none, so no metrics would be written");
         Files.writeString(program, "#!/bin/sh\necho /mnt/backups: permission denied >&2; exit 1\n");
-        assertThat(run(install).err()).contains("exit 1: /mnt/backups: permission denied");
+        assertThat(run(install).err()).contains("exited with code 1: /mnt/backups: permission denied");
         for (ExitCode passing : List.of(ExitCode.NO_LEADER, ExitCode.REFUSED, ExitCode.TIMEOUT)) {
             Files.writeString(program, "#!/bin/sh\nexit " + passing.value() + "\n");
             assertThat(run(install).code())
