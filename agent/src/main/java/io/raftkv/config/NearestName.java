@@ -1,8 +1,8 @@
 package io.raftkv.config;
 
-import java.util.Optional;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Optional;
 
 /** What somebody who misspelt a name probably meant. */
 public final class NearestName {
@@ -64,7 +64,10 @@ public final class NearestName {
             for (int column = 1; column <= to.length(); column++) {
                 int replaced = previous[column - 1] + (from.charAt(row - 1) == to.charAt(column - 1) ? 0 : 1);
                 current[column] = Math.min(replaced, Math.min(previous[column], current[column - 1]) + 1);
-                if (row > 1 && column > 1 && from.charAt(row - 1) == to.charAt(column - 2) && from.charAt(row - 2) == to.charAt(column - 1)) {
+                if (row > 1
+                        && column > 1
+                        && from.charAt(row - 1) == to.charAt(column - 2)
+                        && from.charAt(row - 2) == to.charAt(column - 1)) {
                     current[column] = Math.min(current[column], beforePrevious[column - 2] + 1);
                 }
             }

@@ -1,10 +1,9 @@
 package io.raftkv.ctl;
 
-import io.raftkv.ctl.member.MemberCommand;
-import io.raftkv.ctl.access.AuthCommand;
 import io.raftkv.ctl.Completion.CompletionCommand;
 import io.raftkv.ctl.Completion.CompletionScript;
 import io.raftkv.ctl.access.AccessCommand;
+import io.raftkv.ctl.access.AuthCommand;
 import io.raftkv.ctl.access.LoginCommand;
 import io.raftkv.ctl.access.SecretChange;
 import io.raftkv.ctl.access.StageChange;
@@ -30,6 +29,7 @@ import io.raftkv.ctl.member.ClusterCommand;
 import io.raftkv.ctl.member.ClusterKind;
 import io.raftkv.ctl.member.JoinCommand;
 import io.raftkv.ctl.member.LeaderCommand;
+import io.raftkv.ctl.member.MemberCommand;
 import io.raftkv.ctl.member.MembershipKind;
 import io.raftkv.ctl.member.PromoteCommand;
 import io.raftkv.ctl.member.RemoveCommand;
@@ -110,13 +110,69 @@ final class CommandTree {
     /** No constant: it loads the class of each command. */
     static List<Group> groups() {
         return List.of(
-                new Group("Keys and locks", List.of(new Entry("kv", KvCommand.class), new Entry("lock", LockCommand.class))),
-new Group("Health and diagnosis", List.of(new Entry("status", StatusCommand.class), new Entry("health", HealthCommand.class), new Entry("top", TopCommand.class), new Entry("doctor", DoctorCommand.class), new Entry("timeline", TimelineCommand.class), new Entry("report", ReportCommand.class), new Entry("support", SupportCommand.class), new Entry("runbook", RunbookCommand.class), new Entry("wait", WaitCommand.class))),
-new Group("Backup and recovery", List.of(new Entry("backup", BackupCommand.class), new Entry("repo", RepoCommand.class), new Entry("restore", RestoreCommand.class), new Entry("recover", RecoverCommand.class), new Entry("snapshot", SnapshotCommand.class), new Entry("data", DataCommand.class))),
-new Group("Membership", List.of(new Entry("cluster", ClusterCommand.class), new Entry("member", MemberCommand.class), new Entry("join", JoinCommand.class), new Entry("promote", PromoteCommand.class), new Entry("remove", RemoveCommand.class), new Entry("replace", ReplaceCommand.class))),
-new Group("Maintenance", List.of(new Entry("node", NodeCommand.class), new Entry("leader", LeaderCommand.class), new Entry("upgrade", UpgradeCommand.class), new Entry("config", ConfigCommand.class), new Entry("compact", CompactCommand.class), new Entry("bench", BenchCommand.class), new Entry("op", OpCommand.class), new Entry("lease", LeaseCommand.class))),
-new Group("Security", List.of(new Entry("access", AccessCommand.class), new Entry("auth", AuthCommand.class), new Entry("tls", TlsCommand.class), new Entry("token", TokenCommand.class), new Entry("login", LoginCommand.class), new Entry("whoami", WhoAmICommand.class), new Entry("audit", AuditCommand.class))),
-new Group("Setup", List.of(new Entry("playground", PlaygroundCommand.class), new Entry("context", ContextCommand.class), new Entry("monitor", MonitorCommand.class), new Entry("completion", CompletionCommand.class), new Entry("version", VersionCommand.class), new Entry("help", HelpCommand.class))));
+                new Group(
+                        "Keys and locks",
+                        List.of(new Entry("kv", KvCommand.class), new Entry("lock", LockCommand.class))),
+                new Group(
+                        "Health and diagnosis",
+                        List.of(
+                                new Entry("status", StatusCommand.class),
+                                new Entry("health", HealthCommand.class),
+                                new Entry("top", TopCommand.class),
+                                new Entry("doctor", DoctorCommand.class),
+                                new Entry("timeline", TimelineCommand.class),
+                                new Entry("report", ReportCommand.class),
+                                new Entry("support", SupportCommand.class),
+                                new Entry("runbook", RunbookCommand.class),
+                                new Entry("wait", WaitCommand.class))),
+                new Group(
+                        "Backup and recovery",
+                        List.of(
+                                new Entry("backup", BackupCommand.class),
+                                new Entry("repo", RepoCommand.class),
+                                new Entry("restore", RestoreCommand.class),
+                                new Entry("recover", RecoverCommand.class),
+                                new Entry("snapshot", SnapshotCommand.class),
+                                new Entry("data", DataCommand.class))),
+                new Group(
+                        "Membership",
+                        List.of(
+                                new Entry("cluster", ClusterCommand.class),
+                                new Entry("member", MemberCommand.class),
+                                new Entry("join", JoinCommand.class),
+                                new Entry("promote", PromoteCommand.class),
+                                new Entry("remove", RemoveCommand.class),
+                                new Entry("replace", ReplaceCommand.class))),
+                new Group(
+                        "Maintenance",
+                        List.of(
+                                new Entry("node", NodeCommand.class),
+                                new Entry("leader", LeaderCommand.class),
+                                new Entry("upgrade", UpgradeCommand.class),
+                                new Entry("config", ConfigCommand.class),
+                                new Entry("compact", CompactCommand.class),
+                                new Entry("bench", BenchCommand.class),
+                                new Entry("op", OpCommand.class),
+                                new Entry("lease", LeaseCommand.class))),
+                new Group(
+                        "Security",
+                        List.of(
+                                new Entry("access", AccessCommand.class),
+                                new Entry("auth", AuthCommand.class),
+                                new Entry("tls", TlsCommand.class),
+                                new Entry("token", TokenCommand.class),
+                                new Entry("login", LoginCommand.class),
+                                new Entry("whoami", WhoAmICommand.class),
+                                new Entry("audit", AuditCommand.class))),
+                new Group(
+                        "Setup",
+                        List.of(
+                                new Entry("playground", PlaygroundCommand.class),
+                                new Entry("context", ContextCommand.class),
+                                new Entry("monitor", MonitorCommand.class),
+                                new Entry("completion", CompletionCommand.class),
+                                new Entry("version", VersionCommand.class),
+                                new Entry("help", HelpCommand.class))));
     }
 
     /** Every command, for the manual and for suggestions. */

@@ -56,7 +56,10 @@ final class Completion {
     @Command(
             name = "completion",
             description = "Print the completion script for bash, zsh or fish.",
- footer = {"source <(raftkvctl completion bash)", "raftkvctl completion fish > ~/.config/fish/completions/raftkvctl.fish"})
+            footer = {
+                "source <(raftkvctl completion bash)",
+                "raftkvctl completion fish > ~/.config/fish/completions/raftkvctl.fish"
+            })
     static final class CompletionCommand extends CtlCommand {
         @Parameters(paramLabel = "SHELL", description = "One of: ${COMPLETION-CANDIDATES}.")
         private CompletionScript shell;

@@ -2,6 +2,7 @@ package io.raftkv.ctl;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+
 /** Documents the environment variables for the help and the man page. */
 final class EnvironmentVariables {
     private EnvironmentVariables() {}
@@ -19,7 +20,8 @@ final class EnvironmentVariables {
         variables.put("RAFTKVCTL_KEY_FILE", "Default for --key-file.");
         variables.put("RAFTKVCTL_SSH", "The SSH client used to connect to hosts.");
         variables.put("RAFTKVCTL_SSH_CONFIG", "The SSH client's configuration file.");
-        variables.put("RAFTKVCTL_JAVA_OPTS", "JVM options. Unlike JAVA_OPTS, they also apply to 'lock' and 'kv watch'.");
+        variables.put(
+                "RAFTKVCTL_JAVA_OPTS", "JVM options. Unlike JAVA_OPTS, they also apply to 'lock' and 'kv watch'.");
         variables.put("RAFTKVCTL_DEBUG", "If set, unexpected errors are printed with a stack trace.");
         variables.put("RAFTKV_AGENT", "Path of the local raftkv-agent, if it is not on the PATH.");
         variables.put("NO_COLOR", "If set, output is not colored.");

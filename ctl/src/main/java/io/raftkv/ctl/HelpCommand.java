@@ -1,19 +1,20 @@
 package io.raftkv.ctl;
 
-import java.util.stream.Collectors;
-import picocli.CommandLine.Command;
-import picocli.CommandLine;
-import io.raftkv.ctl.output.Console;
-import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.output.CtlException;
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.output.Console;
+import io.raftkv.ctl.output.CtlException;
+import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import picocli.CommandLine.Parameters;
-import java.nio.charset.StandardCharsets;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
 /** Prints the help of a command, or a topic that applies to all commands. */
 @Command(
         name = "help",
@@ -23,43 +24,52 @@ final class HelpCommand extends CtlCommand {
     private static final String EXIT_CODES = "exit-codes";
     private static final String ENVIRONMENT = "environment";
 
-    @Parameters(paramLabel = "TOPIC", completionCandidates = Topics.class, description = "A command, 'exit-codes' or 'environment'.")
+    @Parameters(
+            paramLabel = "TOPIC",
+            completionCandidates = Topics.class,
+            description = "A command, 'exit-codes' or 'environment'.")
     private List<String> topic;
 
     @Override
     protected ExitCode run(Invocation invocation) {
         List<String> words = topic == null ? List.of() : topic;
         String text = switch (String.join(" ", words)) {
-            case EXIT_CODES -> Stream.of(ExitCode.values())
-                    .map(code -> "%3d  %s\n".formatted(code.value(), code.meaning()))
-                    .collect(Collectors.joining());
-            case ENVIRONMENT -> EnvironmentVariables.descriptions().entrySet().stream()
-                    .map(variable -> "%-21s %s\n".formatted(variable.getKey(), variable.getValue()))
-                    .collect(Collectors.joining());
-            default -> command(words).getUsageMessage(CommandLine.Help.Ansi.OFF);
+            case EXIT_CODES ->
+                Stream.of(ExitCode.values())
+                        .map(code -> "%3d  %s\n".formatted(code.value(), code.meaning()))
+                        .collect(Collectors.joining());
+            case ENVIRONMENT ->
+                EnvironmentVariables.descriptions().entrySet().stream()
+                        .map(variable -> "%-21s %s\n".formatted(variable.getKey(), variable.getValue()))
+                        .collect(Collectors.joining());
+            default -> usage(words);
         };
         invocation.output().raw(text.getBytes(StandardCharsets.UTF_8));
         return ExitCode.OK;
     }
 
-    private static CommandLine command(List<String> words) {
+    private static String usage(List<String> words) {
         CommandLine command = CommandTree.whole(Map.of(), Console.system());
         for (String word : words) {
             CommandLine subcommand = command.getSubcommands().get(word);
             if (subcommand == null) {
-                throw new CtlException(ExitCode.USAGE, "there is no help topic '" + String.join(" ", words) + "'",
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        "there is no help topic '" + String.join(" ", words) + "'",
                         command.getCommandSpec().qualifiedName() + " --help");
             }
             command = subcommand;
         }
-        return command;
+        return command.getUsageMessage(CommandLine.Help.Ansi.OFF);
     }
 
     /** Supplies the topics for shell completion. */
     static final class Topics implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
-            Stream<String> commands = CommandTree.groups().stream().flatMap(group -> group.entries().stream()).map(CommandTree.Entry::name);
+            Stream<String> commands = CommandTree.groups().stream()
+                    .flatMap(group -> group.entries().stream())
+                    .map(CommandTree.Entry::name);
             return Stream.concat(Stream.of(EXIT_CODES, ENVIRONMENT), commands).iterator();
         }
     }

@@ -1,10 +1,9 @@
 package io.raftkv.ctl;
 
-import java.util.stream.Stream;
 import io.raftkv.ctl.cli.Subcommands;
-import io.raftkv.api.ExitCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
@@ -58,7 +57,10 @@ final class HelpLayout {
         line.getHelpSectionMap()
                 .put(COMMON_OPTIONS, help -> "\nCommon options:\n" + optionList(help, commonOptions(help)));
         line.getHelpSectionMap().put(EXAMPLES, HelpLayout::exampleSection);
-        line.getHelpSectionMap().put(MORE_HELP, help -> root ? "\nFor more, run: raftkvctl help COMMAND | exit-codes | environment\n" : "");
+        line.getHelpSectionMap()
+                .put(
+                        MORE_HELP,
+                        help -> root ? "\nFor more, run: raftkvctl help COMMAND | exit-codes | environment\n" : "");
         line.getSubcommands().values().forEach(HelpLayout::apply);
     }
 
@@ -101,7 +103,9 @@ final class HelpLayout {
     /** Examples are not wrapped, so that they can be copied. */
     private static String exampleSection(Help help) {
         List<String> examples = examples(help.commandSpec());
-        return examples.isEmpty() ? "" : "\nExamples:\n" + String.join("\n", examples).indent(2);
+        return examples.isEmpty()
+                ? ""
+                : "\nExamples:\n" + String.join("\n", examples).indent(2);
     }
 
     /** Returns the lines of a command's footer. A group without a footer shows the first example of each subcommand. */
@@ -111,7 +115,9 @@ final class HelpLayout {
             return Stream.of(footer).map(line -> line.replace("%%", "%")).toList();
         }
         return Subcommands.visible(command).stream()
-                .flatMap(each -> examples(each).stream().filter(line -> !line.startsWith("#")).limit(1))
+                .flatMap(each -> examples(each).stream()
+                        .filter(line -> !line.startsWith("#"))
+                        .limit(1))
                 .limit(GROUP_EXAMPLES_MAX)
                 .toList();
     }

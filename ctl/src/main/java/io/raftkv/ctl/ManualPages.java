@@ -1,14 +1,12 @@
 package io.raftkv.ctl;
 
-import io.raftkv.ctl.cli.Subcommands;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.RootCommand.ProgramVersion;
+import io.raftkv.ctl.cli.Subcommands;
 import io.raftkv.ctl.output.Console;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -51,7 +49,9 @@ final class ManualPages {
         page.section("SYNOPSIS").bold(command.qualifiedName()).line(synopsis(command));
         if (description.size() > 1 || isRoot) {
             page.section("DESCRIPTION");
-            description.subList(isRoot ? 0 : 1, description.size()).forEach(text -> page.paragraph(text.replace("%%", "%")));
+            description
+                    .subList(isRoot ? 0 : 1, description.size())
+                    .forEach(text -> page.paragraph(text.replace("%%", "%")));
         }
         List<PositionalParamSpec> parameters = command.positionalParameters().stream()
                 .filter(each -> !each.hidden())

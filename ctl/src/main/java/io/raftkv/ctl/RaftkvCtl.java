@@ -6,7 +6,6 @@ import io.raftkv.api.Json;
 import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.check.ProblemWords;
 import io.raftkv.check.UnreadableText;
-import io.raftkv.config.NearestName;
 import io.raftkv.ctl.cli.ChildCommand;
 import io.raftkv.ctl.cli.RootCommand;
 import io.raftkv.ctl.cli.RootCommand.ProgramVersion;

@@ -1,12 +1,13 @@
 package io.raftkv.ctl;
 
+import io.raftkv.config.NearestName;
+import io.raftkv.ctl.cli.Subcommands;
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Model.CommandSpec;
-import java.util.List;
-import io.raftkv.config.NearestName;
-import java.util.Optional;
-import io.raftkv.ctl.cli.Subcommands;
 import picocli.CommandLine.UnmatchedArgumentException;
+
 /** Suggests a correction for a mistyped command or option. */
 final class Suggestions {
     private static final int SUGGESTIONS_MAX = 3;
@@ -20,7 +21,9 @@ final class Suggestions {
         List<String> names = problem.isUnknownOption() ? options(command, typed) : commands(command, typed);
         return names.isEmpty()
                 ? Optional.empty()
-                : Optional.of(names.stream().limit(SUGGESTIONS_MAX).collect(Collectors.joining("' or '", "did you mean '", "'?")));
+                : Optional.of(names.stream()
+                        .limit(SUGGESTIONS_MAX)
+                        .collect(Collectors.joining("' or '", "did you mean '", "'?")));
     }
 
     private static List<String> options(CommandSpec command, String typed) {
@@ -45,7 +48,11 @@ final class Suggestions {
     }
 
     private static List<String> similar(String typed, List<String> names) {
-        List<String> completions = names.stream().filter(name -> !typed.isEmpty() && name.startsWith(typed)).toList();
-        return completions.isEmpty() ? NearestName.closeTo(typed, names).stream().toList() : completions;
+        List<String> completions = names.stream()
+                .filter(name -> !typed.isEmpty() && name.startsWith(typed))
+                .toList();
+        return completions.isEmpty()
+                ? NearestName.closeTo(typed, names).stream().toList()
+                : completions;
     }
 }

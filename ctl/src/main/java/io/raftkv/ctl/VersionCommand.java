@@ -18,7 +18,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code raftkvctl version}. */
-@Command(name = "version", description = "Show the client and agent versions.", footer = {"raftkvctl version", "raftkvctl version --client"})
+@Command(
+        name = "version",
+        description = "Show the client and agent versions.",
+        footer = {"raftkvctl version", "raftkvctl version --client"})
 final class VersionCommand extends CtlCommand {
     @Option(names = "--client", description = "Show only the client version, without contacting the agents.")
     private boolean clientOnly;

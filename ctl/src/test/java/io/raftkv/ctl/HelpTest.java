@@ -1,25 +1,27 @@
 package io.raftkv.ctl;
 
-import org.junit.jupiter.api.Named;
-import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
-import io.raftkv.ctl.output.Console;
-import org.junit.jupiter.params.provider.CsvSource;
-import io.raftkv.ctl.testing.CtlRun;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.LeafCommand;
+import io.raftkv.ctl.cli.Subcommands;
+import io.raftkv.ctl.output.Console;
+import io.raftkv.ctl.testing.CtlRun;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import io.raftkv.ctl.cli.Subcommands;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+
 final class HelpTest {
     private static final CommandLine ROOT = CommandTree.whole(Map.of(), Console.system());
 
@@ -36,13 +38,16 @@ final class HelpTest {
     }
 
     private static Stream<CommandSpec> withSubcommands(CommandSpec command) {
-        return Stream.concat(Stream.of(command), Subcommands.visible(command).stream().flatMap(HelpTest::withSubcommands));
+        return Stream.concat(
+                Stream.of(command), Subcommands.visible(command).stream().flatMap(HelpTest::withSubcommands));
     }
 
     @ParameterizedTest
     @MethodSource("commands")
     void shouldShowExamplesThatParse(CommandSpec command) {
-        String examples = command.commandLine().getUsageMessage(CommandLine.Help.Ansi.OFF).replaceFirst("(?s).*\nExamples:\n(.*?)\n\n.*|.+", "$1");
+        String examples = command.commandLine()
+                .getUsageMessage(CommandLine.Help.Ansi.OFF)
+                .replaceFirst("(?s).*\nExamples:\n(.*?)\n\n.*|.+", "$1");
 
         List<CommandSpec> called = examples.lines()
                 .filter(line -> !line.strip().startsWith("#"))
@@ -50,29 +55,47 @@ final class HelpTest {
                 .map(call -> parse(call.group(1)))
                 .toList();
 
-        assertThat(called).containsAnyElementsOf(withSubcommands(command).toList()).allMatch(each -> each.userObject() instanceof LeafCommand);
+        assertThat(called)
+                .containsAnyElementsOf(withSubcommands(command).toList())
+                .allMatch(each -> each.userObject() instanceof LeafCommand);
     }
 
     private static CommandSpec parse(String arguments) {
-        String[] words = WORD.matcher(arguments).results().map(word -> word.group().replaceAll("['\"]", "")).toArray(String[]::new);
+        String[] words = WORD.matcher(arguments)
+                .results()
+                .map(word -> word.group().replaceAll("['\"]", ""))
+                .toArray(String[]::new);
         List<CommandLine> path = ROOT.parseArgs(words).asCommandLineList();
         return path.get(path.size() - 1).getCommandSpec();
     }
 
     @Test
     void shouldListTheExitCodesInAHelpTopic() {
-        assertThat(run("help exit-codes").outLines()).hasSameSizeAs(ExitCode.values()).contains("  2  " + ExitCode.USAGE.meaning());
+        assertThat(run("help exit-codes").outLines())
+                .hasSameSizeAs(ExitCode.values())
+                .contains("  2  " + ExitCode.USAGE.meaning());
         assertThat(run("--help").out()).contains("exit-codes").doesNotContain(ExitCode.USAGE.meaning());
     }
 
     @Test
     void shouldShowTheHelpOfACommandAsATopic() {
-        assertThat(run("help backup create").out()).contains("--incremental").isEqualTo(run("backup create --help").out());
-        assertThat(run("help backup nothing").err()).contains("no help topic 'backup nothing'", "raftkvctl backup --help");
+        assertThat(run("help backup create").out())
+                .contains("--incremental")
+                .isEqualTo(run("backup create --help").out());
+        assertThat(run("help backup nothing").err())
+                .contains("no help topic 'backup nothing'", "raftkvctl backup --help");
     }
 
     @ParameterizedTest
-    @CsvSource({"kv gte a,get", "kv del a,delete", "stauts,status", "get a,kv get", "access enabel,enable", "status --contxet=prod,--context", "status --endpoint x,--endpoints"})
+    @CsvSource({
+        "kv gte a,get",
+        "kv del a,delete",
+        "stauts,status",
+        "get a,kv get",
+        "access enabel,enable",
+        "status --contxet=prod,--context",
+        "status --endpoint x,--endpoints"
+    })
     void shouldSuggestTheIntendedName(String typed, String intended) {
         assertThat(run(typed).err()).contains("did you mean '" + intended + "'?");
     }
@@ -84,9 +107,18 @@ final class HelpTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"member list,cluster nodes", "member add node4 host4,join node4 host4", "member remove node4,remove node4", "auth enable,access enable", "auth disable,access disable", "access close,access enable", "access open,access disable"})
+    @CsvSource({
+        "member list,cluster nodes",
+        "member add node4 host4,join node4 host4",
+        "member remove node4,remove node4",
+        "auth enable,access enable",
+        "auth disable,access disable",
+        "access close,access enable",
+        "access open,access disable"
+    })
     void shouldRunTheSameCommandUnderItsOtherName(String other, String original) {
-        assertThat(parse(other).userObject()).isInstanceOf(parse(original).userObject().getClass());
+        assertThat(parse(other).userObject())
+                .isInstanceOf(parse(original).userObject().getClass());
     }
 
     @ParameterizedTest

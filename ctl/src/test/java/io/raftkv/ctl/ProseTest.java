@@ -101,8 +101,7 @@ final class ProseTest {
     }
 
     static List<WrittenCommand> writtenCommands() throws IOException {
-        List<Path> pages =
-                new ArrayList<>(List.of(PROJECT.resolve("README.md")));
+        List<Path> pages = new ArrayList<>(List.of(PROJECT.resolve("README.md")));
         for (String directory : List.of("runbooks", "agent/docs")) {
             try (Stream<Path> files = Files.walk(PROJECT.resolve(directory))) {
                 files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);

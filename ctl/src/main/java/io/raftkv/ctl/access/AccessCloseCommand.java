@@ -44,9 +44,8 @@ class AccessCloseCommand extends CtlCommand {
     @Option(
             names = "--quiet-for",
             paramLabel = "TIME",
-            description =
-                    "Finish only if no client has connected without TLS or a token for this long"
-                            + " (default: 25h, to include nightly jobs).")
+            description = "Finish only if no client has connected without TLS or a token for this long"
+                    + " (default: 25h, to include nightly jobs).")
     private String quietFor = "25h";
 
     @Option(
@@ -116,8 +115,8 @@ class AccessCloseCommand extends CtlCommand {
             Duration wanted = HumanDuration.parse(quietFor);
             if (wanted.compareTo(Stragglers.KEPT) > 0) {
                 throw new CtlException(
-                        ExitCode.USAGE, "--quiet-for: nodes keep track of clients for only "
-                                + HumanDuration.of(Stragglers.KEPT));
+                        ExitCode.USAGE,
+                        "--quiet-for: nodes keep track of clients for only " + HumanDuration.of(Stragglers.KEPT));
             }
             return wanted;
         } catch (IllegalArgumentException e) {

@@ -20,7 +20,9 @@ import picocli.CommandLine.Command;
             AccessShowCommand.class,
             AccessCloseCommand.class,
             AccessOpenCommand.class,
-            AccessRotateCommand.class, AccessCloseCommand.EarlierName.class, AccessOpenCommand.EarlierName.class
+            AccessRotateCommand.class,
+            AccessCloseCommand.EarlierName.class,
+            AccessOpenCommand.EarlierName.class
         })
 public final class AccessCommand extends GroupCommand {
     /** @param state {@code open}, {@code changing}, {@code closed}, or {@code partly closed} */
@@ -106,9 +108,7 @@ public final class AccessCommand extends GroupCommand {
                 "Show each node's TLS and authentication settings.",
                 "During an access migration, also lists the clients that still connect without TLS or a token."
             },
-            footer = {
-                "raftkvctl access show"
-            })
+            footer = {"raftkvctl access show"})
     static final class AccessShowCommand extends CtlCommand {
         @Override
         protected ExitCode run(Invocation invocation) {

@@ -22,10 +22,7 @@ import picocli.CommandLine.Option;
                     + " cluster again. If the command is interrupted, run raftkvctl op resume and then repeat"
                     + " the command."
         },
-        footer = {
-            "raftkvctl access disable --halfway",
-            "raftkvctl access disable"
-        })
+        footer = {"raftkvctl access disable --halfway", "raftkvctl access disable"})
 class AccessOpenCommand extends CtlCommand {
     @Option(
             names = "--halfway",
@@ -64,8 +61,8 @@ class AccessOpenCommand extends CtlCommand {
     }
 
     private Plan plan(Invocation invocation, ClusterAccess cluster, List<Round> rounds) {
-        List<String> consequences =
-                new ArrayList<>(List.of("UNSECURED: any client that can connect to a node can read and change everything"));
+        List<String> consequences = new ArrayList<>(
+                List.of("UNSECURED: any client that can connect to a node can read and change everything"));
         if (!halfway && cluster.protections().stream().anyMatch(node -> node.http() != Stage.OPEN)) {
             consequences.add("HTTPS clients fail once the last rolling restart begins; --halfway gives them time"
                     + " to switch to HTTP");

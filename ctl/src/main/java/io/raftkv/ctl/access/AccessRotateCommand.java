@@ -32,11 +32,7 @@ import picocli.CommandLine.Option;
                     + " 3. Tokens from raftkvctl token create are not affected.",
             "If the command is interrupted, run raftkvctl op resume and then repeat the command."
         },
-        footer = {
-            "raftkvctl access rotate",
-            "# After all JWTs have been reissued",
-            "raftkvctl access rotate --finish"
-        })
+        footer = {"raftkvctl access rotate", "# After all JWTs have been reissued", "raftkvctl access rotate --finish"})
 final class AccessRotateCommand extends CtlCommand {
     private static final String BY_HAND = "rotate it manually: raftkvctl runbook show secret";
 
@@ -84,8 +80,8 @@ final class AccessRotateCommand extends CtlCommand {
                             + " --finish");
         }
         if (cluster.members().stream().anyMatch(AccessRotateCommand::hasOwnClusterToken)) {
-            invocation.warn("auth.cluster_token is set explicitly, so it is not rotated with the JWT secret; "
-                    + BY_HAND);
+            invocation.warn(
+                    "auth.cluster_token is set explicitly, so it is not rotated with the JWT secret; " + BY_HAND);
         }
         invocation.print(report);
         return finish ? ExitCode.OK : ExitCode.PARTIAL;
@@ -101,7 +97,8 @@ final class AccessRotateCommand extends CtlCommand {
         if (!origin.equals(SECRET) || file.value(SECRET).isEmpty()) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    member.id() + " reads its JWT secret from " + origin + " instead of " + file.file().path(),
+                    member.id() + " reads its JWT secret from " + origin + " instead of "
+                            + file.file().path(),
                     BY_HAND);
         }
     }

@@ -1,9 +1,13 @@
 package io.raftkv.ctl.access;
 
-import picocli.CommandLine.Command;
 import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
+import picocli.CommandLine.Command;
+
 /** Offers {@code access enable} and {@code access disable} under the names that etcdctl uses. */
-@Command(name = "auth", description = "Alias for 'access enable' and 'access disable'.", subcommands = {AuthCommand.Enable.class, AuthCommand.Disable.class})
+@Command(
+        name = "auth",
+        description = "Alias for 'access enable' and 'access disable'.",
+        subcommands = {AuthCommand.Enable.class, AuthCommand.Disable.class})
 public final class AuthCommand extends GroupCommand {
     @Command(name = "enable", footer = "raftkvctl auth enable --dry-run")
     static final class Enable extends AccessCloseCommand {}

@@ -40,7 +40,10 @@ final class Lifetime {
         } catch (IllegalArgumentException refusedBelow) {
             // Its message does not know years and never.
         }
-        throw new CtlException(ExitCode.USAGE, "--expires: '" + text + "' is not a valid duration", "use a value such as 12h, 90d, 2y or never");
+        throw new CtlException(
+                ExitCode.USAGE,
+                "--expires: '" + text + "' is not a valid duration",
+                "use a value such as 12h, 90d, 2y or never");
     }
 
     /** The day, and the time too where it is near. @param millis {@code null} for never */

@@ -25,14 +25,14 @@ import picocli.CommandLine.Option;
             "With --host, you need root access to a node's host instead of a token. You receive an"
                     + " admin token that is valid for 30 days, even if all other tokens are lost."
         },
-        footer = {
-            "raftkvctl login --token-file alice.token --ca ca.pem",
-            "raftkvctl login --host node1"
-        })
+        footer = {"raftkvctl login --token-file alice.token --ca ca.pem", "raftkvctl login --host node1"})
 public final class LoginCommand extends CtlCommand {
     private static final int TOKEN_BYTES_MAX = 8192;
 
-    @Option(names = "--host", paramLabel = "NODE", description = "Obtain an admin token from this node's host over SSH.")
+    @Option(
+            names = "--host",
+            paramLabel = "NODE",
+            description = "Obtain an admin token from this node's host over SSH.")
     private String node;
 
     @Override
@@ -41,7 +41,9 @@ public final class LoginCommand extends CtlCommand {
         WhoAmI who = node == null ? login.with(given(invocation)) : login.throughHostOf(node);
         Report report = WhoAmICommand.report(invocation, who);
         invocation.print(
-                who.isAnybody() ? report.line("nothing was stored") : report.line("the token is stored in ", login.file()));
+                who.isAnybody()
+                        ? report.line("nothing was stored")
+                        : report.line("the token is stored in ", login.file()));
         return ExitCode.OK;
     }
 

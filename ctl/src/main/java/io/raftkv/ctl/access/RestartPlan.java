@@ -40,7 +40,8 @@ final class RestartPlan {
 
     /** A line of a plan. */
     static String step(ClusterAccess cluster, String words) {
-        return "restart " + String.join(", ", cluster.ids()) + (cluster.ids().size() > 1 ? " one at a time: " : ": ") + words;
+        return "restart " + String.join(", ", cluster.ids()) + (cluster.ids().size() > 1 ? " one at a time: " : ": ")
+                + words;
     }
 
     /** @return false after a dry run */

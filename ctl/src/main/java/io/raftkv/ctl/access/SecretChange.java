@@ -109,7 +109,8 @@ public final class SecretChange implements OperationKind {
         Files edit = new Files(parameters);
         return Procedure.ofContext(
                 name(),
-                "Rotate the JWT secret of " + rolling.cluster() + ": " + parameters.turn().words(),
+                "Rotate the JWT secret of " + rolling.cluster() + ": "
+                        + parameters.turn().words(),
                 rolling.cluster(),
                 rolling.clusterId(),
                 parameters,
@@ -208,8 +209,7 @@ public final class SecretChange implements OperationKind {
             if (parameters.turn() != Turn.ACCEPT) {
                 throw new CtlException(
                         ExitCode.REFUSED,
-                        "the new secret is no longer on any host: raftkv.env was modified outside this"
-                                + " operation",
+                        "the new secret is no longer on any host: raftkv.env was modified outside this" + " operation",
                         "raftkvctl op abort ID, then raftkvctl access rotate");
             }
             return ClusterSecret.random(parameters.number());

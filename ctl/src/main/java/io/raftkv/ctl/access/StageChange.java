@@ -106,8 +106,8 @@ public final class StageChange implements OperationKind {
         steps.addAll(rolling.steps(invocation.cluster(), edit));
         return Procedure.ofContext(
                 name(),
-                (parameters.round().closing() ? "Secure " : "Disable TLS and authentication on ") + rolling.cluster() + ": "
-                        + parameters.round().words(),
+                (parameters.round().closing() ? "Secure " : "Disable TLS and authentication on ") + rolling.cluster()
+                        + ": " + parameters.round().words(),
                 rolling.cluster(),
                 rolling.clusterId(),
                 parameters,

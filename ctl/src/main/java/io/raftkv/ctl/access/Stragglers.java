@@ -92,7 +92,8 @@ record Stragglers(List<Unprotected> clients, long watchedMs) {
 
     Report addTo(Report report) {
         if (clients.isEmpty()) {
-            return report.line("no client has connected without TLS or a token in the last ", HumanDuration.of(quiet()));
+            return report.line(
+                    "no client has connected without TLS or a token in the last ", HumanDuration.of(quiet()));
         }
         Table table = Table.withHeadings("CLIENT", "LAST SEEN", "PROBLEM", "REQUEST", "USER AGENT");
         for (Unprotected client : clients) {

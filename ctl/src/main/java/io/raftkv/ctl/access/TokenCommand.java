@@ -57,7 +57,9 @@ public final class TokenCommand extends GroupCommand {
     private static String checked(String name) {
         if (TokenSecret.isWhole(name) || name.matches("eyJ[^.]*\\.[^.]+\\..*")) {
             throw new CtlException(
-                    ExitCode.USAGE, "this is a token's secret; specify the token's name instead", "raftkvctl token list");
+                    ExitCode.USAGE,
+                    "this is a token's secret; specify the token's name instead",
+                    "raftkvctl token list");
         }
         return name;
     }
@@ -67,7 +69,8 @@ public final class TokenCommand extends GroupCommand {
         @Option(
                 names = "--out",
                 paramLabel = "FILE",
-                description = "Write the secret to this file instead of printing it. A new file is readable only by you.")
+                description =
+                        "Write the secret to this file instead of printing it. A new file is readable only by you.")
         private Path out;
 
         @Mixin
@@ -108,7 +111,8 @@ public final class TokenCommand extends GroupCommand {
             invocation.done(summary + "; " + spread.words());
             String shown = out == null ? secret : null;
             Report report = Report.of("Token", new Issued(name, shown, out, end, spread.inForce(), spread.behind()));
-            invocation.print((out == null ? report.line(secret) : report.line("the secret was written to ", out)).name(name));
+            invocation.print(
+                    (out == null ? report.line(secret) : report.line("the secret was written to ", out)).name(name));
             return spread.conclude(invocation, endsAnother);
         }
     }
@@ -139,7 +143,10 @@ public final class TokenCommand extends GroupCommand {
         @Option(names = "--read", paramLabel = "PREFIX", description = "Allow reading keys with this prefix.")
         private List<String> readable = List.of();
 
-        @Option(names = "--write", paramLabel = "PREFIX", description = "Allow reading, writing and deleting keys with this prefix.")
+        @Option(
+                names = "--write",
+                paramLabel = "PREFIX",
+                description = "Allow reading, writing and deleting keys with this prefix.")
         private List<String> writable = List.of();
 
         @Mixin
@@ -173,7 +180,9 @@ public final class TokenCommand extends GroupCommand {
             readable.forEach(prefix -> grants.add(below(Role.READ, prefix)));
             if (grants.isEmpty()) {
                 throw new CtlException(
-                        ExitCode.USAGE, "specify the token's permissions", "--role ROLE, --read PREFIX or --write PREFIX");
+                        ExitCode.USAGE,
+                        "specify the token's permissions",
+                        "--role ROLE, --read PREFIX or --write PREFIX");
             }
             return grants;
         }
@@ -194,9 +203,7 @@ public final class TokenCommand extends GroupCommand {
             String option = "--" + role.label();
             if (prefix.isBlank() || prefix.equals("*")) {
                 throw new CtlException(
-                        ExitCode.USAGE,
-                        option + " needs a key prefix",
-                        "for all keys: --role " + role.label());
+                        ExitCode.USAGE, option + " needs a key prefix", "for all keys: --role " + role.label());
             }
             if (prefix.endsWith("*") || !prefix.strip().equals(prefix)) {
                 throw new CtlException(
@@ -240,9 +247,8 @@ public final class TokenCommand extends GroupCommand {
             checked(name);
             Long end = secret.lifetime.endMillis();
             Duration overlap = GivenValue.parse("--overlap", () -> HumanDuration.parse(overlapText));
-            String before =
-                    "the previous secret expires "
-                            + (overlap.isZero() ? "immediately" : "within " + HumanDuration.of(overlap));
+            String before = "the previous secret expires "
+                    + (overlap.isZero() ? "immediately" : "within " + HumanDuration.of(overlap));
             Plan plan = new Plan(
                     "Rotate the token " + name + " in " + invocation.context().name(),
                     List.of("issue a new secret, valid " + Lifetime.until(end)),
@@ -262,10 +268,7 @@ public final class TokenCommand extends GroupCommand {
                 "Exits with code 3 if a node has not confirmed the change. A node that is cut off from"
                         + " the cluster continues to accept the token for stale reads."
             },
-            footer = {
-                "raftkvctl token revoke billing",
-                "raftkvctl token revoke alice --jwt"
-            })
+            footer = {"raftkvctl token revoke billing", "raftkvctl token revoke alice --jwt"})
     static final class TokenRevokeCommand extends CtlCommand {
         @Parameters(paramLabel = "NAME", description = "Name of the token.")
         private String name;

@@ -29,9 +29,7 @@ import picocli.CommandLine.Command;
             "List tokens with their permissions, expiration time and last use.",
             "Each node tracks token use in memory, so a restart clears its record."
         },
-        footer = {
-            "raftkvctl token list"
-        })
+        footer = {"raftkvctl token list"})
 final class TokenListCommand extends CtlCommand {
     private static final Duration SOON = Duration.ofDays(14);
 

@@ -10,11 +10,11 @@ import picocli.CommandLine.Command;
 /** {@code raftkvctl whoami}. */
 @Command(
         name = "whoami",
-        description = {"Verify your token and show its permissions.", "Exits with code 5 if the cluster rejects the token."},
-        footer = {
-            "raftkvctl whoami",
-            "raftkvctl whoami --token-file billing.token"
-        })
+        description = {
+            "Verify your token and show its permissions.",
+            "Exits with code 5 if the cluster rejects the token."
+        },
+        footer = {"raftkvctl whoami", "raftkvctl whoami --token-file billing.token"})
 public final class WhoAmICommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) {
@@ -37,6 +37,8 @@ public final class WhoAmICommand extends CtlCommand {
                 TokenCommand.words(who.grants()),
                 ", ",
                 Lifetime.until(who.expiresMs()));
-        return who.superseded() ? report.line("your token was rotated, and the secret that you are using expires soon") : report;
+        return who.superseded()
+                ? report.line("your token was rotated, and the secret that you are using expires soon")
+                : report;
     }
 }

@@ -80,8 +80,10 @@ final class BackupCreateCommand extends CtlCommand {
 
     private static final Duration LOOK = Duration.ofMillis(500);
 
-    @Parameters(arity = "0..1", paramLabel = "TARGET", description =
-            "Path of the archive, or a directory in which to create it.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "TARGET",
+            description = "Path of the archive, or a directory in which to create it.")
     private String target;
 
     @Option(names = "--to", paramLabel = "TARGET", description = "Alternative way to specify TARGET.")
@@ -92,16 +94,14 @@ final class BackupCreateCommand extends CtlCommand {
 
     @Option(
             names = "--stale",
-            description =
-                    "Back up the node's local data, even without a leader. Recently acknowledged writes"
-                            + " may be missing.")
+            description = "Back up the node's local data, even without a leader. Recently acknowledged writes"
+                    + " may be missing.")
     private boolean stale;
 
     @Option(
             names = "--no-overlap",
-            description =
-                    "For scheduled backups: exit with code 9 if this context's previous scheduled backup"
-                            + " is still running on this machine.")
+            description = "For scheduled backups: exit with code 9 if this context's previous scheduled backup"
+                    + " is still running on this machine.")
     private boolean noOverlap;
 
     @Mixin
@@ -285,7 +285,8 @@ final class BackupCreateCommand extends CtlCommand {
         if (given.equals("-")) {
             throw new CtlException(
                     ExitCode.USAGE,
-                            "a backup cannot be written to stdout, because it must be read back for verification", "specify a file");
+                    "a backup cannot be written to stdout, because it must be read back for verification",
+                    "specify a file");
         }
         if (given.endsWith("/") && !Files.isDirectory(path)) {
             throw new CtlException(ExitCode.USAGE, "there is no directory " + path, "mkdir " + path);
@@ -399,9 +400,8 @@ final class BackupCreateCommand extends CtlCommand {
         @Option(
                 names = "--work-dir",
                 paramLabel = "DIR",
-                description =
-                        "With --offline: directory in which to rebuild the state. Use the same file"
-                                + " system as the data directory to avoid copying files.")
+                description = "With --offline: directory in which to rebuild the state. Use the same file"
+                        + " system as the data directory to avoid copying files.")
         private Path workDirectory;
 
         boolean isGiven() {
@@ -454,26 +454,23 @@ final class BackupCreateCommand extends CtlCommand {
     static final class IncrementalOptions {
         @Option(
                 names = "--incremental",
-                description =
-                        "Back up only the log since the newest backup in the repository. If that is not"
-                                + " possible, create a full backup.")
+                description = "Back up only the log since the newest backup in the repository. If that is not"
+                        + " possible, create a full backup.")
         private boolean incremental;
 
         @Option(
                 names = "--full-every",
                 paramLabel = "TIME",
-                description =
-                        "With --incremental: create a full backup when the last full backup reaches this"
-                                + " age, e.g. 1d (default: 7d), or when the chain has 200 backups.")
+                description = "With --incremental: create a full backup when the last full backup reaches this"
+                        + " age, e.g. 1d (default: 7d), or when the chain has 200 backups.")
         private String fullEvery;
 
         @Option(
                 names = "--full-at",
                 paramLabel = "HH:MM",
-                description =
-                        "With --incremental: create a full backup on the first run after this local time"
-                                + " each day, even if the machine was off at that time. Cannot be combined with"
-                                + " --full-every.")
+                description = "With --incremental: create a full backup on the first run after this local time"
+                        + " each day, even if the machine was off at that time. Cannot be combined with"
+                        + " --full-every.")
         private String fullAt;
 
         boolean isGiven() {
@@ -544,7 +541,8 @@ final class BackupCreateCommand extends CtlCommand {
             }
             long kibibytes;
             try {
-                Check.argument(!rate.strip().matches(".*[KMG]b/s"), "'%s' is in bits; specify bytes, such as 20MB/s", rate);
+                Check.argument(
+                        !rate.strip().matches(".*[KMG]b/s"), "'%s' is in bits; specify bytes, such as 20MB/s", rate);
                 kibibytes = HumanSize.parse(rate.strip().replaceFirst("(?i)/s$", "")) / KIBIBYTE;
             } catch (IllegalArgumentException e) {
                 throw new CtlException(ExitCode.USAGE, "--rate: " + e.getMessage(), null, e);
@@ -567,9 +565,8 @@ final class BackupCreateCommand extends CtlCommand {
         @Option(
                 names = "--metrics-dir",
                 paramLabel = "DIR",
-                description =
-                        "With a repository: write backup metrics to this directory for node_exporter's"
-                                + " textfile collector.")
+                description = "With a repository: write backup metrics to this directory for node_exporter's"
+                        + " textfile collector.")
         private Path directory;
 
         @FunctionalInterface

@@ -129,10 +129,10 @@ interface BackupDestination {
                         directory + " is an encrypted repository, and this file would not be encrypted",
                         "--repo " + directory);
             }
-            output.warn(directory +
-                    " is a repository, but this file will not be in its catalog, so it will not be listed,"
-                    + " pruned or used for incremental backups; to back up to the repository, use --repo "
-                    + directory);
+            output.warn(
+                    directory + " is a repository, but this file will not be in its catalog, so it will not be listed,"
+                            + " pruned or used for incremental backups; to back up to the repository, use --repo "
+                            + directory);
         }
 
         @Override
@@ -309,8 +309,8 @@ interface BackupDestination {
                 repository.renewMarker(output::warn);
                 repository
                         .sweep(lock)
-                        .forEach(id -> output.remark(id +
-                                " was left unfinished by a terminated process and has been removed"));
+                        .forEach(id -> output.remark(
+                                id + " was left unfinished by a terminated process and has been removed"));
                 Optional<CatalogueEntry> parent = chosen(continuing);
                 try (IncomingBackup incoming =
                         repository.begin(lock, clock.instant(), isEncrypted(), parent.map(CatalogueEntry::id))) {

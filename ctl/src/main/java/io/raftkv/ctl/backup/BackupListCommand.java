@@ -37,11 +37,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code raftkvctl backup list}. */
-@Command(name = "list", description = "List a repository's backups, newest first. No running cluster is required.",
-        footer = {
-            "raftkvctl backup list",
-            "raftkvctl backup list --repo /mnt/backup/raftkv -o json"
-        })
+@Command(
+        name = "list",
+        description = "List a repository's backups, newest first. No running cluster is required.",
+        footer = {"raftkvctl backup list", "raftkvctl backup list --repo /mnt/backup/raftkv -o json"})
 public final class BackupListCommand extends CtlCommand {
     @Mixin
     private RepositoryOption repository;
@@ -185,10 +184,7 @@ public final class BackupListCommand extends CtlCommand {
                 "The chain consists of all backups that are required to restore this one. To restore any"
                         + " point within the chain, use raftkvctl restore run ID with --to-time or --to-index."
             },
-            footer = {
-                "raftkvctl backup show --repo main",
-                "raftkvctl backup show b-20261217T020001Z --repo main"
-            })
+            footer = {"raftkvctl backup show --repo main", "raftkvctl backup show b-20261217T020001Z --repo main"})
     static final class BackupShowCommand extends CtlCommand {
         @Parameters(
                 arity = "0..1",

@@ -152,9 +152,8 @@ final class BackupPruneCommand extends CtlCommand {
                 names = "--cluster-id",
                 paramLabel = "UUID",
                 split = ",",
-                description =
-                        "Prune only the backups of these clusters (default: the cluster in the context,"
-                                + " or all clusters if the context has no cluster ID).")
+                description = "Prune only the backups of these clusters (default: the cluster in the context,"
+                        + " or all clusters if the context has no cluster ID).")
         private List<UUID> clusterIds = List.of();
 
         boolean isGiven() {

@@ -40,11 +40,10 @@ import picocli.CommandLine.Option;
         })
 final class BackupScheduleCommand extends GroupCommand {
     /** {@code raftkvctl backup schedule show}. */
-    @Command(name = "show", description = {"Show a repository's backup schedule.",
-    "Exits with code 4 if no schedule is installed."},
-            footer = {
-                "raftkvctl backup schedule show --repo main"
-            })
+    @Command(
+            name = "show",
+            description = {"Show a repository's backup schedule.", "Exits with code 4 if no schedule is installed."},
+            footer = {"raftkvctl backup schedule show --repo main"})
     static final class BackupScheduleShowCommand extends CtlCommand {
         @Mixin
         private ScheduleOptions schedule;
@@ -89,9 +88,7 @@ final class BackupScheduleCommand extends GroupCommand {
                 "Existing backups are kept. The token that was created for the schedule is revoked."
                         + " Exits with code 3 if the token cannot be revoked."
             },
-            footer = {
-                "raftkvctl backup schedule remove --repo main"
-            })
+            footer = {"raftkvctl backup schedule remove --repo main"})
     static final class BackupScheduleRemoveCommand extends CtlCommand {
         @Mixin
         private ScheduleOptions schedule;

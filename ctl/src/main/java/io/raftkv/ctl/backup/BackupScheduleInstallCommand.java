@@ -62,9 +62,8 @@ final class BackupScheduleInstallCommand extends CtlCommand {
     @Option(
             names = "--at",
             paramLabel = "WHEN",
-            description =
-                    "When to run, in systemd OnCalendar= format, e.g. \"*-*-* 04:00\". With --cron, use"
-                            + " a five-field cron expression (default: every day at 04:00).")
+            description = "When to run, in systemd OnCalendar= format, e.g. \"*-*-* 04:00\". With --cron, use"
+                    + " a five-field cron expression (default: every day at 04:00).")
     private String at;
 
     @Option(
@@ -182,8 +181,8 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         }
         if (schedule.isForThisMachine()) {
             schedule.otherKind("remove", owner)
-                    .ifPresent(command -> invocation.warn(
-                            "there is another schedule for the same repository, so each backup runs"
+                    .ifPresent(command ->
+                            invocation.warn("there is another schedule for the same repository, so each backup runs"
                                     + " twice; to remove the other schedule: " + command));
         }
         Report report = Report.of(
@@ -192,14 +191,12 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         written.forEach(file -> report.line("wrote ", file));
         invocation.print(report);
         access.own()
-                .ifPresent(token -> invocation.say(
-                        "the schedule uses the token " + token.name() + ", with the backup role, from "
-                                + token.file()));
+                .ifPresent(token -> invocation.say("the schedule uses the token " + token.name()
+                        + ", with the backup role, from " + token.file()));
         access.warning().ifPresent(invocation::warn);
         if (!schedule.installed().allUse(owner, access.own())) {
-            invocation.warn(
-                    "the drill schedule still uses its previous token; to update it, run this command"
-                            + " again with --drill");
+            invocation.warn("the drill schedule still uses its previous token; to update it, run this command"
+                    + " again with --drill");
         }
         boolean unused = schedule.isForThisMachine()
                 && before.isPresent()
@@ -346,11 +343,10 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         if (schedule.installed().of(owner).isEmpty()) {
             schedule.installed()
                     .rivalOf(owner)
-                    .ifPresent(
-                            rival -> invocation.say(rival.address() + " already has the schedule named "
-                                    + owner.name() + ", so the new schedule is named " + name
-                                    + "; if that repository no longer exists: "
-                                    + schedule.command("remove", rival.address().text(), schedule.cron())));
+                    .ifPresent(rival -> invocation.say(rival.address() + " already has the schedule named "
+                            + owner.name() + ", so the new schedule is named " + name
+                            + "; if that repository no longer exists: "
+                            + schedule.command("remove", rival.address().text(), schedule.cron())));
         }
         try {
             List<BackupSchedule> planned = new ArrayList<>();
@@ -395,7 +391,8 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         if (!outcome.isSuccess()) {
             throw new CtlException(
                     ExitCode.PARTIAL,
-                    "the files were written, but " + String.join(" ", words) + " failed: " + outcome.errors().strip(),
+                    "the files were written, but " + String.join(" ", words) + " failed: "
+                            + outcome.errors().strip(),
                     "fix the error, then run this command again");
         }
     }

@@ -185,7 +185,8 @@ final class BackupStatusCommand extends CtlCommand {
                                 ? words(drill)
                                 : Cell.of(words(drill) + tooOld(List.of(), drill), Style.BAD));
         lost.forEach((id, why) -> report.line(
-                "unrestorable    ", Cell.of(id + ": " + why + ". Create a new backup: raftkvctl backup create", Style.BAD)));
+                "unrestorable    ",
+                Cell.of(id + ": " + why + ". Create a new backup: raftkvctl backup create", Style.BAD)));
         copies.forEach(each -> report.line("copied to       ", each.words()));
         if (failed != null) {
             report.line(
@@ -304,8 +305,8 @@ final class BackupStatusCommand extends CtlCommand {
             return "never";
         }
         return point.ageSeconds() < 0
-                ? "dated " + HumanDuration.of(Duration.ofSeconds(-point.ageSeconds())) + " in the future  "
-                        + point.id() + "  (a clock is or was wrong, so the backup's age is unknown)"
+                ? "dated " + HumanDuration.of(Duration.ofSeconds(-point.ageSeconds())) + " in the future  " + point.id()
+                        + "  (a clock is or was wrong, so the backup's age is unknown)"
                 : HumanDuration.of(Duration.ofSeconds(point.ageSeconds())) + " ago  " + point.id();
     }
 }

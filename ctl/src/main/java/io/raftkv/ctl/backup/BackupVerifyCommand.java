@@ -53,14 +53,12 @@ final class BackupVerifyCommand extends CtlCommand {
             description = "A backup ID from a repository, latest (the default), or a file.")
     private String what;
 
-    @Option(names = "--read-data", description =
-            "Also unpack the archive and compare its contents with its manifest.")
+    @Option(names = "--read-data", description = "Also unpack the archive and compare its contents with its manifest.")
     private boolean readData;
 
     @Option(
             names = "--chain",
-            description =
-                    "For an incremental backup in a repository, also verify the backups that it depends on.")
+            description = "For an incremental backup in a repository, also verify the backups that it depends on.")
     private boolean chain;
 
     @Mixin

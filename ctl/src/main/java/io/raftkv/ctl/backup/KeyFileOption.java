@@ -23,9 +23,8 @@ public final class KeyFileOption {
     @Option(
             names = "--key-file",
             paramLabel = "FILE",
-            description =
-                    "Encryption key file for the archives (also: RAFTKVCTL_KEY_FILE, or the repository's"
-                            + " key_file in the context file).")
+            description = "Encryption key file for the archives (also: RAFTKVCTL_KEY_FILE, or the repository's"
+                    + " key_file in the context file).")
     private Path keyFile;
 
     /** @param configured of the repository in the context file */
@@ -50,11 +49,10 @@ public final class KeyFileOption {
         }
         for (Path archive : archives) {
             if (Files.isRegularFile(archive) && BackupVerifier.keyIdOf(archive).isEmpty()) {
-                throw new BackupKeyException(
-                        "backup " + archive
-                                + " is not encrypted, but a key was given for it. If the other backups there are"
-                                + " encrypted, this archive has been replaced. Otherwise omit --key-file, or"
-                                + " remove the repository's key_file from the context file");
+                throw new BackupKeyException("backup " + archive
+                        + " is not encrypted, but a key was given for it. If the other backups there are"
+                        + " encrypted, this archive has been replaced. Otherwise omit --key-file, or"
+                        + " remove the repository's key_file from the context file");
             }
         }
     }

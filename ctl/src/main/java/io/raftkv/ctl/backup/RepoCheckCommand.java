@@ -44,10 +44,7 @@ import picocli.CommandLine.Option;
             "Exits with code 11 if a problem was found and not repaired. Unrelated files are reported"
                     + " but not changed."
         },
-        footer = {
-            "raftkvctl repo check --repo main --read-data",
-            "raftkvctl repo check --repo main --rebuild"
-        })
+        footer = {"raftkvctl repo check --repo main --read-data", "raftkvctl repo check --repo main --rebuild"})
 final class RepoCheckCommand extends CtlCommand {
     @Mixin
     private RepositoryOption repository;
@@ -55,15 +52,15 @@ final class RepoCheckCommand extends CtlCommand {
     @Mixin
     private KeyFileOption keyFile;
 
-    @Option(names = "--read-data", description =
-            "Also unpack and verify every archive, as backup verify --read-data does.")
+    @Option(
+            names = "--read-data",
+            description = "Also unpack and verify every archive, as backup verify --read-data does.")
     private boolean readData;
 
     @Option(
             names = "--rebuild",
-            description =
-                    "Repair the catalog: verify and add uncataloged archives, and remove entries whose"
-                            + " archive is missing.")
+            description = "Repair the catalog: verify and add uncataloged archives, and remove entries whose"
+                    + " archive is missing.")
     private boolean rebuild;
 
     @Mixin

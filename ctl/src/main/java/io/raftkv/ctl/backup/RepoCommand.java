@@ -55,12 +55,13 @@ public final class RepoCommand extends GroupCommand {
 
         @Parameters(
                 paramLabel = "DIR",
-                description =
-                        "Directory or URL of the repository. Use a separate mount, ideally from another machine.")
+                description = "Directory or URL of the repository. Use a separate mount, ideally from another machine.")
         private String place;
 
-        @Option(names = "--name", paramLabel = "NAME", description =
-                "Add the repository to the context file under this name.")
+        @Option(
+                names = "--name",
+                paramLabel = "NAME",
+                description = "Add the repository to the context file under this name.")
         private String name;
 
         @Option(
@@ -183,9 +184,7 @@ public final class RepoCommand extends GroupCommand {
                 "A holder that is still running detects the lost lock and stops before it adds or"
                         + " deletes a backup."
             },
-            footer = {
-                "raftkvctl repo unlock --repo main"
-            })
+            footer = {"raftkvctl repo unlock --repo main"})
     static final class RepoUnlockCommand extends CtlCommand {
         @Mixin
         private RepositoryOption repository;
@@ -218,8 +217,8 @@ public final class RepoCommand extends GroupCommand {
                 }
             }
             Report report = Report.of("RepositoryUnlocked", new Unlocked(opened.location(), removed));
-            removed.forEach(
-                    held -> report.line("removed the lock held by ", held.holder().words(Instant.now())));
+            removed.forEach(held ->
+                    report.line("removed the lock held by ", held.holder().words(Instant.now())));
             invocation.print(report);
             return ExitCode.OK;
         }

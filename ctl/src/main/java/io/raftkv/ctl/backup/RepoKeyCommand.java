@@ -51,9 +51,7 @@ final class RepoKeyCommand extends GroupCommand {
                         + " backups. To recreate the key file, type the key into a text file; case, spaces and"
                         + " line breaks are ignored."
             },
-            footer = {
-                "raftkvctl repo key show --repo main"
-            })
+            footer = {"raftkvctl repo key show --repo main"})
     static final class RepoKeyShowCommand extends CtlCommand {
         @Mixin
         private RepositoryOption repository;
@@ -69,7 +67,9 @@ final class RepoKeyCommand extends GroupCommand {
             String needed = neededBy(invocation, location);
             BackupKey key = keyFile.key(invocation, location.keyFile())
                     .orElseThrow(() -> new CtlException(
-                            ExitCode.KEY_NEEDED, "no key file is configured for " + location.name(), "--key-file FILE"));
+                            ExitCode.KEY_NEEDED,
+                            "no key file is configured for " + location.name(),
+                            "--key-file FILE"));
             require(needed, location, key, "the key file");
             Report report = Report.of("RepositoryKey", new ShownKey(location.name(), key.id(), key.forPaper()));
             key.forPaper().lines().forEach(report::line);
@@ -82,11 +82,13 @@ final class RepoKeyCommand extends GroupCommand {
     }
 
     /** {@code raftkvctl repo key check}. */
-    @Command(name = "check", description = {"Verify a copy of a repository's encryption key.",
-    "Exits with code 17 if the key does not match the repository."},
-            footer = {
-                "raftkvctl repo key check /media/vault/backup.key --repo main"
-            })
+    @Command(
+            name = "check",
+            description = {
+                "Verify a copy of a repository's encryption key.",
+                "Exits with code 17 if the key does not match the repository."
+            },
+            footer = {"raftkvctl repo key check /media/vault/backup.key --repo main"})
     static final class RepoKeyCheckCommand extends CtlCommand {
         @Parameters(paramLabel = "FILE", description = "Key file to verify, either copied or retyped from paper.")
         private Path copy;

@@ -46,9 +46,8 @@ public final class RepositoryOption {
             names = "--repo",
             paramLabel = "REPO",
             completionCandidates = RepositoryNames.class,
-            description =
-                    "Backup repository: a directory, a URL, or a name from the context file (also:"
-                            + " RAFTKVCTL_REPO).")
+            description = "Backup repository: a directory, a URL, or a name from the context file (also:"
+                    + " RAFTKVCTL_REPO).")
     private String repo;
 
     public boolean isGiven() {
@@ -70,8 +69,7 @@ public final class RepositoryOption {
                 known.isEmpty()
                         ? "no repository was given"
                         : "there are several named repositories, and none was selected",
-                "--repo DIR or NAME, or " + VARIABLE
-                        + "; to create a repository: raftkvctl repo init DIR --name NAME");
+                "--repo DIR or NAME, or " + VARIABLE + "; to create a repository: raftkvctl repo init DIR --name NAME");
     }
 
     static NamedRepository named(String typed, List<NamedRepository> known) {
@@ -109,8 +107,7 @@ public final class RepositoryOption {
     static RepositoryAddress address(String typed) {
         String given = HomePath.text(Values.bare(typed));
         if (OF_OTHER_TOOLS.matcher(given).matches() && !Files.exists(Path.of(given))) {
-            throw new CtlException(
-                    ExitCode.USAGE, "'" + given + "' is not a valid repository address", ourForm(given));
+            throw new CtlException(ExitCode.USAGE, "'" + given + "' is not a valid repository address", ourForm(given));
         }
         Matcher remote = AS_FOR_SCP.matcher(given);
         if (remote.matches() && !Files.exists(Path.of(given))) {
@@ -121,8 +118,7 @@ public final class RepositoryOption {
                     SftpPlace.SCHEME + "://" + remote.group(1) + (path.startsWith("/") ? path : "/~/" + path));
         }
         if (NO_PATH.matcher(given).matches() && !Files.exists(Path.of(given))) {
-            throw new CtlException(
-                    ExitCode.USAGE, "'" + given + "' is not a valid repository address", ourForm(given));
+            throw new CtlException(ExitCode.USAGE, "'" + given + "' is not a valid repository address", ourForm(given));
         }
         try {
             return new RepositoryAddress(given).absolute();

@@ -44,10 +44,9 @@ record ScheduleAccess(Optional<ScheduleToken> own, boolean isNew, Optional<Strin
             return AS_GIVEN;
         }
         return given
-                ? warned(
-                        "the schedule uses an administrator's token and will fail when that token"
-                                + " expires. To give the schedule a dedicated token, run raftkvctl login and"
-                                + " reinstall the schedule without --token-file")
+                ? warned("the schedule uses an administrator's token and will fail when that token"
+                        + " expires. To give the schedule a dedicated token, run raftkvctl login and"
+                        + " reinstall the schedule without --token-file")
                 : new ScheduleAccess(Optional.of(token), true, Optional.empty());
     }
 

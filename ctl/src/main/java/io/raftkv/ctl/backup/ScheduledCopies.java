@@ -18,9 +18,8 @@ public final class ScheduledCopies {
             names = "--copy-to",
             paramLabel = "REPO",
             completionCandidates = RepositoryNames.class,
-            description =
-                    "Copy each backup to this second repository, e.g. at another site. The --keep-*"
-                            + " options apply to both repositories.")
+            description = "Copy each backup to this second repository, e.g. at another site. The --keep-*"
+                    + " options apply to both repositories.")
     private String second;
 
     /** Where the copies go, as the operator named it; empty if none are wanted. */

@@ -67,28 +67,23 @@ public final class BenchCommand extends GroupCommand {
                 "Requests are sent from this machine to the leader. To use the result with bench compare"
                         + " later, save it with -o json > FILE."
             },
-            footer = {
-                "raftkvctl bench run",
-                "raftkvctl bench run --clients 1,16,64 --duration 30s --value-size 1KiB"
-            })
+            footer = {"raftkvctl bench run", "raftkvctl bench run --clients 1,16,64 --duration 30s --value-size 1KiB"})
     static final class BenchRunCommand extends CtlCommand {
         @Option(
                 names = "--clients",
                 paramLabel = "N",
                 split = ",",
                 defaultValue = "1,64",
-                description =
-                        "Number of concurrent clients. A comma-separated list runs one benchmark for"
-                                + " each number (default: ${DEFAULT-VALUE}).")
+                description = "Number of concurrent clients. A comma-separated list runs one benchmark for"
+                        + " each number (default: ${DEFAULT-VALUE}).")
         private List<Integer> clients;
 
         @Option(
                 names = "--duration",
                 paramLabel = "TIME",
                 defaultValue = "10s",
-                description =
-                        "Duration of the measurement for each operation and client count (default:"
-                                + " ${DEFAULT-VALUE}).")
+                description = "Duration of the measurement for each operation and client count (default:"
+                        + " ${DEFAULT-VALUE}).")
         private String duration;
 
         @Option(
@@ -123,8 +118,7 @@ public final class BenchCommand extends GroupCommand {
         private int valueBytes() {
             long given = GivenValue.parse("--value-size", () -> HumanSize.parse(valueSize));
             if (given > VALUE_BYTES_MAX) {
-                throw new CtlException(ExitCode.USAGE, "--value-size must be at most "
-                        + HumanSize.of(VALUE_BYTES_MAX));
+                throw new CtlException(ExitCode.USAGE, "--value-size must be at most " + HumanSize.of(VALUE_BYTES_MAX));
             }
             return (int) given;
         }
@@ -138,10 +132,7 @@ public final class BenchCommand extends GroupCommand {
                 "A new run uses the same settings as the saved result.",
                 "Exits with 10 if throughput has dropped by more than 25 percent in any measurement."
             },
-            footer = {
-                "raftkvctl bench compare before.json",
-                "raftkvctl bench compare before.json after.json"
-            })
+            footer = {"raftkvctl bench compare before.json", "raftkvctl bench compare before.json after.json"})
     static final class BenchCompareCommand extends CtlCommand {
         /** Less than this share of the earlier rate is no chance any more, on most machines. */
         private static final double SLOWER = 0.75;

@@ -93,8 +93,7 @@ record BenchResult(
                     time(part.longestMicros()),
                     part.failed());
         }
-        Table machines =
-                Table.of(Column.left("NODE"), Column.right("FSYNC"), Column.right("CLIENT ROUND TRIP"));
+        Table machines = Table.of(Column.left("NODE"), Column.right("FSYNC"), Column.right("CLIENT ROUND TRIP"));
         nodes.forEach(node -> machines.row(node.id(), time(node.forceMicros()), time(node.roundTripMicros())));
         return Report.of(KIND, this)
                 .line(

@@ -125,11 +125,12 @@ final class Benchmark {
         if (latencies.count() == 0) {
             throw outcome.failure() != null
                     ? outcome.failure()
-                    : new CtlException(ExitCode.TIMEOUT, "no " + operation
-                            + " request completed during the measurement", null);
+                    : new CtlException(
+                            ExitCode.TIMEOUT, "no " + operation + " request completed during the measurement", null);
         }
         if (outcome.failure() != null) {
-            output.warn(words + ": " + outcome.failed() + " failed; first error: " + outcome.failure().getMessage());
+            output.warn(words + ": " + outcome.failed() + " failed; first error: "
+                    + outcome.failure().getMessage());
         }
         return new Part(
                 operation,

@@ -52,12 +52,12 @@ public final class BearerToken {
                     "keep only the part after the equals sign");
         }
         String token = in(text).orElseThrow(() -> new CtlException(
-                ExitCode.ACCESS_DENIED, place
-                        + " does not contain a token; expected one line of printable characters"));
+                ExitCode.ACCESS_DENIED,
+                place + " does not contain a token; expected one line of printable characters"));
         if (TokenSecret.looksLikeOne(token) && !TokenSecret.isWhole(token)) {
             throw new CtlException(
-                    ExitCode.ACCESS_DENIED, place
-                            + " does not contain a complete token; it may have been truncated when it was copied");
+                    ExitCode.ACCESS_DENIED,
+                    place + " does not contain a complete token; it may have been truncated when it was copied");
         }
         return token;
     }

@@ -16,9 +16,8 @@ public final class ChangeOptions {
     @Option(
             names = "--confirm",
             paramLabel = "NAME",
-            description =
-                    "Confirm without a prompt when the command asks you to type a name, such as the name"
-                            + " of a protected context.")
+            description = "Confirm without a prompt when the command asks you to type a name, such as the name"
+                    + " of a protected context.")
     private String confirm;
 
     public boolean dryRun() {

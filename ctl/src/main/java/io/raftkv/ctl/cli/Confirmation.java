@@ -87,8 +87,8 @@ public final class Confirmation {
         if (typedName != null && !isNamed(options.confirm().orElseThrow(), typedName)) {
             throw new CtlException(
                     ExitCode.CONFIRMATION_NEEDED,
-                    "--confirm is '" + options.confirm().orElseThrow() + "', but the name to confirm is '"
-                            + typedName + "'");
+                    "--confirm is '" + options.confirm().orElseThrow() + "', but the name to confirm is '" + typedName
+                            + "'");
         }
     }
 

@@ -322,7 +322,10 @@ public final class GlobalOptions {
         } catch (IOException e) {
             BearerToken.rejectAsPath(file);
             throw new CtlException(
-                    ExitCode.ACCESS_DENIED, "cannot read the token file " + file, "check the path and the file permissions", e);
+                    ExitCode.ACCESS_DENIED,
+                    "cannot read the token file " + file,
+                    "check the path and the file permissions",
+                    e);
         }
     }
 

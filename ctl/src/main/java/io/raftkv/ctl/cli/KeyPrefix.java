@@ -16,7 +16,8 @@ public final class KeyPrefix {
      */
     public static Optional<String> choose(Invocation invocation, String argument, String option) {
         if (argument != null && option != null && !option.isEmpty()) {
-            throw new CtlException(ExitCode.USAGE, "specify the prefix either as an argument or with --prefix, not both");
+            throw new CtlException(
+                    ExitCode.USAGE, "specify the prefix either as an argument or with --prefix, not both");
         }
         Optional<String> prefix = Optional.ofNullable(argument != null ? argument : option);
         prefix.ifPresent(text -> warnIfPattern(invocation, text));

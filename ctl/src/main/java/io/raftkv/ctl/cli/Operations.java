@@ -130,8 +130,7 @@ public final class Operations {
         try {
             kind.tidy(done);
         } catch (IOException | CtlException e) {
-            output.warn(
-                    "cleanup failed (" + ProblemWords.of(e) + "); try again: raftkvctl op resume " + done.id());
+            output.warn("cleanup failed (" + ProblemWords.of(e) + "); try again: raftkvctl op resume " + done.id());
         }
     }
 

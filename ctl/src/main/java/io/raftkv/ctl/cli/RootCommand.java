@@ -30,7 +30,11 @@ import picocli.CommandLine.Spec;
         name = "raftkvctl",
         synopsisHeading = "Usage: ",
         description = "Operate RaftKV clusters.",
-        footer = {"raftkvctl playground start", "raftkvctl status --context playground", "raftkvctl kv put greeting hello --endpoints http://localhost:8080"},
+        footer = {
+            "raftkvctl playground start",
+            "raftkvctl status --context playground",
+            "raftkvctl kv put greeting hello --endpoints http://localhost:8080"
+        },
         versionProvider = ProgramVersion.class)
 public final class RootCommand implements Runnable {
     private final Registry registry;

@@ -1,8 +1,9 @@
 package io.raftkv.ctl.cli;
 
+import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
-import java.util.List;
+
 /** Lists the subcommands that users are shown. Earlier spellings still work, but are hidden. */
 public final class Subcommands {
     private Subcommands() {}

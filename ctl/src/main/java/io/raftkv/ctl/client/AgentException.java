@@ -58,7 +58,8 @@ public final class AgentException extends CtlException {
     /** @return {@code null} if there is nothing to add to the agent's own message */
     private static String remedyFor(ErrorCode code) {
         return switch (code) {
-            case UNAUTHENTICATED -> "raftkvctl login, or provide a token with --token-file FILE or RAFTKVCTL_TOKEN_FILE";
+            case UNAUTHENTICATED ->
+                "raftkvctl login, or provide a token with --token-file FILE or RAFTKVCTL_TOKEN_FILE";
             case FORBIDDEN -> "use a token whose role permits this request";
             case TOKEN_NOT_FOUND -> "raftkvctl token list; for a JWT, add --jwt";
             case NO_LEADER -> "raftkvctl status   # shows which members are down";

@@ -54,8 +54,8 @@ public final class BackupStream implements Closeable {
     public void requireArrived(String sha256) throws BackupCutException {
         String sent = reply.trailers().get("x-raftkv-backup-sha256");
         if (sent != null && !sent.equals(sha256)) {
-            throw new BackupCutException("the backup from " + endpoint
-                    + " was corrupted in transit (checksum mismatch)", null);
+            throw new BackupCutException(
+                    "the backup from " + endpoint + " was corrupted in transit (checksum mismatch)", null);
         }
     }
 

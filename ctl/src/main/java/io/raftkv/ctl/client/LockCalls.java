@@ -106,7 +106,8 @@ public final class LockCalls {
     private static long revision(HttpReply reply) {
         String tag = reply.header("etag").orElse("").replaceFirst("^(?:W/)?\"(.*)\"$", "$1");
         if (!tag.matches("[0-9]{1,18}")) {
-            throw new CtlException(ExitCode.FAILURE, "the response has no revision", "check whether a proxy removes the ETag header");
+            throw new CtlException(
+                    ExitCode.FAILURE, "the response has no revision", "check whether a proxy removes the ETag header");
         }
         return Long.parseLong(tag);
     }

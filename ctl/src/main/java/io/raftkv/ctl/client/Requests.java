@@ -262,8 +262,8 @@ public final class Requests {
                             + String.join("; ", waiting.get().reasons()));
         }
         if (status < PROXY_STATUS_MIN) {
-            return new AgentException(codeOf(status), "the response has HTTP status " + status
-                    + " and no error message");
+            return new AgentException(
+                    codeOf(status), "the response has HTTP status " + status + " and no error message");
         }
         return call.isRead()
                 ? new UnansweredException(endpoint, status)
@@ -325,8 +325,7 @@ public final class Requests {
         try {
             return Json.mapper().readValue(reply.body(), type);
         } catch (IOException e) {
-            throw new CtlException(
-                    ExitCode.FAILURE, "cannot parse the agent's response", "raftkvctl version", e);
+            throw new CtlException(ExitCode.FAILURE, "cannot parse the agent's response", "raftkvctl version", e);
         }
     }
 

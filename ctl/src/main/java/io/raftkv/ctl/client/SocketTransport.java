@@ -123,8 +123,7 @@ final class SocketTransport implements Closeable {
         } catch (UnknownHostException e) {
             throw new TransportException(Effect.NONE, false, endpoint + ": unknown host " + endpoint.host(), e);
         } catch (SocketTimeoutException e) {
-            throw new TransportException(
-                    Effect.NONE, true, endpoint + " is unreachable: the connection timed out", e);
+            throw new TransportException(Effect.NONE, true, endpoint + " is unreachable: the connection timed out", e);
         } catch (SSLException e) {
             throw new UntrustedException(endpoint, e);
         } catch (IOException e) {

@@ -166,8 +166,9 @@ final class Diagnosis {
                     "NO_VOTE",
                     node.id(),
                     "is reachable, but does not vote, so it does not count toward quorum",
-                    node.isOut() ? null : "check that the leader can reach this node's Raft address, "
-                            + node.address());
+                    node.isOut()
+                            ? null
+                            : "check that the leader can reach this node's Raft address, " + node.address());
         }
         // How far one is that does not answer, the leader does not know; and another cluster has another log.
         if (!isElsewhere(node) && node.isUp() && node.lag() != null && node.lag() > NodeStatus.LAG_WARNING) {

@@ -59,10 +59,7 @@ final class ContextYaml {
             return new ContextFile(path, file.text("current_context"), contexts, repositories);
         } catch (DuplicateKeyException e) {
             throw new CtlException(
-                    ExitCode.USAGE,
-                    path + ": " + e.getMessage(),
-                    "merge the duplicate entries under a single key",
-                    e);
+                    ExitCode.USAGE, path + ": " + e.getMessage(), "merge the duplicate entries under a single key", e);
         } catch (YAMLException | IllegalArgumentException e) {
             throw new CtlException(
                     ExitCode.USAGE, path + ": " + e.getMessage() + InvisibleCharacters.hintForYaml(text), null, e);

@@ -37,10 +37,7 @@ import picocli.CommandLine.Option;
             "Exits with code 3 if some nodes were not fully compacted. The default --timeout is six"
                     + " hours per node."
         },
-        footer = {
-            "raftkvctl compact",
-            "raftkvctl compact --node node2"
-        })
+        footer = {"raftkvctl compact", "raftkvctl compact --node node2"})
 public final class CompactCommand extends CtlCommand {
     private static final Duration TIMEOUT = Duration.ofHours(6);
 
@@ -106,8 +103,8 @@ public final class CompactCommand extends CtlCommand {
         }
         CompactResponse result;
         try (Interruption ignored = Interruption.tell(
-                        invocation.output(), () -> "interrupted; " + node.id()
-                                + " continues compacting in the background");
+                        invocation.output(),
+                        () -> "interrupted; " + node.id() + " continues compacting in the background");
                 Progress progress = invocation.output().waiting("compacting " + node.id())) {
             result = invocation
                     .agentOf(node)

@@ -40,10 +40,7 @@ public final class DataCommand extends GroupCommand {
                 "The command rebuilds the state from the node's snapshot and log, and hashes every key."
                         + " If two members have the same hash at the same index, they hold the same data."
             },
-            footer = {
-                "raftkvctl data hash /var/lib/raftkv",
-                "raftkvctl data hash --node node2 --at-index 48211"
-            })
+            footer = {"raftkvctl data hash /var/lib/raftkv", "raftkvctl data hash --node node2 --at-index 48211"})
     static final class DataHashCommand extends OfflineCommand {
         @Option(
                 names = "--at-index",
@@ -108,10 +105,7 @@ public final class DataCommand extends GroupCommand {
                         + " corruption, or 11 if required data is corrupt. A torn write at the end of the WAL is"
                         + " harmless and counts as intact."
             },
-            footer = {
-                "raftkvctl data verify /var/lib/raftkv",
-                "raftkvctl data verify --node node2"
-            })
+            footer = {"raftkvctl data verify /var/lib/raftkv", "raftkvctl data verify --node node2"})
     static final class DataVerifyCommand extends OfflineCommand {
         @Override
         List<String> arguments() {
@@ -136,8 +130,10 @@ public final class DataCommand extends GroupCommand {
         @Option(names = "--from", paramLabel = "N", description = "Start at this log index.")
         private Long from;
 
-        @Option(names = "--to", paramLabel = "N", description =
-                "Stop after this log index. Later entries are not checked.")
+        @Option(
+                names = "--to",
+                paramLabel = "N",
+                description = "Stop after this log index. Later entries are not checked.")
         private Long to;
 
         @Option(names = "--values", description = "Show values, not only their sizes.")

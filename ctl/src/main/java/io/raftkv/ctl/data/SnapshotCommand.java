@@ -73,10 +73,7 @@ public final class SnapshotCommand extends GroupCommand {
                 "The snapshot is taken on an up-to-date follower, unless you specify --node. The default"
                         + " --timeout is ten minutes."
             },
-            footer = {
-                "raftkvctl snapshot create",
-                "raftkvctl snapshot create --node node2"
-            })
+            footer = {"raftkvctl snapshot create", "raftkvctl snapshot create --node node2"})
     static final class SnapshotCreateCommand extends CtlCommand {
         @Option(names = "--node", paramLabel = "ID", description = "Take the snapshot on this node.")
         private String node;
@@ -138,9 +135,7 @@ public final class SnapshotCommand extends GroupCommand {
                 "The output covers added, removed and changed keys, and membership changes. Values are"
                         + " never shown. The agents that took the snapshots may be running."
             },
-            footer = {
-                "raftkvctl snapshot diff /var/tmp/raftkv-old /var/lib/raftkv --keys 20"
-            })
+            footer = {"raftkvctl snapshot diff /var/tmp/raftkv-old /var/lib/raftkv --keys 20"})
     static final class SnapshotDiffCommand extends CtlCommand {
         @Option(
                 names = "--keys",
@@ -156,8 +151,10 @@ public final class SnapshotCommand extends GroupCommand {
                         + " newest snapshot.")
         private Path a;
 
-        @Parameters(index = "1", paramLabel = "B", description =
-                "Second snapshot, usually the later one, in the same form as A.")
+        @Parameters(
+                index = "1",
+                paramLabel = "B",
+                description = "Second snapshot, usually the later one, in the same form as A.")
         private Path b;
 
         @Override
@@ -176,12 +173,11 @@ public final class SnapshotCommand extends GroupCommand {
     /** {@code raftkvctl snapshot inspect}. */
     @Command(
             name = "inspect",
-            description = {"Verify a snapshot on this machine and show its details.",
-                    "Exits with code 11 if the snapshot is corrupt."
+            description = {
+                "Verify a snapshot on this machine and show its details.",
+                "Exits with code 11 if the snapshot is corrupt."
             },
-            footer = {
-                "raftkvctl snapshot inspect /var/lib/raftkv"
-            })
+            footer = {"raftkvctl snapshot inspect /var/lib/raftkv"})
     static final class SnapshotInspectCommand extends CtlCommand {
         @Parameters(
                 paramLabel = "DIR",
@@ -237,10 +233,7 @@ public final class SnapshotCommand extends GroupCommand {
                         + " With --data-dir, it reads only that local directory. The agents do not need"
                         + " to be running."
             },
-            footer = {
-                "raftkvctl snapshot list",
-                "raftkvctl snapshot list --data-dir /var/lib/raftkv"
-            })
+            footer = {"raftkvctl snapshot list", "raftkvctl snapshot list --data-dir /var/lib/raftkv"})
     static final class SnapshotListCommand extends CtlCommand {
         /** Of each snapshot: its path, its files with their sizes, and its manifest, each ended by a NUL. */
         private static final String LIST = """

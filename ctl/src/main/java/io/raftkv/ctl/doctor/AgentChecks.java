@@ -112,7 +112,9 @@ final class AgentChecks {
                 "SLOW_DISK",
                 id,
                 "mean fsync latency is " + words(mean),
-                leads ? "this node is the leader, so every write is delayed" : "writes are delayed whenever this node is needed for quorum",
+                leads
+                        ? "this node is the leader, so every write is delayed"
+                        : "writes are delayed whenever this node is needed for quorum",
                 leads ? "raftkvctl leader transfer" : node.whoUsesTheDisk(),
                 "WalFsyncSlow"));
     }

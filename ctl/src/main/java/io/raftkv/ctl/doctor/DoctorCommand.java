@@ -45,11 +45,7 @@ import picocli.CommandLine.Option;
                     + " runbook show hosts).",
             "Exits with 10 if a problem is found."
         },
-        footer = {
-            "raftkvctl doctor",
-            "raftkvctl doctor --node node2",
-            "raftkvctl doctor --fix"
-        })
+        footer = {"raftkvctl doctor", "raftkvctl doctor --node node2", "raftkvctl doctor --fix"})
 public final class DoctorCommand extends CtlCommand {
     private static final Duration INTERVAL = Duration.ofSeconds(3);
     private static final int INDENT = 5;

@@ -54,7 +54,7 @@ record Examination(ClusterStatus status, List<NodeFacts> nodes, Optional<LeaseRe
         /** As a remedy, like {@link #whatTakesTheSpace}. */
         String whoUsesTheDisk() {
             return host.map(look -> look.byHand().apply("iostat -x 1 10")
-                    + "   # shows the disk load; requires the sysstat package")
+                            + "   # shows the disk load; requires the sysstat package")
                     .orElse("check which other processes use the disk of " + id());
         }
 

@@ -139,9 +139,14 @@ final class HistoryChecks {
             case PUTS -> unusual("PUTS_SLOWER", rise, "latency is much higher than usual for this time of day");
             case GETS -> unusual("GETS_SLOWER", rise, "latency is much higher than usual for this time of day");
             case DISK ->
-                unusual("DISK_SLOWER", rise, "writes are delayed whenever this node is the leader or is needed for quorum");
-            case NETWORK -> unusual("NETWORK_SLOWER", rise, "writes are delayed whenever that member is needed for quorum");
-            case FAILURES -> unusual("MORE_FAILURES", rise, "the failure rate is much higher than usual for this time of day");
+                unusual(
+                        "DISK_SLOWER",
+                        rise,
+                        "writes are delayed whenever this node is the leader or is needed for quorum");
+            case NETWORK ->
+                unusual("NETWORK_SLOWER", rise, "writes are delayed whenever that member is needed for quorum");
+            case FAILURES ->
+                unusual("MORE_FAILURES", rise, "the failure rate is much higher than usual for this time of day");
         };
     }
 
@@ -254,8 +259,8 @@ final class HistoryChecks {
                         node.id(),
                         "the heap " + full.inWords(zone),
                         "when the heap is full, the agent exits and its service restarts it",
-                        "raftkvctl config apply --set limits.memory=" + (4 * heapMax >> 20) + "MiB --node "
-                                + node.id() + "   # if the host has enough memory",
+                        "raftkvctl config apply --set limits.memory=" + (4 * heapMax >> 20) + "MiB --node " + node.id()
+                                + "   # if the host has enough memory",
                         "anomalies"));
             } else {
                 later.add(new Filling(node, full));

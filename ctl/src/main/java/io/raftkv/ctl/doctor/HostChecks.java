@@ -82,8 +82,7 @@ final class HostChecks {
             return;
         }
         String evidence =
-                (node.endsAtEachStart() ? "the service is in a crash loop" : "the service is down: "
-                        + status.detail())
+                (node.endsAtEachStart() ? "the service is in a crash loop" : "the service is down: " + status.detail())
                         + node.lastWords()
                                 .map(words -> "; the agent's last error: " + words.cause())
                                 .orElse("");
@@ -91,7 +90,12 @@ final class HostChecks {
         String replacement = "raftkvctl replace " + id;
         if (remedy.filter(text -> text.contains(replacement)).isPresent() && !isAlone()) {
             complaints.add(Complaint.failure(
-                    "SERVICE_DOWN", id, evidence, "restarting will not help: the node's data must be replaced", replacement, "replace"));
+                    "SERVICE_DOWN",
+                    id,
+                    evidence,
+                    "restarting will not help: the node's data must be replaced",
+                    replacement,
+                    "replace"));
             return;
         }
         NodeEntry entry = entry();
@@ -122,8 +126,7 @@ final class HostChecks {
     private Optional<String> obstacle(NodeEntry entry) {
         return node.host()
                 .filter(host -> host.fact("LoadState").filter("masked"::equals).isPresent())
-                .map(host ->
-                        "unmask the service: " + host.byHand().apply("systemctl unmask " + entry.serviceName()))
+                .map(host -> "unmask the service: " + host.byHand().apply("systemctl unmask " + entry.serviceName()))
                 .or(() -> node.lastWords()
                         .filter(words -> words.remedy().isEmpty())
                         .map(words -> OF_CONFIGURATION.matcher(words.cause()))
@@ -192,8 +195,7 @@ final class HostChecks {
     private void diskError(HostFacts host, String line) {
         Matcher device = DEVICE.matcher(line);
         String remedy = device.find()
-                ? host.byHand().apply("smartctl -a /dev/" + device.group(1))
-                        + "   # requires the smartmontools package"
+                ? host.byHand().apply("smartctl -a /dev/" + device.group(1)) + "   # requires the smartmontools package"
                 : host.byHand().apply("dmesg");
         String age = host.number("disk_error_age")
                 .map(seconds -> HumanDuration.of(Duration.ofSeconds(seconds)) + " ago ")

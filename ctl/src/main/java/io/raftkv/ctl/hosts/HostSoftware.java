@@ -126,7 +126,9 @@ final class HostSoftware implements Software {
                     .within(TIMEOUT);
             if (!host.pipe(command, out).isSuccess()) {
                 throw new HostException(
-                        HostProblem.COPY_INCOMPLETE, host.node() + ": the agent package was not copied completely", "try again");
+                        HostProblem.COPY_INCOMPLETE,
+                        host.node() + ": the agent package was not copied completely",
+                        "try again");
             }
             return AgentPackage.of(file);
         } catch (IOException e) {

@@ -125,8 +125,7 @@ public interface Software {
                 throw new HostException(
                         HostProblem.HOST_COMMAND_FAILED,
                         node + ": the new binary does not run on the host"
-                                + (first.isEmpty() ? "" : "; its output: "
-                                + first),
+                                + (first.isEmpty() ? "" : "; its output: " + first),
                         "it needs Java 17 or later: java -version",
                         e);
             }

@@ -218,8 +218,7 @@ final class JournalFile implements Closeable {
                 return Json.mapper().readValue(content, JournalRecord.class);
             } catch (InvalidTypeIdException e) {
                 throw new JournalDamagedException(
-                        file, line, start, "unknown record type '" + e.getTypeId()
-                                + "', written by a newer raftkvctl");
+                        file, line, start, "unknown record type '" + e.getTypeId() + "', written by a newer raftkvctl");
             } catch (IOException e) {
                 throw new JournalDamagedException(file, line, start, "this is not a journal record");
             }

@@ -31,8 +31,8 @@ public record Operation(Begun begun, List<StepState> steps, boolean aborting, Op
 
     /** @throws IllegalArgumentException when the records are no journal */
     static Operation of(List<JournalRecord> records) {
-        Check.argument(!records.isEmpty() && records.get(0) instanceof Begun,
-                "a journal must start with a 'begun' record");
+        Check.argument(
+                !records.isEmpty() && records.get(0) instanceof Begun, "a journal must start with a 'begun' record");
         Operation operation = begin((Begun) records.get(0));
         for (JournalRecord record : records.subList(1, records.size())) {
             operation = operation.with(record);
@@ -71,7 +71,11 @@ public record Operation(Begun begun, List<StepState> steps, boolean aborting, Op
     }
 
     private StepState step(int number) {
-        Check.argument(number >= 1 && number <= steps.size(), "there is no step %s; the operation has %s steps", number, steps.size());
+        Check.argument(
+                number >= 1 && number <= steps.size(),
+                "there is no step %s; the operation has %s steps",
+                number,
+                steps.size());
         return steps.get(number - 1);
     }
 

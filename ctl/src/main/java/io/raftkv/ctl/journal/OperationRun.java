@@ -155,8 +155,8 @@ public final class OperationRun {
             throw e;
         }
         if (!step.isProven()) {
-            throw new CtlException(ExitCode.FAILURE, step.name() +
-                    ": the step ran, but did not have the expected effect");
+            throw new CtlException(
+                    ExitCode.FAILURE, step.name() + ": the step ran, but did not have the expected effect");
         }
     }
 

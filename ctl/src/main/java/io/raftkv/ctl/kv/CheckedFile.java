@@ -148,8 +148,8 @@ final class CheckedFile implements RecordSource {
             if (before == null) {
                 bytes += record.key().length + EACH_BYTES;
             } else if (++count <= SHOWN_MAX) {
-                found.add("duplicate key " + new String(record.key(), StandardCharsets.UTF_8) + ": " + before
-                        + " and " + record.origin());
+                found.add("duplicate key " + new String(record.key(), StandardCharsets.UTF_8) + ": " + before + " and "
+                        + record.origin());
             }
         }
 

@@ -86,8 +86,10 @@ final class CsvRows {
                 readQuoted(cell);
                 closed = true;
             } else if (!closed || !Character.isWhitespace(each)) {
-                Check.argument(!closed, "unexpected text after a closing quotation mark; write \"\" for a quotation mark inside"
-                        + " a cell");
+                Check.argument(
+                        !closed,
+                        "unexpected text after a closing quotation mark; write \"\" for a quotation mark inside"
+                                + " a cell");
                 append(cell, each);
                 blank &= Character.isWhitespace(each);
             }

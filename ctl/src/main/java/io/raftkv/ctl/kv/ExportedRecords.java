@@ -63,8 +63,8 @@ public final class ExportedRecords {
             try {
                 return KeyRecord.base64(record.path(field).asText(""));
             } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException("the " + field
-                        + " is not base64, which this export format requires", e);
+                throw new IllegalArgumentException(
+                        "the " + field + " is not base64, which this export format requires", e);
             }
         }
 
@@ -206,8 +206,7 @@ public final class ExportedRecords {
         for (Store other : doubts) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    name + ": the format is ambiguous: the values may be plain text, or base64 as exported by "
-                            + other,
+                    name + ": the format is ambiguous: the values may be plain text, or base64 as exported by " + other,
                     "--from=" + other + " to decode the values, or --from=raftkv to import them unchanged");
         }
     }

@@ -100,8 +100,7 @@ final class HistoryReading {
         HistoryReading reading = new HistoryReading(output, sources, query, found);
         try (Closeable kept = kept(sources, output);
                 TemporaryPlace place = TemporaryPlace.claim(
-                        directory,
-                        left -> output.remark("removed temporary files left by a killed command: " + left));
+                        directory, left -> output.remark("removed temporary files left by a killed command: " + left));
                 StepProgress progress = new StepProgress(output)) {
             OfflineAgent agent = new OfflineAgent(invocation.hosts().thisMachine(), program.toString(), false);
             reading.run(agent.throwaway(), place, progress);
@@ -179,8 +178,8 @@ final class HistoryReading {
         } catch (BackupInvalidException e) {
             CatalogueEntry entry = entries.get(e.archive());
             if (entry == null) {
-                return withoutLiving(new CtlException(ExitCode.DAMAGED, "cannot read the WAL fetched from a node: "
-                        + e.reason(), null, e));
+                return withoutLiving(new CtlException(
+                        ExitCode.DAMAGED, "cannot read the WAL fetched from a node: " + e.reason(), null, e));
             }
             damaged.put(entry.id(), entry.id() + " cannot be read: " + e.reason());
             output.remark(damaged.get(entry.id()));

@@ -203,8 +203,8 @@ record HistorySources(
             return led
                     ? Optional.empty()
                     : Optional.of(new CtlException(
-                            ExitCode.NO_LEADER, "the cluster has no leader, so other nodes may have newer writes than "
-                                    + id));
+                            ExitCode.NO_LEADER,
+                            "the cluster has no leader, so other nodes may have newer writes than " + id));
         }
 
         /**

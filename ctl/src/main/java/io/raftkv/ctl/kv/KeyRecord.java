@@ -39,7 +39,9 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyLife life) {
     public static KeyRecord parse(JsonNode node) {
         JsonNode value = node.path("value");
         Check.argument(
-                !value.isNumber() && !value.isBoolean(), "the value %s is not a string: put it in quotation marks", value);
+                !value.isNumber() && !value.isBoolean(),
+                "the value %s is not a string: put it in quotation marks",
+                value);
         if (!node.isObject()
                 || !node.path("key").isTextual()
                 || !node.path("value").isTextual()) {

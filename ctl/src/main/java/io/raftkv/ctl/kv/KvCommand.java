@@ -161,9 +161,8 @@ public final class KvCommand extends GroupCommand {
         @Option(
                 names = "--ttl",
                 paramLabel = "TIME",
-                description =
-                        "Expire the key after this time, from 1s to 366d. Once a cluster has used a TTL,"
-                                + " it cannot be downgraded to version 1.1.")
+                description = "Expire the key after this time, from 1s to 366d. Once a cluster has used a TTL,"
+                        + " it cannot be downgraded to version 1.1.")
         private String ttl;
 
         @ArgGroup
@@ -234,10 +233,7 @@ public final class KvCommand extends GroupCommand {
                 "List keys in sorted order.",
                 "Keys are read in pages. Each page is consistent, but the list as a whole is not."
             },
-            footer = {
-                "raftkvctl kv list config/",
-                "raftkvctl kv list jobs/ --reverse --limit 10 --values"
-            })
+            footer = {"raftkvctl kv list config/", "raftkvctl kv list jobs/ --reverse --limit 10 --values"})
     static final class KvListCommand extends CtlCommand {
         @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "List only keys with this prefix.")
         private String prefix;

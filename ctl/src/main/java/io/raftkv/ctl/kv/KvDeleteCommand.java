@@ -30,10 +30,7 @@ import picocli.CommandLine.Parameters;
             "With --prefix, the command counts the keys, asks for confirmation and deletes them in"
                     + " batches. It exits with 3 if only some keys were deleted; run it again to delete the rest."
         },
-        footer = {
-            "raftkvctl kv delete config/color",
-            "raftkvctl kv delete --prefix cache/ --dry-run"
-        })
+        footer = {"raftkvctl kv delete config/color", "raftkvctl kv delete --prefix cache/ --dry-run"})
 final class KvDeleteCommand extends CtlCommand {
     private static final WriteCondition IF_PRESENT = new WriteCondition(Map.of("If-Match", "*"));
 

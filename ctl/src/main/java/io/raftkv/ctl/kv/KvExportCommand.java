@@ -48,10 +48,7 @@ import picocli.CommandLine.Parameters;
                     + " point-in-time copy, use raftkvctl backup.",
             "Exits with 3 if a key cannot be written as a file."
         },
-        footer = {
-            "raftkvctl kv export keys.ndjson",
-            "raftkvctl kv export --prefix config/ --dir exported-config"
-        })
+        footer = {"raftkvctl kv export keys.ndjson", "raftkvctl kv export --prefix config/ --dir exported-config"})
 final class KvExportCommand extends CtlCommand {
     @Parameters(
             arity = "0..1",
@@ -60,7 +57,10 @@ final class KvExportCommand extends CtlCommand {
                     + " key prefix.")
     private String file;
 
-    @Option(names = "--dir", paramLabel = "DIR", description = "Write one file per key into this empty directory, using the key as the path.")
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            description = "Write one file per key into this empty directory, using the key as the path.")
     private Path directory;
 
     @Option(
@@ -101,10 +101,9 @@ final class KvExportCommand extends CtlCommand {
             invocation.warn(refused.key() + ": " + refused.reason());
         }
         if (directory != null && summary.withTtl() > 0) {
-            invocation.warn(
-                    LifeWords.keys(summary.withTtl(), "has", "have")
-                            + " a TTL, which a directory export does not preserve; to keep TTLs, export without"
-                            + " --dir");
+            invocation.warn(LifeWords.keys(summary.withTtl(), "has", "have")
+                    + " a TTL, which a directory export does not preserve; to keep TTLs, export without"
+                    + " --dir");
         }
         String words = "exported " + summary.exported() + " keys"
                 + (summary.ofSessions() > 0 ? ", " + summary.ofSessions() + " skipped (attached to sessions)" : "")
@@ -191,7 +190,8 @@ final class KvExportCommand extends CtlCommand {
             Files.createDirectories(root);
             try (Stream<Path> content = Files.list(root)) {
                 if (content.findAny().isPresent()) {
-                    throw new CtlException(ExitCode.REFUSED, root + " is not empty", "specify a new or empty directory");
+                    throw new CtlException(
+                            ExitCode.REFUSED, root + " is not empty", "specify a new or empty directory");
                 }
             }
         }

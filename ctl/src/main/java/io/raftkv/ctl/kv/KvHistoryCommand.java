@@ -79,9 +79,8 @@ final class KvHistoryCommand extends CtlCommand {
             names = "--since",
             paramLabel = "TIME",
             defaultValue = "1d",
-            description =
-                    "Show changes since this time: an age such as 12h or 30d, or \"2026-01-02 03:04\""
-                            + " (default: 1d). A longer period requires reading more backups.")
+            description = "Show changes since this time: an age such as 12h or 30d, or \"2026-01-02 03:04\""
+                    + " (default: 1d). A longer period requires reading more backups.")
     private String since;
 
     @Option(names = "--until", paramLabel = "TIME", description = "Show changes up to this time (default: now).")
@@ -120,7 +119,8 @@ final class KvHistoryCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         if (keys.isEmpty() && prefixes.isEmpty()) {
-            throw new CtlException(ExitCode.USAGE, "no keys were given", "specify one or more keys, or --prefix PREFIX");
+            throw new CtlException(
+                    ExitCode.USAGE, "no keys were given", "specify one or more keys, or --prefix PREFIX");
         }
         prefixes.forEach(prefix -> KeyPrefix.warnIfPattern(invocation, prefix));
         if (!base64) {
@@ -143,8 +143,8 @@ final class KvHistoryCommand extends CtlCommand {
         List<Item> items = found.items();
         invocation.print(report(query, found, items));
         if (found.leftOut() > 0) {
-            invocation.say(found.leftOut()
-                    + " older changes are not shown; raise --limit, or set --until to an earlier time");
+            invocation.say(
+                    found.leftOut() + " older changes are not shown; raise --limit, or set --until to an earlier time");
         }
         wayBack(invocation, items, sources).ifPresent(invocation::say);
         return whole ? ExitCode.OK : ExitCode.PARTIAL;
@@ -193,7 +193,8 @@ final class KvHistoryCommand extends CtlCommand {
                 table.row(cells(event));
             } else if (item instanceof Gap gap) {
                 table.remark(Cell.of(
-                        "gap: no history from " + toTheSecond(gap.from()) + " to " + toTheSecond(gap.to()), Style.WARNING));
+                        "gap: no history from " + toTheSecond(gap.from()) + " to " + toTheSecond(gap.to()),
+                        Style.WARNING));
                 if (gap.reason() != null) {
                     table.remark(Cell.of("  " + gap.reason(), Style.WARNING));
                 }
@@ -259,8 +260,8 @@ final class KvHistoryCommand extends CtlCommand {
                 return Optional.of(notCovered(before, sources)
                         .map(reason -> "restore keys cannot undo " + lost + ": " + reason
                                 + "\n  to rewrite the keys manually, get their full values with --values -o json")
-                        .orElseGet(() ->
-                                "to undo " + lost + ":\n  " + restoreLine(invocation, event, before, sources)));
+                        .orElseGet(
+                                () -> "to undo " + lost + ":\n  " + restoreLine(invocation, event, before, sources)));
             }
         }
         return Optional.empty();
@@ -269,7 +270,9 @@ final class KvHistoryCommand extends CtlCommand {
     /** Decided as {@code restore keys} does: what no backup has yet is backed up first. */
     private static Optional<String> notCovered(Instant time, HistorySources sources) {
         if (sources.archives().isEmpty()) {
-            return sources.unreachable().map(CtlException::getMessage).or(() -> Optional.of("no repository is configured"));
+            return sources.unreachable()
+                    .map(CtlException::getMessage)
+                    .or(() -> Optional.of("no repository is configured"));
         }
         try {
             BackupChains.of(sources.archives().get().present()).choose(new RestoreTarget.AtTime(time), "");

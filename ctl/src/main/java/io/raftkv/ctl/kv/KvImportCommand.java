@@ -59,13 +59,19 @@ final class KvImportCommand extends CtlCommand {
     @Parameters(arity = "0..1", paramLabel = "FILE", description = "JSON or CSV file to read (default: -, for stdin).")
     private String file;
 
-    @Option(names = "--dir", paramLabel = "DIR", description = "Import each file under this directory, using its relative path as the key.")
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            description = "Import each file under this directory, using its relative path as the key.")
     private Path directory;
 
     @Option(names = "--prefix", paramLabel = "TEXT", description = "With --dir, add this prefix to each key.")
     private String prefix = "";
 
-    @Option(names = "--include", paramLabel = "GLOB", description = "With --dir, import only matching files, such as '*.pom'.")
+    @Option(
+            names = "--include",
+            paramLabel = "GLOB",
+            description = "With --dir, import only matching files, such as '*.pom'.")
     private String include;
 
     @Option(
@@ -78,9 +84,8 @@ final class KvImportCommand extends CtlCommand {
     @Option(
             names = "--lease-ttl",
             paramLabel = "TIME",
-            description =
-                    "TTL for keys that have an etcd lease or a Consul session (default: no expiry)."
-                            + " Allow enough time for the applications to rewrite the keys that they still use.")
+            description = "TTL for keys that have an etcd lease or a Consul session (default: no expiry)."
+                    + " Allow enough time for the applications to rewrite the keys that they still use.")
     private String leaseTtl;
 
     @Option(names = "--skip-existing", description = "Skip keys that already exist, e.g. after an interruption.")
@@ -170,7 +175,8 @@ final class KvImportCommand extends CtlCommand {
         Told told = new Told(Optional.ofNullable(from), TimedWrites.option("--lease-ttl", leaseTtl));
         if (file == null || file.equals("-")) {
             if (file == null && invocation.output().console().inTerminal()) {
-                throw new CtlException(ExitCode.USAGE, "nothing to import", "specify a file, --dir DIR, or - for stdin");
+                throw new CtlException(
+                        ExitCode.USAGE, "nothing to import", "specify a file, --dir DIR, or - for stdin");
             }
             return CheckedFile.keep("stdin", invocation.output().console().in(), told);
         }

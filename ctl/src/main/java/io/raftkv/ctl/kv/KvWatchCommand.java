@@ -44,7 +44,11 @@ final class KvWatchCommand extends CtlCommand {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Watch keys with this prefix. Use '' for all keys.")
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "PREFIX",
+            description = "Watch keys with this prefix. Use '' for all keys.")
     private String prefix;
 
     @Option(names = "--prefix", arity = "0..1", paramLabel = "PREFIX", description = "The same as the PREFIX argument.")
@@ -53,11 +57,14 @@ final class KvWatchCommand extends CtlCommand {
     @Parameters(
             index = "1..*",
             paramLabel = "COMMAND",
-            description = "Command and arguments to run, after --. " + Reaction.REVISION
-                    + " is set in its environment.")
+            description =
+                    "Command and arguments to run, after --. " + Reaction.REVISION + " is set in its environment.")
     private List<String> command = List.of();
 
-    @Option(names = "--after", paramLabel = "REVISION", description = "Start after this revision (default: the current revision).")
+    @Option(
+            names = "--after",
+            paramLabel = "REVISION",
+            description = "Start after this revision (default: the current revision).")
     private Long after;
 
     @Option(

@@ -289,9 +289,8 @@ interface RecordReader {
         public List<String> losses() {
             return rows.paddedLine() == 0
                     ? List.of()
-                    : List.of(
-                            "spaces around a key or value are imported as part of it (first at " + name + ":"
-                                    + rows.paddedLine() + "); remove them, or quote the cell if they are intended");
+                    : List.of("spaces around a key or value are imported as part of it (first at " + name + ":"
+                            + rows.paddedLine() + "); remove them, or quote the cell if they are intended");
         }
 
         private List<String> row() throws IOException {

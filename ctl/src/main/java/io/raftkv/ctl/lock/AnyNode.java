@@ -81,7 +81,9 @@ final class AnyNode {
                 deadline.pause(BETWEEN_ROUNDS);
             }
         }
-        throw best == null ? new CtlException(ExitCode.TIMEOUT, "no agent responded in time", "raftkvctl status") : best;
+        throw best == null
+                ? new CtlException(ExitCode.TIMEOUT, "no agent responded in time", "raftkvctl status")
+                : best;
     }
 
     private <T> Attempt<T> attempt(int node, Function<LockCalls, T> call) {

@@ -47,8 +47,10 @@ public final class LockCommand extends LeafCommand {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the lock. The lock's key is " + PREFIX
-            + "NAME.")
+    @Parameters(
+            index = "0",
+            paramLabel = "NAME",
+            description = "Name of the lock. The lock's key is " + PREFIX + "NAME.")
     private String name;
 
     @Parameters(
@@ -61,10 +63,9 @@ public final class LockCommand extends LeafCommand {
     @Option(
             names = "--ttl",
             paramLabel = "TIME",
-            description =
-                    "Time after which the lock expires if its holder dies, from 1s to 10m (default:"
-                            + " 30s). The command keeps running through a cluster outage of up to a third of the"
-                            + " TTL.")
+            description = "Time after which the lock expires if its holder dies, from 1s to 10m (default:"
+                    + " 30s). The command keeps running through a cluster outage of up to a third of the"
+                    + " TTL.")
     private String ttl;
 
     @Option(names = "--wait", paramLabel = "TIME", description = "Give up if the lock is not free within this time.")
@@ -82,7 +83,8 @@ public final class LockCommand extends LeafCommand {
     @Option(
             names = "--conflict-exit-code",
             paramLabel = "CODE",
-            description = "Exit code to use if another client holds the lock (default: 9). With 0, no error is printed.")
+            description =
+                    "Exit code to use if another client holds the lock (default: 9). With 0, no error is printed.")
     private Integer conflictStatus = ExitCode.LOCKED.value();
 
     @Override

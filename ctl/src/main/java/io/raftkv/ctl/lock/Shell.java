@@ -37,7 +37,8 @@ record Shell(Path setsid, Path sh, String path) {
     }
 
     private static CtlException lacking(String what, String remedy) {
-        return new CtlException(ExitCode.FAILURE, what + " is required to stop the command before the lock expires", remedy);
+        return new CtlException(
+                ExitCode.FAILURE, what + " is required to stop the command before the lock expires", remedy);
     }
 
     /** No child of Java leads a group, so {@code setsid} does not fork: the pid of the process is that of its session. */

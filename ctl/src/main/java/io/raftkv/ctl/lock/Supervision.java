@@ -120,8 +120,8 @@ final class Supervision {
             return true;
         }
         if (stoppedBecause == null) {
-            output.remark("stopping processes that " + command.name() + " left running: pid "
-                    + String.join(", ", left));
+            output.remark(
+                    "stopping processes that " + command.name() + " left running: pid " + String.join(", ", left));
             family.terminate();
         }
         left = awaitNobody(BEFORE_KILLING);
@@ -130,8 +130,8 @@ final class Supervision {
             family.kill();
             left = awaitNobody(BETWEEN_KILLS);
             if (!left.isEmpty() && (killed || signalled)) {
-                output.warn("pid " + String.join(", ", left)
-                        + " cannot be killed and is still running without the lock");
+                output.warn(
+                        "pid " + String.join(", ", left) + " cannot be killed and is still running without the lock");
                 return false;
             }
             if (!left.isEmpty() && !told) {

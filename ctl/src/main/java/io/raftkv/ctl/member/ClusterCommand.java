@@ -19,10 +19,10 @@ import picocli.CommandLine.Command;
         subcommands = {ClusterNodesCommand.class, ClusterCreateCommand.class, ClusterDestroyCommand.class})
 public final class ClusterCommand extends GroupCommand {
     /** {@code raftkvctl cluster nodes}. */
-    @Command(name = "nodes", description = "List the members in the Raft configuration, as reported by one node.",
-            footer = {
-                "raftkvctl cluster nodes"
-            })
+    @Command(
+            name = "nodes",
+            description = "List the members in the Raft configuration, as reported by one node.",
+            footer = {"raftkvctl cluster nodes"})
     static class ClusterNodesCommand extends CtlCommand {
         @Override
         protected ExitCode run(Invocation invocation) {

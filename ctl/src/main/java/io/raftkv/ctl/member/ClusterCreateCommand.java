@@ -55,9 +55,7 @@ import picocli.CommandLine.Parameters;
             "If the command is interrupted, continue with raftkvctl op resume or roll back with"
                     + " raftkvctl op abort."
         },
-        footer = {
-            "raftkvctl cluster create kv1 kv2 kv3 --name prod --package raftkv-agent.deb --access secured"
-        })
+        footer = {"raftkvctl cluster create kv1 kv2 kv3 --name prod --package raftkv-agent.deb --access secured"})
 final class ClusterCreateCommand extends CtlCommand {
     private static final Duration COPY_MAX = Duration.ofMinutes(10);
     private static final int RAFT_PORT = 7000;
@@ -85,10 +83,9 @@ final class ClusterCreateCommand extends CtlCommand {
             names = "--access",
             paramLabel = "MODE",
             completionCandidates = InitialAccess.Names.class,
-            description =
-                    "Either secured (TLS and authentication from the first start) or unsecured (any"
-                            + " client can read and write). The default is secured when the command prompts for"
-                            + " confirmation in a terminal, and unsecured otherwise.")
+            description = "Either secured (TLS and authentication from the first start) or unsecured (any"
+                    + " client can read and write). The default is secured when the command prompts for"
+                    + " confirmation in a terminal, and unsecured otherwise.")
     private InitialAccess access;
 
     @Option(
@@ -201,17 +198,16 @@ final class ClusterCreateCommand extends CtlCommand {
         remarks.add("voters " + quorum.voters() + ", tolerated failures " + quorum.tolerates()
                 + quorum.evenWarning().map(warning -> " (" + warning + ")").orElse(""));
         if (!closed) {
-            remarks.add("the cluster is unsecured: any client that can reach port " + HTTP_PORT
-                    + " can read and write");
+            remarks.add(
+                    "the cluster is unsecured: any client that can reach port " + HTTP_PORT + " can read and write");
             return remarks;
         }
         ClusterCertificates certificates = new ClusterCertificates(invocation, name);
         for (NodeEntry node : nodes) {
             if (certificates.hasForeign(node)) {
-                remarks.add(
-                        node.id() + ": " + certificates.nodeFile(node)
-                                + " is from another CA and will be set aside; to use it, specify --access"
-                                + " unsecured and then run raftkvctl access enable");
+                remarks.add(node.id() + ": " + certificates.nodeFile(node)
+                        + " is from another CA and will be set aside; to use it, specify --access"
+                        + " unsecured and then run raftkvctl access enable");
             }
         }
         remarks.add("the cluster is secured: every client needs HTTPS, the CA certificate and a token"
@@ -308,7 +304,8 @@ final class ClusterCreateCommand extends CtlCommand {
 
     private static void requireClosable(Software software, String mark) {
         try {
-            InitialAccess.requireClosable(software.examine(mark).program(), "use a newer package or --access unsecured");
+            InitialAccess.requireClosable(
+                    software.examine(mark).program(), "use a newer package or --access unsecured");
         } catch (CtlException e) {
             if (e instanceof HostException failed && failed.problem() == HostProblem.HOST_COMMAND_FAILED) {
                 return; // Java is missing, and comes with the package

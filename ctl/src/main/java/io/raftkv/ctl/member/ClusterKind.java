@@ -115,7 +115,7 @@ public final class ClusterKind extends MembershipKind {
             if (change.closed() != null) {
                 Path ca = new ClusterCertificates(invocation, change.cluster()).caFile();
                 report.line("  the cluster is secured: a client needs " + ca
-                        + " and a token from raftkvctl token create")
+                                + " and a token from raftkvctl token create")
                         .line("  keep a copy of " + ca.getParent()
                                 + " in a safe place: it contains the CA's private key");
             }

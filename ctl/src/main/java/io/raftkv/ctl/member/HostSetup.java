@@ -111,7 +111,10 @@ final class HostSetup implements NodeSetup {
             throw new CtlException(
                     ExitCode.REFUSED,
                     entry.id() + " would not start with "
-                            + (outfit.source() == null ? "this configuration" : "the configuration of " + outfit.source()) + ": "
+                            + (outfit.source() == null
+                                    ? "this configuration"
+                                    : "the configuration of " + outfit.source())
+                            + ": "
                             + problems.get(0),
                     "fix the problem on " + entry.id()
                             + ", then resume; if the agent cannot read a file: chgrp raftkv FILE && chmod g+r FILE");

@@ -108,8 +108,7 @@ public class JoinCommand extends CtlCommand {
 
     private void requireFit() {
         if (!install && machine.isGiven()) {
-            throw new CtlException(
-                    ExitCode.USAGE, "--package and --ssh require --install", "add --install");
+            throw new CtlException(ExitCode.USAGE, "--package and --ssh require --install", "add --install");
         }
         if (install && noWait) {
             throw new CtlException(
@@ -138,8 +137,8 @@ public class JoinCommand extends CtlCommand {
     }
 
     private Plan plan(Invocation invocation, ClusterStatus status, String address) {
-        List<String> steps = new ArrayList<>(
-                List.of("add " + id + " (" + address + ") as a nonvoter", "wait for it to catch up"));
+        List<String> steps =
+                new ArrayList<>(List.of("add " + id + " (" + address + ") as a nonvoter", "wait for it to catch up"));
         List<String> consequences = new ArrayList<>();
         Optional<NodeStatus> known = status.node(id).filter(NodeStatus::isVoter);
         if (nonvoter) {
@@ -177,9 +176,8 @@ public class JoinCommand extends CtlCommand {
     private void awaitStart(Invocation invocation, Cluster cluster) {
         Duration timeout = invocation.givenTimeout().orElse(START_MAX);
         if (!runs(cluster.status())) {
-            invocation.warn(
-                    id + " was added but is unreachable; if it is not running yet, start it now so that it"
-                            + " can join");
+            invocation.warn(id + " was added but is unreachable; if it is not running yet, start it now so that it"
+                    + " can join");
         }
         cluster.patience()
                 .answer(

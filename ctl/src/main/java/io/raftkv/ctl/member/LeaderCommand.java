@@ -30,10 +30,10 @@ import picocli.CommandLine.Option;
         subcommands = {LeaderShowCommand.class, LeaderTransferCommand.class})
 public final class LeaderCommand extends GroupCommand {
     /** {@code raftkvctl leader show}. */
-    @Command(name = "show", description = "Show the current leader, or exit with code 7 if there is none.",
-            footer = {
-                "raftkvctl leader show"
-            })
+    @Command(
+            name = "show",
+            description = "Show the current leader, or exit with code 7 if there is none.",
+            footer = {"raftkvctl leader show"})
     static final class LeaderShowCommand extends CtlCommand {
         private record Leader(String leader, Long term, String http, String address) {}
 
@@ -65,10 +65,7 @@ public final class LeaderCommand extends GroupCommand {
                 "Transfer leadership to another voter.",
                 "No node is stopped. The command returns once the new leader has committed an entry."
             },
-            footer = {
-                "raftkvctl leader transfer",
-                "raftkvctl leader transfer --to node2"
-            })
+            footer = {"raftkvctl leader transfer", "raftkvctl leader transfer --to node2"})
     static final class LeaderTransferCommand extends CtlCommand {
         @Option(
                 names = "--to",

@@ -1,13 +1,16 @@
 package io.raftkv.ctl.member;
 
-import picocli.CommandLine.Command;
 import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
 import io.raftkv.ctl.member.ClusterCommand.ClusterNodesCommand;
+import picocli.CommandLine.Command;
 
 /** Offers the membership commands under the names that etcdctl uses. */
 @Command(
         name = "member",
-        description = {"List, add and remove members.", "These commands are aliases for 'cluster nodes', 'join' and 'remove'."},
+        description = {
+            "List, add and remove members.",
+            "These commands are aliases for 'cluster nodes', 'join' and 'remove'."
+        },
         subcommands = {MemberCommand.ListMembers.class, MemberCommand.Add.class, MemberCommand.Remove.class})
 public final class MemberCommand extends GroupCommand {
     @Command(name = "list", footer = "raftkvctl member list")

@@ -324,8 +324,8 @@ final class MemberPlanner {
         if (!version.equals(cluster)) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    "the package contains raftkv-agent " + version + ", but " + model.entry().id() + " runs "
-                            + cluster,
+                    "the package contains raftkv-agent " + version + ", but "
+                            + model.entry().id() + " runs " + cluster,
                     "omit --package to copy the agent from " + model.entry().id()
                             + ". To change the version on all nodes: raftkvctl upgrade run");
         }

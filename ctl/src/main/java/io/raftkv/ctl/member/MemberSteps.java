@@ -251,8 +251,7 @@ record MemberSteps(MemberChange change, String operation, Cluster cluster, Funct
         @Override
         default UndoResult undo(ProgressListener listener) throws IOException {
             return isSaid()
-                    ? UndoResult.impossible(
-                            "the node was removed from the cluster, and its old data is fenced")
+                    ? UndoResult.impossible("the node was removed from the cluster, and its old data is fenced")
                     : UndoResult.UNDONE;
         }
     }
@@ -324,9 +323,7 @@ record MemberSteps(MemberChange change, String operation, Cluster cluster, Funct
                 patience.agreement(),
                 () -> Optional.of(cluster.status()).filter(ClusterStatus::hasLeader),
                 () -> new CtlException(
-                        ExitCode.NO_LEADER,
-                        "cannot list the members because there is no leader",
-                        "raftkvctl status"));
+                        ExitCode.NO_LEADER, "cannot list the members because there is no leader", "raftkvctl status"));
         return told.member(id).isPresent();
     }
 
@@ -389,7 +386,8 @@ record MemberSteps(MemberChange change, String operation, Cluster cluster, Funct
         private CtlException stuck(ExitCode code, ServiceStatus status) {
             return new CtlException(
                     code,
-                    node.id() + " was started but has not joined; its service is " + status.state().word(),
+                    node.id() + " was started but has not joined; its service is "
+                            + status.state().word(),
                     "raftkvctl node logs " + node.id() + "; then resume");
         }
 

@@ -18,7 +18,8 @@ final class NewMachine {
     @Option(
             names = "--package",
             paramLabel = "FILE",
-            description = "The raftkv-agent package to install, as .deb or .rpm (default: copy the agent from a member).")
+            description =
+                    "The raftkv-agent package to install, as .deb or .rpm (default: copy the agent from a member).")
     private Path file;
 
     @Option(

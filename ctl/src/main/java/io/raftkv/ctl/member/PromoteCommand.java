@@ -16,10 +16,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code raftkvctl promote}. */
-@Command(name = "promote", description = "Promote a nonvoter that has caught up to a voter (safe to repeat).",
-        footer = {
-            "raftkvctl promote node4"
-        })
+@Command(
+        name = "promote",
+        description = "Promote a nonvoter that has caught up to a voter (safe to repeat).",
+        footer = {"raftkvctl promote node4"})
 public final class PromoteCommand extends CtlCommand {
     @Parameters(paramLabel = "ID", description = "Node ID.")
     private String id;

@@ -32,10 +32,7 @@ import picocli.CommandLine.Parameters;
                     + " removal. If the cleanup is interrupted, continue with raftkvctl op resume. Exits with"
                     + " code 3 if the host is unreachable."
         },
-        footer = {
-            "raftkvctl remove node3",
-            "raftkvctl remove node3 --wipe"
-        })
+        footer = {"raftkvctl remove node3", "raftkvctl remove node3 --wipe"})
 public class RemoveCommand extends CtlCommand {
     @Parameters(paramLabel = "ID", description = "Node ID.")
     private String id;
@@ -43,16 +40,14 @@ public class RemoveCommand extends CtlCommand {
     @Option(
             names = "--accept-data-loss",
             paramLabel = "CLUSTER_ID",
-            description =
-                    "Remove the node even if quorum is lost. Specify the full cluster ID, as shown by"
-                            + " raftkvctl status -o json.")
+            description = "Remove the node even if quorum is lost. Specify the full cluster ID, as shown by"
+                    + " raftkvctl status -o json.")
     private String acceptDataLoss;
 
     @Option(
             names = "--wipe",
-            description =
-                    "Also stop and disable the node's service, and set its data aside on its host."
-                            + " Works for a node that was already removed, too.")
+            description = "Also stop and disable the node's service, and set its data aside on its host."
+                    + " Works for a node that was already removed, too.")
     private boolean wipe;
 
     @Option(names = "--delete-data", description = "With --wipe, delete the node's data instead of setting it aside.")

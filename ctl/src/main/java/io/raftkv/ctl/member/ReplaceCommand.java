@@ -41,11 +41,7 @@ public final class ReplaceCommand extends CtlCommand {
     @Parameters(index = "0", paramLabel = "ID", description = "ID of the node to rebuild or replace.")
     private String id;
 
-    @Parameters(
-            index = "1",
-            arity = "0..1",
-            paramLabel = "NEW_ID",
-            description = "ID of the new node.")
+    @Parameters(index = "1", arity = "0..1", paramLabel = "NEW_ID", description = "ID of the new node.")
     private String newId;
 
     @Parameters(
@@ -55,7 +51,10 @@ public final class ReplaceCommand extends CtlCommand {
             description = "The new node's Raft address (default port: 7000).")
     private String host;
 
-    @Option(names = "--http", paramLabel = "URL", description = "The new node's HTTP address (default: http://HOST:8080).")
+    @Option(
+            names = "--http",
+            paramLabel = "URL",
+            description = "The new node's HTTP address (default: http://HOST:8080).")
     private String http;
 
     @Mixin

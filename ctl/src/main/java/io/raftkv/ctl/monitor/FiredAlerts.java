@@ -128,7 +128,9 @@ public final class FiredAlerts {
             }
             if (instances.isEmpty() && !others.contains(context)) {
                 throw new CtlException(
-                        ExitCode.FAILURE, client.url() + " does not scrape any node of this cluster", "raftkvctl monitor check");
+                        ExitCode.FAILURE,
+                        client.url() + " does not scrape any node of this cluster",
+                        "raftkvctl monitor check");
             }
             // Generated targets have the context's name, also where Prometheus knows the nodes by other addresses.
             if (instances.isEmpty() || !others.contains(context)) {

@@ -97,9 +97,7 @@ public final class MonitorCommand extends GroupCommand {
                 "Check that Prometheus scrapes every member and has all alert rules.",
                 "Exits with 10 if a scrape target or an alert rule is missing or not working."
             },
-            footer = {
-                "raftkvctl monitor check --prometheus http://prometheus.example.com:9090"
-            })
+            footer = {"raftkvctl monitor check --prometheus http://prometheus.example.com:9090"})
     static final class MonitorCheckCommand extends CtlCommand {
         @Option(
                 names = "--prometheus",

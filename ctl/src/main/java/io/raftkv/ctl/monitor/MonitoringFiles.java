@@ -82,7 +82,8 @@ final class MonitoringFiles {
     private static String read(String name) {
         try (InputStream in = MonitoringFiles.class.getResourceAsStream("files/" + name)) {
             return new String(
-                    Objects.requireNonNull(in, "the resource " + name + " is missing from this build").readAllBytes(),
+                    Objects.requireNonNull(in, "the resource " + name + " is missing from this build")
+                            .readAllBytes(),
                     StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

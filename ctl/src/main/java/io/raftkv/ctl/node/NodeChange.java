@@ -100,9 +100,7 @@ final class NodeChange {
                 "Start a node's service, and wait until the node has caught up.",
                 "If the cluster has no quorum, the command waits only until the agent responds."
             },
-            footer = {
-                "raftkvctl node start node2"
-            })
+            footer = {"raftkvctl node start node2"})
     static final class NodeStartCommand extends CtlCommand {
         private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
@@ -192,9 +190,7 @@ final class NodeChange {
                         + " member, and raftkvctl node start brings it back. Exits with code 6 if stopping the"
                         + " node would cause an outage."
             },
-            footer = {
-                "raftkvctl node stop node2"
-            })
+            footer = {"raftkvctl node stop node2"})
     static final class NodeStopCommand extends CtlCommand {
         private static final Duration TIMEOUT = Duration.ofMinutes(2);
         private static final Duration PASSING_MAX = Duration.ofSeconds(5);
@@ -264,15 +260,16 @@ final class NodeChange {
 
         private Optional<String> refusal(ClusterStatus clusterStatus) {
             return clusterStatus.voters() == 0
-                    ? Optional.of(
-                            "no node returned the member list, so it is unknown whether the cluster"
-                                    + " would keep running without " + node.id())
+                    ? Optional.of("no node returned the member list, so it is unknown whether the cluster"
+                            + " would keep running without " + node.id())
                     : QuorumGate.refusal(clusterStatus, node.id());
         }
 
         private static CtlException refused(String refusal) {
             return new CtlException(
-                    ExitCode.REFUSED, refusal, "bring the other nodes back first, or accept the outage: --accept-outage");
+                    ExitCode.REFUSED,
+                    refusal,
+                    "bring the other nodes back first, or accept the outage: --accept-outage");
         }
 
         private ExitCode awaitAndPrint(Invocation invocation, NodeChange procedure, Service service, boolean outage) {
@@ -301,9 +298,9 @@ final class NodeChange {
         private Plan plan(
                 Invocation invocation, NodeEntry entry, ClusterStatus clusterStatus, Optional<String> refusal) {
             List<String> steps = new ArrayList<>();
-            steps.add(
-                    "stop service " + entry.serviceName() + " on " + entry.ssh().orElse("this machine")
-                            + (node.id().equals(clusterStatus.leader()) ? "; the node transfers leadership first" : ""));
+            steps.add("stop service " + entry.serviceName() + " on "
+                    + entry.ssh().orElse("this machine")
+                    + (node.id().equals(clusterStatus.leader()) ? "; the node transfers leadership first" : ""));
             steps.add("wait until it is down" + (refusal.isPresent() ? "" : " and another node is the leader"));
             List<String> consequences = new ArrayList<>(List.of("the node remains a member and keeps its data"));
             refusal.filter(words -> acceptOutage).ifPresent(words -> consequences.add("OUTAGE ACCEPTED: " + words));

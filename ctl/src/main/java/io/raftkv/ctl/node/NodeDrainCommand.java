@@ -38,9 +38,7 @@ import picocli.CommandLine.Parameters;
             "Exits with code 6 if no other node would serve clients, or 8 if draining does not finish"
                     + " within --timeout (default: 2m)."
         },
-        footer = {
-            "raftkvctl node drain node2 --timeout 5m"
-        })
+        footer = {"raftkvctl node drain node2 --timeout 5m"})
 final class NodeDrainCommand extends CtlCommand {
     @Parameters(paramLabel = "ID", description = "Node ID.")
     private String id;
@@ -82,8 +80,7 @@ final class NodeDrainCommand extends CtlCommand {
         String what = "drain " + id + " of " + invocation.context().name();
         try (Interruption ignored = Interruption.tell(
                         invocation.output(),
-                        () -> "interrupted; " + id + " may remain drained until you run raftkvctl node undrain "
-                                + id);
+                        () -> "interrupted; " + id + " may remain drained until you run raftkvctl node undrain " + id);
                 Progress progress = invocation.output().waiting(what)) {
             if (outage) { // perhaps there is nobody to give a lease
                 return drain.run(progress::note);
@@ -151,9 +148,7 @@ final class NodeDrainCommand extends CtlCommand {
                 "Return a drained node to service, and wait until it is ready.",
                 "Exits with code 8 if the node is not ready within --timeout (default: 1m)."
             },
-            footer = {
-                "raftkvctl node undrain node2"
-            })
+            footer = {"raftkvctl node undrain node2"})
     static final class NodeUndrainCommand extends CtlCommand {
         private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

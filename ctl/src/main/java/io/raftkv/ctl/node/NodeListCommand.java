@@ -27,9 +27,7 @@ import picocli.CommandLine.Mixin;
             "List the nodes with their state and host.",
             "Only the agents are queried. To query a node's host as well, use raftkvctl node describe."
         },
-        footer = {
-            "raftkvctl node list"
-        })
+        footer = {"raftkvctl node list"})
 final class NodeListCommand extends CtlCommand {
     /** @param host as ssh takes it; {@code local} for this machine, {@code null} for a node that the inventory lacks */
     private record Row(
@@ -86,9 +84,7 @@ final class NodeListCommand extends CtlCommand {
                 "Show details about a node, from the agents and from its host.",
                 "Exits with code 3 if the host could not be queried."
             },
-            footer = {
-                "raftkvctl node describe node2"
-            })
+            footer = {"raftkvctl node describe node2"})
     static final class NodeDescribeCommand extends CtlCommand {
         @Mixin
         private NodeArgument node;

@@ -36,10 +36,7 @@ import picocli.CommandLine.Parameters;
                     + " Secrets are masked.",
             "With -o json, each line is one object."
         },
-        footer = {
-            "raftkvctl node logs node2 --follow",
-            "raftkvctl node logs --since 1h --level warn"
-        })
+        footer = {"raftkvctl node logs node2 --follow", "raftkvctl node logs --since 1h --level warn"})
 final class NodeLogsCommand extends CtlCommand {
     /** How far back from --until lines are looked for, without --since. */
     private static final Duration BEFORE_UNTIL = Duration.ofHours(24);

@@ -29,10 +29,7 @@ import picocli.CommandLine.Parameters;
             "Exits with code 6 if a restart would cause an outage. With only one or two voters, an"
                     + " outage is unavoidable, and you confirm it by typing the context's name."
         },
-        footer = {
-            "raftkvctl node restart node2",
-            "raftkvctl node restart --all"
-        })
+        footer = {"raftkvctl node restart node2", "raftkvctl node restart --all"})
 final class NodeRestartCommand extends CtlCommand {
     @Parameters(paramLabel = "ID", arity = "0..1", description = "Node ID.")
     private String id;

@@ -80,8 +80,8 @@ final class RestartProgress {
                         () -> new CtlException(
                                 ExitCode.TIMEOUT,
                                 id() + " does not respond, although its service is running",
-                                "check raftkvctl node logs " + id() + "; if the node hangs: raftkvctl node stop "
-                                        + id() + ", then resume"));
+                                "check raftkvctl node logs " + id() + "; if the node hangs: raftkvctl node stop " + id()
+                                        + ", then resume"));
     }
 
     /** Whether its process has ended. Somebody's stop that is under way comes to its end first. */
@@ -229,7 +229,8 @@ final class RestartProgress {
             Optional<ExitReason> reason = ExitReason.of(node.service());
             throw new CtlException(
                     ExitCode.FAILURE,
-                    id() + " exits on every start" + reason.map(why -> ": " + why.cause()).orElse(""),
+                    id() + " exits on every start"
+                            + reason.map(why -> ": " + why.cause()).orElse(""),
                     reason.flatMap(ExitReason::remedy).orElse("raftkvctl node logs " + id()));
         }
         if (status.isDown()) {

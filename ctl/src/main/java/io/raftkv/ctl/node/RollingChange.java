@@ -198,8 +198,8 @@ public record RollingChange(
             words.add("writes pause for a moment while leadership is transferred");
         }
         if (!trial.isZero()) {
-            words.add("each node must stay healthy for " + HumanDuration.of(trial)
-                    + " before the next node is changed");
+            words.add(
+                    "each node must stay healthy for " + HumanDuration.of(trial) + " before the next node is changed");
             words.add("if a node is unhealthy, it is rolled back and the operation stops");
         }
         return words;

@@ -55,10 +55,7 @@ public final class AuditCommand extends GroupCommand {
                 "The events come from your audit log on this machine and from the audit logs of all nodes.",
                 "Exits with code 3 if a node did not respond. Its events are then missing from the list."
             },
-            footer = {
-                "raftkvctl audit list --since 24h",
-                "raftkvctl audit list --node node1 --limit 50 -o json"
-            })
+            footer = {"raftkvctl audit list --since 24h", "raftkvctl audit list --node node1 --limit 50 -o json"})
     static final class AuditListCommand extends CtlCommand {
         private static final int LIMIT_MAX = 100_000;
         private static final String WEEK = "7d";
@@ -80,8 +77,11 @@ public final class AuditCommand extends GroupCommand {
                 description = "Show only the newest N events (default: 1000).")
         private int limit;
 
-        @Option(names = "--node", paramLabel = "ID", split = ",", description =
-                "Show only events recorded by these nodes.")
+        @Option(
+                names = "--node",
+                paramLabel = "ID",
+                split = ",",
+                description = "Show only events recorded by these nodes.")
         private List<String> nodes;
 
         @ArgGroup

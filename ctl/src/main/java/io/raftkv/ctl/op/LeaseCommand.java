@@ -38,10 +38,7 @@ public final class LeaseCommand extends GroupCommand {
                 "If the holder is still running, the cluster rejects its next change. Exits with code 9"
                         + " if another operation has acquired the lease in the meantime."
             },
-            footer = {
-                "raftkvctl lease break --dry-run",
-                "raftkvctl lease break"
-            })
+            footer = {"raftkvctl lease break --dry-run", "raftkvctl lease break"})
     static final class LeaseBreakCommand extends CtlCommand {
         @Mixin
         private ChangeOptions change;
@@ -61,8 +58,7 @@ public final class LeaseCommand extends GroupCommand {
             }
             StandingLease.end(invocation.client(), lease);
             invocation.print(Report.of("LeaseBroken", new Broken(lease.lease(), lease.holder(), lease.operation()))
-                    .line("lease ", lease.lease(), " of ", lease.holder(),
-                            " was revoked; the next operation can start")
+                    .line("lease ", lease.lease(), " of ", lease.holder(), " was revoked; the next operation can start")
                     .name(lease.holder()));
             return ExitCode.OK;
         }
@@ -82,10 +78,10 @@ public final class LeaseCommand extends GroupCommand {
     }
 
     /** {@code raftkvctl lease show}. */
-    @Command(name = "show", description = "Show the lease's holder, operation and expiration time.",
-            footer = {
-                "raftkvctl lease show"
-            })
+    @Command(
+            name = "show",
+            description = "Show the lease's holder, operation and expiration time.",
+            footer = {"raftkvctl lease show"})
     static final class LeaseShowCommand extends CtlCommand {
         @Override
         protected ExitCode run(Invocation invocation) {

@@ -66,9 +66,8 @@ public final class OpCommand extends GroupCommand {
     static final class OpAbortCommand extends OneOperationCommand {
         @Option(
                 names = "--as-it-stands",
-                description =
-                        "Mark the operation as failed without rolling it back. Use this if you repaired"
-                                + " the cluster in another way.")
+                description = "Mark the operation as failed without rolling it back. Use this if you repaired"
+                        + " the cluster in another way.")
         private boolean asItStands;
 
         @Mixin
@@ -120,10 +119,7 @@ public final class OpCommand extends GroupCommand {
                 "List the operations started on this machine, newest first.",
                 "Exits with code 11 if an operation journal is corrupt."
             },
-            footer = {
-                "raftkvctl op list",
-                "raftkvctl op list --unfinished"
-            })
+            footer = {"raftkvctl op list", "raftkvctl op list --unfinished"})
     static final class OpListCommand extends CtlCommand {
         @Option(names = "--unfinished", description = "Show only operations that are running or were interrupted.")
         private boolean unfinishedOnly;
@@ -154,9 +150,7 @@ public final class OpCommand extends GroupCommand {
                 "Exits with code 4 if there is no such operation, 6 if it was aborted, or 9 if a process"
                         + " is still running it. Otherwise the exit code is the same as for the original command."
             },
-            footer = {
-                "raftkvctl op resume 9f2c"
-            })
+            footer = {"raftkvctl op resume 9f2c"})
     static final class OpResumeCommand extends OneOperationCommand {
         @Mixin
         private ChangeOptions change;
@@ -193,9 +187,7 @@ public final class OpCommand extends GroupCommand {
     @Command(
             name = "show",
             description = "Show who started an operation, the state of each step, and how to continue.",
-            footer = {
-                "raftkvctl op show 9f2c"
-            })
+            footer = {"raftkvctl op show 9f2c"})
     static final class OpShowCommand extends OneOperationCommand {
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {

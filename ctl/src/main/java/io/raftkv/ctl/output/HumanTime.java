@@ -96,7 +96,8 @@ public final class HumanTime {
             throw new IllegalArgumentException(
                     "'" + given
                             + "' is not a time; use a value such as 2026-12-17T02:00:00Z, \"2026-12-17 03:00\" or"
-                            + " \"2h ago\"", e);
+                            + " \"2h ago\"",
+                    e);
         }
         List<ZoneOffset> offsets = zone.getRules().getValidOffsets(time);
         if (offsets.size() != 1) {

@@ -24,7 +24,8 @@ import java.util.regex.Pattern;
  */
 public record Stretch(Instant since, Instant until) {
     /** For the help of both options. */
-    public static final String FORMS = "an age such as 12h, or a time such as 02:00, \"yesterday 23:00\" or \"2026-01-02 03:04\"";
+    public static final String FORMS =
+            "an age such as 12h, or a time such as 02:00, \"yesterday 23:00\" or \"2026-01-02 03:04\"";
 
     /** Two times of day that are further apart across midnight were more likely typed in the wrong order. */
     private static final Duration NIGHT_MAX = Duration.ofHours(18);

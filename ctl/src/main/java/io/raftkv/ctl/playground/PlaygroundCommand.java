@@ -41,10 +41,10 @@ import picocli.CommandLine.Parameters;
             PlaygroundTrafficCommand.class
         })
 public final class PlaygroundCommand extends GroupCommand {
-    @Command(name = "list", description = "List a playground's nodes and their state (-o wide adds data and log paths).",
-            footer = {
-                "raftkvctl playground list -o wide"
-            })
+    @Command(
+            name = "list",
+            description = "List a playground's nodes and their state (-o wide adds data and log paths).",
+            footer = {"raftkvctl playground list -o wide"})
     static final class PlaygroundListCommand extends CtlCommand {
         @Mixin
         private PlaygroundLocation location;
@@ -63,10 +63,7 @@ public final class PlaygroundCommand extends GroupCommand {
                 "With --keep or a list of nodes, the nodes are stopped gracefully and nothing is"
                         + " removed, so you can start them again."
             },
-            footer = {
-                "raftkvctl playground stop",
-                "raftkvctl playground stop --keep",
-                "raftkvctl playground stop node2"
+            footer = {"raftkvctl playground stop", "raftkvctl playground stop --keep", "raftkvctl playground stop node2"
             })
     static final class PlaygroundStopCommand extends CtlCommand {
         @Mixin
@@ -120,10 +117,10 @@ public final class PlaygroundCommand extends GroupCommand {
         }
     }
 
-    @Command(name = "kill", description = "Kill nodes with SIGKILL to simulate a crash.",
-            footer = {
-                "raftkvctl playground kill node2"
-            })
+    @Command(
+            name = "kill",
+            description = "Kill nodes with SIGKILL to simulate a crash.",
+            footer = {"raftkvctl playground kill node2"})
     static final class PlaygroundKillCommand extends NodeSignalCommand {
         @Override
         String signal(Playground playground, PlaygroundNode node) throws IOException, InterruptedException {
@@ -132,10 +129,10 @@ public final class PlaygroundCommand extends GroupCommand {
         }
     }
 
-    @Command(name = "pause", description = "Pause nodes with SIGSTOP, so that they stay connected but do not respond.",
-            footer = {
-                "raftkvctl playground pause node2"
-            })
+    @Command(
+            name = "pause",
+            description = "Pause nodes with SIGSTOP, so that they stay connected but do not respond.",
+            footer = {"raftkvctl playground pause node2"})
     static final class PlaygroundPauseCommand extends NodeSignalCommand {
         @Override
         String signal(Playground playground, PlaygroundNode node) throws IOException, InterruptedException {
@@ -144,10 +141,10 @@ public final class PlaygroundCommand extends GroupCommand {
         }
     }
 
-    @Command(name = "resume", description = "Resume paused nodes.",
-            footer = {
-                "raftkvctl playground resume node2"
-            })
+    @Command(
+            name = "resume",
+            description = "Resume paused nodes.",
+            footer = {"raftkvctl playground resume node2"})
     static final class PlaygroundResumeCommand extends NodeSignalCommand {
         @Override
         String signal(Playground playground, PlaygroundNode node) throws IOException, InterruptedException {

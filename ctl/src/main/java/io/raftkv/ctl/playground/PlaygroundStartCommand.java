@@ -58,9 +58,8 @@ final class PlaygroundStartCommand extends CtlCommand {
             names = "--access",
             paramLabel = "MODE",
             completionCandidates = InitialAccess.Names.class,
-            description =
-                    "Access mode of a new playground: secured (TLS and authentication) or unsecured"
-                            + " (default: unsecured).")
+            description = "Access mode of a new playground: secured (TLS and authentication) or unsecured"
+                    + " (default: unsecured).")
     private InitialAccess access;
 
     @Parameters(paramLabel = "NODE", arity = "0..*", description = "Start only these nodes of an existing playground.")
@@ -94,8 +93,7 @@ final class PlaygroundStartCommand extends CtlCommand {
         Optional<ProgramFormats> program =
                 PlaygroundSoftware.formatsOf(agent); // if it does not run, its log will say why
         if (access != null && access.isSecured()) {
-            program.ifPresent(
-                    known -> InitialAccess.requireClosable(known, "omit --access, or use a newer agent"));
+            program.ifPresent(known -> InitialAccess.requireClosable(known, "omit --access, or use a newer agent"));
         }
         Playground playground = Playground.create(location.directory(environment), location.name(), agent, count);
         try (RemovalWhenInterrupted guard = new RemovalWhenInterrupted(playground, location, environment)) {

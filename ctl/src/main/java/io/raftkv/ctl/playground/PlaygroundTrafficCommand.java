@@ -57,9 +57,8 @@ final class PlaygroundTrafficCommand extends CtlCommand {
 
     @Option(
             names = "--kill-leader",
-            description =
-                    "Kill the leader after a quarter of --duration, then keep writing until a write"
-                            + " succeeds. The command fails if no write succeeds.")
+            description = "Kill the leader after a quarter of --duration, then keep writing until a write"
+                    + " succeeds. The command fails if no write succeeds.")
     private boolean killLeader;
 
     @Override

@@ -110,8 +110,10 @@ public record BackupChain(List<CatalogueEntry> archives) {
         private static final Duration JITTER = Duration.ofMinutes(10);
 
         public ChainLimit {
-            Check.argument(fullEvery.compareTo(Duration.ofMinutes(1)) >= 0,
-                    "the full backup interval is less than one minute: %s", fullEvery);
+            Check.argument(
+                    fullEvery.compareTo(Duration.ofMinutes(1)) >= 0,
+                    "the full backup interval is less than one minute: %s",
+                    fullEvery);
         }
 
         public ChainLimit(Duration fullEvery) {

@@ -104,8 +104,9 @@ public final class BackupChains {
                 && parent.epoch() == entry.epoch()
                 && parent.last().equals(entry.snapshot())
                 && !open.contains(parent);
-        return follows ? Optional.empty() : Optional.of(entry.id() + " is not contiguous with its parent "
-                + parent.id());
+        return follows
+                ? Optional.empty()
+                : Optional.of(entry.id() + " is not contiguous with its parent " + parent.id());
     }
 
     private void follow(CatalogueEntry entry) {

@@ -70,9 +70,7 @@ public final class IncomingBackup implements AutoCloseable {
         byte[] mark = lock.holder().making(id, entry.parent()).encode();
         if (!repository.storage().create(markName(id), mark)) {
             throw new CtlException(
-                    ExitCode.LOCKED,
-                    id + " is already being copied to " + repository.location(),
-                    "try again later");
+                    ExitCode.LOCKED, id + " is already being copied to " + repository.location(), "try again later");
         }
         lock.keepAlive(markName(id), mark);
         return new IncomingBackup(repository, lock, id, entry.keyId() != null);

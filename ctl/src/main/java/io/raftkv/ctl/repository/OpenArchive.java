@@ -8,7 +8,7 @@ import java.nio.file.Path;
 public final class OpenArchive {
     static final String REMEDY =
             "mount the file system with file_mode=0600,dir_mode=0700 (CIFS) or umask=077 (FAT), or use a"
-            + " repository created with raftkvctl repo init --encrypt";
+                    + " repository created with raftkvctl repo init --encrypt";
 
     private static final int OTHERS_READ = 0044;
     private static final int OTHERS_ENTER = 0011;

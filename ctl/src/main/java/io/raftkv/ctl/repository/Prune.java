@@ -290,8 +290,8 @@ public final class Prune {
                 grown = false;
                 for (CatalogueEntry entry : entries) {
                     if (waiting.contains(entry.parent()) && waiting.add(entry.id())) {
-                        reasons.get(entry.id()).add("depends on " + entry.parent()
-                                + ", which may become available again");
+                        reasons.get(entry.id())
+                                .add("depends on " + entry.parent() + ", which may become available again");
                         grown = true;
                     }
                 }

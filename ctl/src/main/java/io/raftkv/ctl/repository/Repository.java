@@ -91,7 +91,8 @@ public final class Repository {
         if (there.stream().anyMatch(item -> !item.name().equals("lost+found"))) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    storage.location() + " is not empty: it contains " + there.get(0).name(),
+                    storage.location() + " is not empty: it contains "
+                            + there.get(0).name(),
                     "specify a separate directory; it need not exist yet");
         }
         if (lockFor.isPresent() && storage.retention().isEmpty()) {
@@ -306,8 +307,8 @@ public final class Repository {
                     ? new CtlException(ExitCode.NOT_FOUND, location() + " has no backup " + id, list)
                     : new CtlException(
                             ExitCode.USAGE,
-                            found.size() + " backup IDs begin with " + id + ", such as " + found.get(0).id()
-                                    + " and " + found.get(1).id(),
+                            found.size() + " backup IDs begin with " + id + ", such as "
+                                    + found.get(0).id() + " and " + found.get(1).id(),
                             list);
         }
         return exactly.orElseGet(() -> found.get(0));

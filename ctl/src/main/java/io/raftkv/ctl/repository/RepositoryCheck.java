@@ -286,7 +286,8 @@ public final class RepositoryCheck {
                 return new Repair(
                         difference,
                         true,
-                        "verified and added to the catalog, up to index " + read.last().index());
+                        "verified and added to the catalog, up to index "
+                                + read.last().index());
             } catch (BackupInvalidException e) {
                 return new Repair(difference, false, "not repaired: " + e.reason());
             } finally {

@@ -101,8 +101,7 @@ public final class RepositoryLock implements AutoCloseable {
             }
             if (other.stale()) {
                 storage.revoke(other.name());
-                takenOver.accept(
-                        "removed a stale lock: " + other.holder().words(Instant.now()));
+                takenOver.accept("removed a stale lock: " + other.holder().words(Instant.now()));
             } else if (holder.excludes(other.holder())) {
                 found = Optional.of(other);
             }
@@ -370,7 +369,9 @@ public final class RepositoryLock implements AutoCloseable {
         public LockTimes {
             Check.argument(
                     heartbeat.multipliedBy(4).compareTo(expiry) <= 0,
-                            "the heartbeat interval %s is too long for a lock expiry of %s", heartbeat, expiry);
+                    "the heartbeat interval %s is too long for a lock expiry of %s",
+                    heartbeat,
+                    expiry);
         }
 
         /** A holder gives up this long before the expiry: in between, nobody believes that they have the lock. */

@@ -188,7 +188,7 @@ final class QuorumRecovery {
                         ExitCode.REFUSED,
                         String.join(", ", read.running())
                                 + " restarts each time it is stopped, so its files cannot be read;"
-                                        + " nothing was changed",
+                                + " nothing was changed",
                         "disable the automatic restart, then run the same command again");
             }
             stopped.addAll(read.running());

@@ -107,9 +107,8 @@ public final class RecoverKind implements OperationKind {
         consequences.add("KEPT: all data on " + chosen + ", up to " + point.reach()
                 + (point.keyCount() == null ? "" : ", keys: " + point.keyCount()));
         if (!point.exact()) {
-            consequences.add(
-                    "this is an estimate from the running agents; the exact values are read from disk"
-                            + " after the agents have stopped");
+            consequences.add("this is an estimate from the running agents; the exact values are read from disk"
+                    + " after the agents have stopped");
         }
         if (point.uncertain() != null) {
             consequences.add("entries " + point.uncertain() + " to " + point.index()
@@ -159,8 +158,8 @@ public final class RecoverKind implements OperationKind {
         int voters = parameters.nodes().size();
         int tolerated = new Quorum(voters).tolerates();
         return report.line("  the old data of " + String.join(", ", parameters.lost())
-                + " is fenced: a node that returns with it rejects client requests (SUPERSEDED); to rejoin the"
-                + " node, move its data directory aside and start it (see the quorum-loss runbook)")
+                        + " is fenced: a node that returns with it rejects client requests (SUPERSEDED); to rejoin the"
+                        + " node, move its data directory aside and start it (see the quorum-loss runbook)")
                 .line("  next: raftkvctl backup create; then add nodes (see the join runbook): " + voters
                         + (voters == 1 ? " voter tolerates " : " voters tolerate ") + tolerated
                         + (tolerated == 1 ? " failure" : " failures"));

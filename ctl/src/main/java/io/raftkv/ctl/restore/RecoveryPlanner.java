@@ -119,7 +119,8 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
                 .filter(entry -> chains.chain(entry.id()).isPresent())
                 .max(Comparator.comparingLong(CatalogueEntry::epoch).thenComparing(CatalogueEntry::last));
         return furthest.filter(entry -> chosen.isBehind(entry.epoch(), entry.last()))
-                .map(entry -> "ALTERNATIVE: backup " + entry.id() + " has newer data: index " + entry.last().index()
+                .map(entry -> "ALTERNATIVE: backup " + entry.id() + " has newer data: index "
+                        + entry.last().index()
                         + " of term " + entry.last().term() + ", " + Instant.ofEpochMilli(entry.lastStampMillis())
                         + ". To restore it instead: raftkvctl restore plan " + entry.id() + " --repo "
                         + opened.location());

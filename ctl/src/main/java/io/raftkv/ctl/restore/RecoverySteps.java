@@ -97,7 +97,7 @@ final class RecoverySteps {
                             ExitCode.TIMEOUT,
                             node.id()
                                     + " is running, but its agent does not respond: the state of this"
-                                            + " step is unknown",
+                                    + " step is unknown",
                             "raftkvctl node logs " + node.id()));
             return epoch > epochBefore;
         }

@@ -54,14 +54,12 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
         Point point = subject.point();
         Optional<ReplacedState> there = ReplacedState.ofCluster(now, local, point.index(), Instant.now());
         List<String> notes = new ArrayList<>(there.map(state -> state.lostBy(subject))
-                .orElse(List.of(
-                        "LOST: everything written after that point. The amount is unknown, because no"
-                                + " node responds and no log is readable from this machine")));
+                .orElse(List.of("LOST: everything written after that point. The amount is unknown, because no"
+                        + " node responds and no log is readable from this machine")));
         if (mayHaveLocks(invocation, now)) {
-            notes.add(
-                    "a lock acquired after that point may be granted to a second holder before the first"
-                            + " holder notices; keys with a TTL are restored with the TTL that remained"
-                            + " at that point");
+            notes.add("a lock acquired after that point may be granted to a second holder before the first"
+                    + " holder notices; keys with a TTL are restored with the TTL that remained"
+                    + " at that point");
         }
         Optional<String> other = there.flatMap(state -> other(state, point));
         if (other.isEmpty()) {
@@ -88,8 +86,8 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
     /** One data directory: what is in it, whatever else of its cluster lives. */
     static ReplacedCluster ofDirectory(RestoreParameters parameters, ClusterStatus now, RestoreSubject subject) {
         Path directory = Path.of(parameters.places().get(0).data());
-        Optional<ReplacedState> stored =
-                ReplacedState.stored("the existing log", directory, subject.point().index());
+        Optional<ReplacedState> stored = ReplacedState.stored(
+                "the existing log", directory, subject.point().index());
         if (stored.isPresent()) {
             return withOther(stored.get().lostBy(subject), other(stored.get(), subject.point()));
         }
@@ -218,9 +216,8 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
                 return List.of("LOST: all current data, which is from an older epoch than the backup; " + words);
             }
             if (epoch == null || epoch != subject.epoch()) {
-                return List.of(
-                        "LOST: everything written in the cluster's newer epoch, which started after that point; "
-                                + words);
+                return List.of("LOST: everything written in the cluster's newer epoch, which started after that point; "
+                        + words);
             }
             long entries = Math.max(0, lastIndex - point.index());
             String extent = entries + (entries == 1 ? " entry" : " entries") + " in the log";

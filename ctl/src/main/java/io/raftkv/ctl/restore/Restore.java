@@ -119,10 +119,9 @@ record Restore(
         String source = subject.point().clusterId();
         // Where nobody answers, these may be new machines beside a living cluster.
         if (parameters.newCluster().isEmpty() && !source.equals(now.clusterId())) {
-            notes.add(
-                    "if the backup's source cluster, " + source
-                            + ", is still running elsewhere, add --new-cluster-id so that both clusters can run;"
-                            + " otherwise the restored nodes will refuse to start");
+            notes.add("if the backup's source cluster, " + source
+                    + ", is still running elsewhere, add --new-cluster-id so that both clusters can run;"
+                    + " otherwise the restored nodes will refuse to start");
         }
         return new Restore(
                 selection,

@@ -243,9 +243,8 @@ public final class RestoreCommand extends GroupCommand {
         @Option(
                 names = "--data-dir",
                 paramLabel = "DIR",
-                description =
-                        "Restore only this data directory, whose node must be stopped (default: restore"
-                                + " the context's whole cluster).")
+                description = "Restore only this data directory, whose node must be stopped (default: restore"
+                        + " the context's whole cluster).")
         private Path dataDirectory;
 
         @Mixin
@@ -274,18 +273,16 @@ public final class RestoreCommand extends GroupCommand {
         @Option(
                 names = "--node",
                 paramLabel = "ID",
-                description =
-                        "Restore only this node, as a single-node cluster on its host. The node must not"
-                                + " be a member of a running cluster.")
+                description = "Restore only this node, as a single-node cluster on its host. The node must not"
+                        + " be a member of a running cluster.")
         private String node;
 
         @Option(
                 names = "--without",
                 paramLabel = "ID",
                 split = ",",
-                description =
-                        "Exclude these nodes because their hosts are lost or down. If they return, they"
-                                + " are fenced and reject client requests.")
+                description = "Exclude these nodes because their hosts are lost or down. If they return, they"
+                        + " are fenced and reject client requests.")
         private List<String> without = List.of();
 
         /** {@code null} for a cluster */

@@ -76,14 +76,12 @@ final class RestoreKeysCommand extends CtlCommand {
             names = "--backup",
             paramLabel = "ID|FILE",
             completionCandidates = BackupIds.class,
-            description =
-                    "Backup to restore from (default: the repository's backup that covers the restore"
-                            + " point). For a chain of files, specify the full backup first, then its"
-                            + " incremental backups.")
+            description = "Backup to restore from (default: the repository's backup that covers the restore"
+                    + " point). For a chain of files, specify the full backup first, then its"
+                    + " incremental backups.")
     private List<String> backups = List.of();
 
-    @Option(names = "--overwrite", description =
-            "Also restore keys whose values have changed since the restore point.")
+    @Option(names = "--overwrite", description = "Also restore keys whose values have changed since the restore point.")
     private boolean overwrite;
 
     @Option(names = "--delete-new", description = "Also delete keys that did not exist at the restore point.")

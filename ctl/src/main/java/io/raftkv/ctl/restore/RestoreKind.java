@@ -114,8 +114,9 @@ public final class RestoreKind implements OperationKind {
     private static String archives(RestoreParameters parameters) {
         int before = parameters.continued().size();
         return parameters.shownArchive()
-                + (before == 0 ? "" : " and the " + (before == 1 ? "one" : before + " backups")
-                        + " that it depends on");
+                + (before == 0
+                        ? ""
+                        : " and the " + (before == 1 ? "one" : before + " backups") + " that it depends on");
     }
 
     /** The node whose host unpacks the archive; empty where this machine does, with the rights of this user. */
@@ -201,7 +202,8 @@ public final class RestoreKind implements OperationKind {
                 .map(millis -> " since " + Instant.ofEpochMilli(millis))
                 .orElse("");
         return List.of("NO LONGER VISIBLE: everything that clients have written" + since + "; that data is kept in "
-                + known.places().get(0).in(operation.id()).aborted() + " on " + known.nodes().get(0));
+                + known.places().get(0).in(operation.id()).aborted() + " on "
+                + known.nodes().get(0));
     }
 
     private List<String> consequences(RestoreParameters parameters, List<String> notes) {
@@ -222,14 +224,12 @@ public final class RestoreKind implements OperationKind {
         }
         if (parameters.cluster() == null) {
             consequences.add("no lease is acquired: a stopped node's data directory is protected by its own lock");
-            consequences.add(
-                    "when you start the agent, it bootstraps a new epoch from this data; in a cluster,"
-                            + " it needs raft.bootstrap: true");
+            consequences.add("when you start the agent, it bootstraps a new epoch from this data; in a cluster,"
+                    + " it needs raft.bootstrap: true");
         }
         if (parameters.cluster() != null) {
             leftOut(parameters).ifPresent(consequences::add);
-            consequences.add(
-                    "while the cluster is up, it rejects other operations until the restore has finished");
+            consequences.add("while the cluster is up, it rejects other operations until the restore has finished");
         }
         return consequences;
     }

@@ -165,7 +165,8 @@ final class StoppedMember {
         } catch (JsonProcessingException e) {
             throw new CtlException(
                     ExitCode.FAILURE,
-                    node + ": raftkv-agent on that host did not return JSON: " + text.toString().strip(),
+                    node + ": raftkv-agent on that host did not return JSON: "
+                            + text.toString().strip(),
                     "check that the CLI and the agent have the same version: raftkv-agent --version",
                     e);
         }

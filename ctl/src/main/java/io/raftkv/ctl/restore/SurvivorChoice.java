@@ -86,9 +86,8 @@ record SurvivorChoice(Survivor chosen, List<String> remarks) {
                             : ". It had nothing that " + chosen.node() + " lacks"));
         }
         if (further) {
-            return Optional.of(
-                    other.node() + " has newer data, up to " + other.reach()
-                            + ": data stored only on that node will be lost");
+            return Optional.of(other.node() + " has newer data, up to " + other.reach()
+                    + ": data stored only on that node will be lost");
         }
         return Survivor.REACH.compare(chosen, other) == 0
                 ? Optional.of(other.node() + " has exactly the same data")

@@ -30,7 +30,8 @@ final class DailyChecks extends Checks {
 
     private Item alerts() {
         Draft item = new Draft(Chore.ALERTS);
-        item.figure("the cluster is currently " + facts.status().verdict().name().toLowerCase(Locale.ROOT));
+        item.figure(
+                "the cluster is currently " + facts.status().verdict().name().toLowerCase(Locale.ROOT));
         facts.status().findings().stream()
                 .filter(finding -> finding.isFailure() && !isAboutDisk(finding))
                 .forEach(finding -> item.due(words(finding), "raftkvctl doctor"));

@@ -63,8 +63,16 @@ record Facts(
      * @param ours whether it was about this cluster
      */
     record Run(Instant time, String name, boolean ours) {
-        static final List<String> CHANGES =
-                List.of("config apply", "access enable", "access disable", "auth enable", "auth disable", "access close", "access open", "restore run", "recover quorum");
+        static final List<String> CHANGES = List.of(
+                "config apply",
+                "access enable",
+                "access disable",
+                "auth enable",
+                "auth disable",
+                "access close",
+                "access open",
+                "restore run",
+                "recover quorum");
         static final List<String> RECOVERIES = List.of("restore run", "recover quorum");
         static final List<String> BENCHMARKS = List.of("bench run", "bench compare");
         static final Set<String> KNOWN = Stream.of(CHANGES, RECOVERIES, BENCHMARKS)

@@ -91,7 +91,9 @@ final class Inquiry {
                 status,
                 hours,
                 detail(recall, hours.found()),
-                prometheus.map(this::alerts).orElse(Seen.absent("no Prometheus server is configured (use --prometheus)")),
+                prometheus
+                        .map(this::alerts)
+                        .orElse(Seen.absent("no Prometheus server is configured (use --prometheus)")),
                 requests(),
                 commands(),
                 ofAgents(Inquiry::snapshots),

@@ -89,11 +89,7 @@ final class Plots {
                         "after garbage collection" + heapLimit(),
                         Scale.BYTES,
                         ofNodes(Measure.HEAP_BYTES)),
-                new Plot(
-                        "CPU usage",
-                        "agent process; 100% is one core",
-                        Scale.PERCENT,
-                        ofNodes(Measure.CPU_PERCENT)),
+                new Plot("CPU usage", "agent process; 100% is one core", Scale.PERCENT, ofNodes(Measure.CPU_PERCENT)),
                 new Plot(
                         "Network latency",
                         "round trip from the leader to the slowest member",

@@ -98,9 +98,8 @@ final class QuarterlyChecks extends Checks {
             long busiest = busiest(current);
             item.figure(Words.count(busiest, "request") + " in the busiest " + current.step());
             facts.before()
-                    .ifPresent(before ->
-                            item.trend("requests in the busiest " + current.step() + " "
-                                    + Words.change(busiest(before), busiest)));
+                    .ifPresent(before -> item.trend("requests in the busiest " + current.step() + " "
+                            + Words.change(busiest(before), busiest)));
             current.peak(Measure.CPU_PERCENT)
                     .ifPresent(peak -> item.figure("peak agent CPU usage " + peak.getValue() + "% of one core"));
         }

@@ -73,9 +73,8 @@ public final class ReportCommand extends CtlCommand {
             paramLabel = "ITEM",
             split = ",",
             completionCandidates = Chore.Ids.class,
-            description =
-                    "Mark these items as completed or reviewed instead of generating a report:"
-                            + " ${COMPLETION-CANDIDATES}.")
+            description = "Mark these items as completed or reviewed instead of generating a report:"
+                    + " ${COMPLETION-CANDIDATES}.")
     private List<String> done;
 
     @Option(
@@ -155,10 +154,7 @@ public final class ReportCommand extends CtlCommand {
     private static Path target(Path given) {
         Path file = given.toAbsolutePath();
         if (given.toString().equals("-") || (Files.exists(file) && !Files.isRegularFile(file))) {
-            throw new CtlException(
-                    ExitCode.USAGE,
-                    "--html: " + given + " is not a regular file",
-                    "--html report.html");
+            throw new CtlException(ExitCode.USAGE, "--html: " + given + " is not a regular file", "--html report.html");
         }
         try {
             file = Files.exists(file) ? file.toRealPath() : file;
@@ -173,7 +169,8 @@ public final class ReportCommand extends CtlCommand {
 
     private ExitCode signOff(Invocation invocation) throws IOException {
         if (html != null) {
-            throw new CtlException(ExitCode.USAGE, "--done cannot be combined with --html, because it does not generate a report");
+            throw new CtlException(
+                    ExitCode.USAGE, "--done cannot be combined with --html, because it does not generate a report");
         }
         List<Chore> chores = GivenValue.parse(
                 "--done", () -> done.stream().map(Chore::named).distinct().toList());

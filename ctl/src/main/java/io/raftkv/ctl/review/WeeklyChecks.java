@@ -46,8 +46,7 @@ final class WeeklyChecks extends Checks {
         time(item, "get", Measure.GET_P99_MICROS);
         long gets = current.sum(List.of(Measure.GETS));
         if (gets > 0) {
-            item.figure(
-                    "cache hit rate " + Words.percent(current.sum(List.of(Measure.CACHE_HITS)), gets));
+            item.figure("cache hit rate " + Words.percent(current.sum(List.of(Measure.CACHE_HITS)), gets));
         }
         item.figure(Words.count(current.leaderChanges(), "leader change"));
         return item.item();
@@ -117,8 +116,9 @@ final class WeeklyChecks extends Checks {
                 .toList();
         if (full.size() > 1) {
             long size = full.get(full.size() - 1).sizeBytes();
-            item.trend("full backup size " + Words.bytes(size) + ", " + Words.change(full.get(0).sizeBytes(), size)
-                    + " since " + facts.day(full.get(0).time()));
+            item.trend("full backup size " + Words.bytes(size) + ", "
+                    + Words.change(full.get(0).sizeBytes(), size) + " since "
+                    + facts.day(full.get(0).time()));
         }
     }
 
@@ -129,9 +129,8 @@ final class WeeklyChecks extends Checks {
             long made = facts.current().sum(List.of(Measure.SNAPSHOTS));
             item.figure(Words.count(made, "snapshot") + " taken");
             facts.before()
-                    .ifPresent(before -> item.trend(
-                            Words.count(before.sum(List.of(Measure.SNAPSHOTS)), "snapshot")
-                                    + " in the previous period"));
+                    .ifPresent(before -> item.trend(Words.count(before.sum(List.of(Measure.SNAPSHOTS)), "snapshot")
+                            + " in the previous period"));
         }
         List<Snapshots> nodes = facts.snapshots().found();
         nodes.stream()

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.runbook;
 
-import java.util.regex.MatchResult;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
@@ -16,6 +15,7 @@ import io.raftkv.ctl.runbook.RunbookPages.Page;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -49,7 +49,10 @@ public final class RunbookCommand extends GroupCommand {
     }
 
     /** {@code raftkvctl runbook show}. */
-    @Command(name = "show", description = {"Print a runbook.", "Exits with 4 if the runbook does not exist."}, footer = {"raftkvctl runbook show quorum-loss", "raftkvctl runbook show RaftNoLeader"})
+    @Command(
+            name = "show",
+            description = {"Print a runbook.", "Exits with code 4 if the runbook does not exist."},
+            footer = {"raftkvctl runbook show quorum-loss", "raftkvctl runbook show RaftNoLeader"})
     static final class RunbookShowCommand extends CtlCommand {
         private static final Pattern LINK = Pattern.compile("\\[([^\\]]+)]\\(([^)]+)\\)");
         private static final Pattern ITEM = Pattern.compile("\\s*(- |\\d+\\. )");
@@ -149,14 +152,17 @@ public final class RunbookCommand extends GroupCommand {
         }
 
         private static String plain(String text) {
-            return MARKS.matcher(LINK.matcher(text).replaceAll(link -> Matcher.quoteReplacement(linkText(link)))).replaceAll("$1");
+            return MARKS.matcher(LINK.matcher(text).replaceAll(link -> Matcher.quoteReplacement(linkText(link))))
+                    .replaceAll("$1");
         }
 
         /** A terminal cannot follow a link, so the target's file name is added to the link text. */
         private static String linkText(MatchResult link) {
             String text = link.group(1);
             String file = link.group(2).replaceFirst("#.*", "").replaceFirst("^(\\.\\./)+", "");
-            return file.isEmpty() || file.endsWith(text) || file.endsWith(text + ".md") ? text : text + " (" + file + ")";
+            return file.isEmpty() || file.endsWith(text) || file.endsWith(text + ".md")
+                    ? text
+                    : text + " (" + file + ")";
         }
     }
 

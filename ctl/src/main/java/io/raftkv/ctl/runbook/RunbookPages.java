@@ -1,7 +1,5 @@
 package io.raftkv.ctl.runbook;
 
-import java.util.Locale;
-import java.util.Map;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.output.CtlException;
 import java.io.IOException;
@@ -10,6 +8,8 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,7 +22,17 @@ final class RunbookPages {
             Pattern.compile("(?m)^\\| ([^|\\[]*?)(?: \\| )?\\[([\\w-]+)(?:\\.md)?]\\(\\2\\.md\\) \\|(.*)$");
 
     /** Maps the page names of earlier releases, which alerts and scripts may still use, to the current names. */
-    private static final Map<String, String> RENAMED = Map.of("unusual", "anomalies", "rehearse", "playground", "configure", "config-apply", "configuration", "config-diff", "speed", "benchmark");
+    private static final Map<String, String> RENAMED = Map.of(
+            "unusual",
+            "anomalies",
+            "rehearse",
+            "playground",
+            "configure",
+            "config-apply",
+            "configuration",
+            "config-diff",
+            "speed",
+            "benchmark");
 
     private RunbookPages() {}
 

@@ -236,7 +236,10 @@ final class ArchiveTransfer {
         Optional<S3Object> made = bucket.find(upload.key());
         if (made.isEmpty()) {
             throw refused.orElseGet(() -> new PlaceException(
-                    ExitCode.FAILURE, upload.key() + " was uploaded, but is missing from the bucket", "run the command again", null));
+                    ExitCode.FAILURE,
+                    upload.key() + " was uploaded, but is missing from the bucket",
+                    "run the command again",
+                    null));
         }
         boolean same = made.get().size() == upload.sizeBytes()
                 && (upload.eTag().equals(made.get().eTag().replace("\"", "")) || isSame(upload, file));

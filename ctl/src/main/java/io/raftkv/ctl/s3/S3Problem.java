@@ -161,7 +161,8 @@ final class S3Problem {
         }
         return code.isEmpty()
                 ? notS3(answer)
-                : new PlaceException(ExitCode.FAILURE, endpoint() + " rejected the request: " + code + ": " + words, null, answer);
+                : new PlaceException(
+                        ExitCode.FAILURE, endpoint() + " rejected the request: " + code + ": " + words, null, answer);
     }
 
     /** Rights are the usual reason, but not the only one. */
@@ -191,7 +192,8 @@ final class S3Problem {
                     answer);
         }
         if (!code.isEmpty() && !code.equals("AccessDenied") && !code.equals(String.valueOf(DENIED))) {
-            return new PlaceException(access.denied, endpoint() + " rejected the request: " + code + ": " + words, null, answer);
+            return new PlaceException(
+                    access.denied, endpoint() + " rejected the request: " + code + ": " + words, null, answer);
         }
         return new PlaceException(
                 access.denied,

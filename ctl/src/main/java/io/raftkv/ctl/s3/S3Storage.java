@@ -270,7 +270,8 @@ public final class S3Storage implements RepositoryStorage {
             TimeUnit.MILLISECONDS.sleep(ThreadLocalRandom.current().nextLong(BACK_OFF_MILLIS * attempt));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new CtlException(ExitCode.INTERRUPTED, "interrupted while waiting to reserve an object name", null, e);
+            throw new CtlException(
+                    ExitCode.INTERRUPTED, "interrupted while waiting to reserve an object name", null, e);
         }
     }
 

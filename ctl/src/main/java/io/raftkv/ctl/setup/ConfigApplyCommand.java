@@ -40,10 +40,7 @@ import picocli.CommandLine.Parameters;
             "If the command is interrupted, continue with raftkvctl op resume or roll back with"
                     + " raftkvctl op abort."
         },
-        footer = {
-            "raftkvctl config apply --set cache.max_size=100000",
-            "raftkvctl config apply config.yaml --dry-run"
-        })
+        footer = {"raftkvctl config apply --set cache.max_size=100000", "raftkvctl config apply config.yaml --dry-run"})
 final class ConfigApplyCommand extends CtlCommand {
     /** Nodes that differ in these may not understand each other. */
     private static final Set<String> OF_STAGES =
@@ -52,9 +49,8 @@ final class ConfigApplyCommand extends CtlCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "FILE",
-            description =
-                    "Apply the settings in this file, except node-specific ones such as the node ID."
-                            + " Other settings are not changed.")
+            description = "Apply the settings in this file, except node-specific ones such as the node ID."
+                    + " Other settings are not changed.")
     private Path file;
 
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Set a key, for example cache.max_size=100000.")

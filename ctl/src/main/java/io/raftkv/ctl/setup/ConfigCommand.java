@@ -41,9 +41,7 @@ public final class ConfigCommand extends GroupCommand {
                         + " shell, and reports each problem with its line number. Exits with code 1 if the file"
                         + " is invalid."
             },
-            footer = {
-                "raftkvctl config validate /etc/raftkv/config.yaml"
-            })
+            footer = {"raftkvctl config validate /etc/raftkv/config.yaml"})
     static final class ConfigValidateCommand extends CtlCommand {
         @Parameters(paramLabel = "FILE", description = "The file to check.")
         private Path file;

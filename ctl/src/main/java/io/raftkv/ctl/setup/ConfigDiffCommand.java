@@ -45,10 +45,7 @@ import picocli.CommandLine.Parameters;
                     + " Exits with code 0 if nothing differs, 1 if there are differences, or 3 if a node could"
                     + " not be compared."
         },
-        footer = {
-            "raftkvctl config diff",
-            "raftkvctl config diff config.yaml --node node2"
-        })
+        footer = {"raftkvctl config diff", "raftkvctl config diff config.yaml --node node2"})
 public final class ConfigDiffCommand extends CtlCommand {
     @Parameters(paramLabel = "FILE", arity = "0..1", description = "A config.yaml on this machine to compare with.")
     private Path file;
@@ -59,7 +56,9 @@ public final class ConfigDiffCommand extends CtlCommand {
             description = "Compare only this node. With FILE, also compare its ID, addresses and directories.")
     private String only;
 
-    @Option(names = "--all", description = "Also show settings that are expected to differ: IDs, addresses and directories.")
+    @Option(
+            names = "--all",
+            description = "Also show settings that are expected to differ: IDs, addresses and directories.")
     private boolean all;
 
     @Option(names = "--no-hosts", description = "Do not read the files on the hosts.")

@@ -208,7 +208,8 @@ public record ConfigEdit(String key, String value) {
         if (!after.problems().isEmpty()) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    "an agent would not start with this change: " + after.problems().get(0));
+                    "an agent would not start with this change: "
+                            + after.problems().get(0));
         }
         Map<String, EffectiveSetting> before = new HashMap<>();
         read(name, text).settings().forEach(setting -> before.put(setting.key(), setting));

@@ -62,7 +62,10 @@ public final class ContextCommand extends GroupCommand {
         @Option(names = "--protect", description = "Require typing the context's name to confirm every change.")
         private boolean isProtected;
 
-        @Option(names = "--cluster-id", paramLabel = "UUID", description = "Reject nodes that report a different cluster ID.")
+        @Option(
+                names = "--cluster-id",
+                paramLabel = "UUID",
+                description = "Reject nodes that report a different cluster ID.")
         private String clusterId;
 
         @Option(
@@ -185,10 +188,10 @@ public final class ContextCommand extends GroupCommand {
     }
 
     /** {@code raftkvctl context list}. */
-    @Command(name = "list", description = "List the contexts.",
-            footer = {
-                "raftkvctl context list"
-            })
+    @Command(
+            name = "list",
+            description = "List the contexts.",
+            footer = {"raftkvctl context list"})
     static final class ContextListCommand extends CtlCommand {
 
         private record Item(
@@ -233,11 +236,10 @@ public final class ContextCommand extends GroupCommand {
     }
 
     /** {@code raftkvctl context show}. */
-    @Command(name = "show", description = "Show the current context or a named context.",
-            footer = {
-                "raftkvctl context show",
-                "raftkvctl context show prod"
-            })
+    @Command(
+            name = "show",
+            description = "Show the current context or a named context.",
+            footer = {"raftkvctl context show", "raftkvctl context show prod"})
     static final class ContextShowCommand extends CtlCommand {
         @Parameters(
                 arity = "0..1",
@@ -312,10 +314,10 @@ public final class ContextCommand extends GroupCommand {
     }
 
     /** {@code raftkvctl context use}. */
-    @Command(name = "use", description = "Set the current context.",
-            footer = {
-                "raftkvctl context use prod"
-            })
+    @Command(
+            name = "use",
+            description = "Set the current context.",
+            footer = {"raftkvctl context use prod"})
     static final class ContextUseCommand extends CtlCommand {
         @Parameters(
                 paramLabel = "NAME",
@@ -343,10 +345,10 @@ public final class ContextCommand extends GroupCommand {
     }
 
     /** {@code raftkvctl context remove}. */
-    @Command(name = "remove", description = "Remove a context without changing its cluster.",
-            footer = {
-                "raftkvctl context remove staging"
-            })
+    @Command(
+            name = "remove",
+            description = "Remove a context without changing its cluster.",
+            footer = {"raftkvctl context remove staging"})
     static final class ContextRemoveCommand extends CtlCommand {
         @Parameters(
                 paramLabel = "NAME",

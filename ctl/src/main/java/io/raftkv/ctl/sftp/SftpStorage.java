@@ -88,8 +88,8 @@ public final class SftpStorage implements RepositoryStorage {
             boolean first = files == null;
             files = new SftpFiles(session());
             if (first && !files.canForce()) {
-                output.remark(place.address().key() +
-                        ": this server does not support fsync; if it loses power, it may lose the last backup");
+                output.remark(place.address().key()
+                        + ": this server does not support fsync; if it loses power, it may lose the last backup");
             }
         }
         return files;

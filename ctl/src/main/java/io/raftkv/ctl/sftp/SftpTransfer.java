@@ -176,8 +176,8 @@ abstract class SftpTransfer {
             while (offset < end) {
                 int length = content.remaining();
                 if (length == 0) {
-                    throw new NoSuchFileException(from, null, "the file is truncated after " + offset + " of "
-                            + sizeBytes + " bytes");
+                    throw new NoSuchFileException(
+                            from, null, "the file is truncated after " + offset + " of " + sizeBytes + " bytes");
                 }
                 digest(offset, content.array(), content.arrayOffset() + content.position(), length);
                 to.take(offset, content);

@@ -22,10 +22,7 @@ import picocli.CommandLine.Option;
             "Exits with 0 if the cluster is healthy, and with 10 if it is not. With --exit-when-healthy,"
                     + " exits with 8 if the cluster is still unhealthy after --timeout."
         },
-        footer = {
-            "raftkvctl health",
-            "raftkvctl health --exit-when-healthy --timeout 5m"
-        })
+        footer = {"raftkvctl health", "raftkvctl health --exit-when-healthy --timeout 5m"})
 public final class HealthCommand extends CtlCommand {
     @Mixin
     private WatchOptions watching;

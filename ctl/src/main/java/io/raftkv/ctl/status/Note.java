@@ -32,8 +32,8 @@ public record Note(String code, String evidence, String remedy) {
                 .filter(agent -> servesAnybody(agent.client()))
                 .map(agent -> new Note(
                         "OPEN",
-                        "unsecured: anyone who can reach port " + Endpoint.parse(agent.node().http()).port()
-                                + " can read and write",
+                        "unsecured: anyone who can reach port "
+                                + Endpoint.parse(agent.node().http()).port() + " can read and write",
                         "raftkvctl access enable"))
                 .toList();
     }

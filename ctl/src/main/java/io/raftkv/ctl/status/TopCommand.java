@@ -38,10 +38,7 @@ import picocli.CommandLine.Option;
             "Press o, p, e, l or n to sort by operations, p99 latency, errors, lag or name. Press 1-9 to"
                     + " show details for the node in that row, 0 to return to the table, and q to quit."
         },
-        footer = {
-            "raftkvctl top",
-            "raftkvctl top --interval 10s --count 1 -o json"
-        })
+        footer = {"raftkvctl top", "raftkvctl top --interval 10s --count 1 -o json"})
 public final class TopCommand extends CtlCommand {
     private static final Duration LOOK = Duration.ofMillis(50);
     private static final int SAMPLES_MIN = 1;
@@ -50,10 +47,7 @@ public final class TopCommand extends CtlCommand {
     private static final String OPERATIONS = "kvstore_storage_operations_total";
     private static final String STARTED = "process_start_time_seconds";
 
-    @Option(
-            names = "--interval",
-            paramLabel = "TIME",
-            description = "Refresh interval (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--interval", paramLabel = "TIME", description = "Refresh interval (default: ${DEFAULT-VALUE}).")
     private String interval = "2s";
 
     @Option(names = "--count", paramLabel = "N", description = "Exit after N refreshes.")
@@ -229,7 +223,8 @@ public final class TopCommand extends CtlCommand {
     }
 
     private static String within(Optional<Double> seconds) {
-        return seconds.map(value -> Double.isInfinite(value) ? "above the largest histogram bucket" : latency(value * 1000))
+        return seconds.map(value ->
+                        Double.isInfinite(value) ? "above the largest histogram bucket" : latency(value * 1000))
                 .orElse("-");
     }
 

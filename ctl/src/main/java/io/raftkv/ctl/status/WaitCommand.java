@@ -23,13 +23,9 @@ import picocli.CommandLine.Option;
         name = "wait",
         description = {
             "Wait until the cluster meets a condition.",
-            "Exits with 0 once the condition is met, and with 8 if it is not met within --timeout"
-                    + " (default: 1m)."
+            "Exits with 0 once the condition is met, and with 8 if it is not met within --timeout" + " (default: 1m)."
         },
-        footer = {
-            "raftkvctl wait --for=leader",
-            "raftkvctl wait --for=caught-up --max-lag 10 --timeout 10m"
-        })
+        footer = {"raftkvctl wait --for=leader", "raftkvctl wait --for=caught-up --max-lag 10 --timeout 10m"})
 public final class WaitCommand extends CtlCommand {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -38,9 +34,8 @@ public final class WaitCommand extends CtlCommand {
             required = true,
             paramLabel = "CONDITION",
             completionCandidates = WaitCondition.Names.class,
-            description =
-                    "Condition to wait for: healthy (raftkvctl health would succeed), leader (the"
-                            + " cluster has a leader) or caught-up (all members are up and within --max-lag).")
+            description = "Condition to wait for: healthy (raftkvctl health would succeed), leader (the"
+                    + " cluster has a leader) or caught-up (all members are up and within --max-lag).")
     private WaitCondition condition;
 
     @Option(

@@ -32,10 +32,7 @@ import picocli.CommandLine.Parameters;
             "Exits with 3 if parts are missing. The archive is still written, and its README.txt lists"
                     + " the missing parts."
         },
-        footer = {
-            "raftkvctl support bundle",
-            "raftkvctl support bundle incident.tar.gz --since 12h"
-        })
+        footer = {"raftkvctl support bundle", "raftkvctl support bundle incident.tar.gz --since 12h"})
 final class BundleCommand extends CtlCommand {
     /** Long enough for the second look that doctor takes at a cluster with a node that hangs. */
     private static final Duration DEADLINE = Duration.ofSeconds(45);
@@ -43,16 +40,16 @@ final class BundleCommand extends CtlCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "FILE",
-            description = "The .tar.gz file to create, or a directory to create it in (default: the current directory).")
+            description =
+                    "The .tar.gz file to create, or a directory to create it in (default: the current directory).")
     private Path target;
 
     @Option(
             names = "--since",
             paramLabel = "TIME",
             defaultValue = "7d",
-            description =
-                    "Include logs, audit logs and per-minute metrics since this time: " + Stretch.FORMS
-                            + " (default: 7d).")
+            description = "Include logs, audit logs and per-minute metrics since this time: " + Stretch.FORMS
+                    + " (default: 7d).")
     private String since;
 
     @Override

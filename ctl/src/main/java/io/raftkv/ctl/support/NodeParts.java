@@ -87,7 +87,10 @@ final class NodeParts {
                 part("stats.json", content -> content.document(ask(AgentClient::stats))),
                 part("config.json", content -> content.document(Masks.settings(settings()))),
                 part("metrics.txt", content -> content.text(ask(AgentClient::metrics))),
-                part("threads.txt", content -> content.text(ask(AgentClient::threads, "thread dumps require version 1.2 or later"))),
+                part(
+                        "threads.txt",
+                        content ->
+                                content.text(ask(AgentClient::threads, "thread dumps require version 1.2 or later"))),
                 part("audit.jsonl", this::audit),
                 part("events.jsonl", content -> allHours().events().forEach(content::entry)),
                 part("minutes.csv", content -> table(recall(Step.MINUTE, since), content)),
@@ -208,9 +211,8 @@ final class NodeParts {
                 .service(invocation
                         .context()
                         .node(node.id())
-                        .orElseThrow(() ->
-                                missing("the node is not in the context's inventory; see raftkvctl runbook show"
-                                        + " hosts")));
+                        .orElseThrow(() -> missing(
+                                "the node is not in the context's inventory; see raftkvctl runbook show" + " hosts")));
     }
 
     private static CtlException missing(String why) {

@@ -134,7 +134,9 @@ final class Absence {
         if (until == null && !down) {
             return entry.adding("; no recovery was recorded"); // it was removed, or only an old agent saw it
         }
-        String back = until == null ? "; it has not recovered" : start == null ? "; it responded again" : "; it started again";
+        String back = until == null
+                ? "; it has not recovered"
+                : start == null ? "; it responded again" : "; it started again";
         return entry.adding(back + news()).lasting(until);
     }
 

@@ -51,8 +51,9 @@ final class Leadership {
                 return List.of(leaderless(), entry);
             }
             return List.of(
-                    gap.toSeconds() < 1 ? entry : entry.adding(", after " + HumanDuration.of(gap)
-                            + " without a leader"));
+                    gap.toSeconds() < 1
+                            ? entry
+                            : entry.adding(", after " + HumanDuration.of(gap) + " without a leader"));
         }
 
         private Entry leaderless() {

@@ -90,7 +90,10 @@ record TimelineReport(String cluster, Stretch stretch, ZoneId zone, Sources sour
         boolean clocksChange =
                 !zone.getRules().getOffset(first).equals(zone.getRules().getOffset(last));
         Table table = Table.of(
-                Column.left("TIME"), Column.right("DURATION"), Column.left("KIND").wide(), Column.left("EVENT"));
+                Column.left("TIME"),
+                Column.right("DURATION"),
+                Column.left("KIND").wide(),
+                Column.left("EVENT"));
         for (Entry entry : entries) {
             String time = format(
                     day + (entry.grain().isZero() ? "HH:mm:ss" : "HH:mm") + (clocksChange ? " zzz" : ""), entry.time());

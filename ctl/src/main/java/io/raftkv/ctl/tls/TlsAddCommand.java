@@ -147,8 +147,7 @@ final class TlsAddCommand extends CtlCommand {
         String file = there.nodeFile().path();
         String ca = there.caFile().path();
         List<String> steps = List.of(
-                node + ": add the CA to " + ca + " if it is missing",
-                node + ": write certificate and key to " + file);
+                node + ": add the CA to " + ca + " if it is missing", node + ": write certificate and key to " + file);
         if (!permitted(invocation, node, hosts, steps)) {
             return ExitCode.OK;
         }
@@ -156,8 +155,7 @@ final class TlsAddCommand extends CtlCommand {
         there.put(authority, issued);
         invocation.print(Added.of(node, file, ca, issued, hosts).report());
         if (!uptake.readsTheFile()) {
-            invocation.say(
-                    node + " does not report using this file. To enable TLS: raftkvctl access enable");
+            invocation.say(node + " does not report using this file. To enable TLS: raftkvctl access enable");
             return ExitCode.OK;
         }
         Optional<String> obstacle = uptake.await(issued.certificate());
@@ -173,7 +171,8 @@ final class TlsAddCommand extends CtlCommand {
     private boolean permitted(Invocation invocation, String name, List<String> hosts, List<String> steps)
             throws IOException {
         Plan plan = new Plan(
-                "Issue a certificate for " + name + " in " + invocation.context().name(),
+                "Issue a certificate for " + name + " in "
+                        + invocation.context().name(),
                 steps,
                 hosts.isEmpty() ? List.of() : List.of("the certificate is valid for " + String.join(", ", hosts)));
         return new Confirmation(invocation, change).permitsEveryday(plan);

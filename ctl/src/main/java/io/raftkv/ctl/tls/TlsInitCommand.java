@@ -32,15 +32,12 @@ import picocli.CommandLine.Option;
             "The CA is valid for ten years. Its private key is stored next to the context file and is"
                     + " never copied to a node. An existing CA is kept."
         },
-        footer = {
-            "raftkvctl tls init"
-        })
+        footer = {"raftkvctl tls init"})
 final class TlsInitCommand extends CtlCommand {
     @Option(
             names = "--replace",
-            description =
-                    "Replace a CA that has expired or whose key is lost. The nodes are not changed"
-                            + " until you run raftkvctl tls renew --new-ca.")
+            description = "Replace a CA that has expired or whose key is lost. The nodes are not changed"
+                    + " until you run raftkvctl tls renew --new-ca.")
     private boolean replace;
 
     @Mixin

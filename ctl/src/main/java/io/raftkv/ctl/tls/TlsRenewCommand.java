@@ -37,13 +37,12 @@ import picocli.CommandLine.Parameters;
                     + " stopped nodes. Exits with code 3 if a node has not confirmed that it uses its new"
                     + " certificate."
         },
-        footer = {
-            "raftkvctl tls renew",
-            "raftkvctl tls renew node2",
-            "raftkvctl tls renew --new-ca"
-        })
+        footer = {"raftkvctl tls renew", "raftkvctl tls renew node2", "raftkvctl tls renew --new-ca"})
 final class TlsRenewCommand extends CtlCommand {
-    @Parameters(paramLabel = "NODE", arity = "0..*", description = "Nodes whose certificates to renew (default: all nodes in the inventory).")
+    @Parameters(
+            paramLabel = "NODE",
+            arity = "0..*",
+            description = "Nodes whose certificates to renew (default: all nodes in the inventory).")
     private List<String> ids = List.of();
 
     @Option(

@@ -39,9 +39,7 @@ import picocli.CommandLine.Command;
             "If a node does not report its certificates, the files on its host are shown instead."
                     + " Exits with code 3 if neither is available."
         },
-        footer = {
-            "raftkvctl tls show"
-        })
+        footer = {"raftkvctl tls show"})
 final class TlsShowCommand extends CtlCommand {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
 

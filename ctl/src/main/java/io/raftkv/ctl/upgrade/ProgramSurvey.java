@@ -75,8 +75,7 @@ final class ProgramSurvey {
     /** Brings the package to all these nodes, and asks its program there. */
     Findings ofPackage(List<String> nodes, AgentPackage brought) {
         Duration timeout = invocation.givenTimeout().orElse(COPY_MAX);
-        return look(
-                nodes, "copying " + brought.name() + " to the nodes", software -> software.bring(brought, timeout));
+        return look(nodes, "copying " + brought.name() + " to the nodes", software -> software.bring(brought, timeout));
     }
 
     /** Of the programs that the nodes had before their last upgrade. */
@@ -100,9 +99,8 @@ final class ProgramSurvey {
         }
         Optional<String> oneWay = unreadable.isEmpty()
                 ? Optional.empty()
-                : Optional.of(
-                        "NO ROLLBACK: once the new version has written data on a node, the previous"
-                                + " version cannot read the node's " + String.join(", ", unreadable.values()));
+                : Optional.of("NO ROLLBACK: once the new version has written data on a node, the previous"
+                        + " version cannot read the node's " + String.join(", ", unreadable.values()));
         return new Findings(exchanges, oneWay, onRequest, exceptions(exchanges));
     }
 
@@ -150,8 +148,8 @@ final class ProgramSurvey {
         if (!report.problems().isEmpty()) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    node + ": raftkv-agent " + program.version()
-                            + " would not start with the node's configuration: " + report.problems().get(0),
+                    node + ": raftkv-agent " + program.version() + " would not start with the node's configuration: "
+                            + report.problems().get(0),
                     "fix the configuration first: it must be valid for both versions");
         }
         Optional<VersionResponse> running =
@@ -192,8 +190,8 @@ final class ProgramSurvey {
             if (now.formats().getOrDefault(format, 0) >= timed && !isRead.test(format, timed)) {
                 throw new CtlException(
                         ExitCode.REFUSED,
-                        "a TTL or a session has been used in this cluster, so " + program
-                                + " cannot read the data on " + node + ", even if you delete those keys",
+                        "a TTL or a session has been used in this cluster, so " + program + " cannot read the data on "
+                                + node + ", even if you delete those keys",
                         "stay on this version, or create a new cluster with the earlier version and"
                                 + " load it with kv export and kv import, or from a backup taken before the"
                                 + " first TTL or session was used (runbook page upgrade)");

@@ -47,9 +47,8 @@ public final class UpgradeCommand extends GroupCommand {
                 names = "--package",
                 required = true,
                 paramLabel = "FILE",
-                description =
-                        "The raftkv-agent to install: a .deb or .rpm package, the single-file binary"
-                                + " kvstore, or a distribution directory.")
+                description = "The raftkv-agent to install: a .deb or .rpm package, the single-file binary"
+                        + " kvstore, or a distribution directory.")
         private Path file;
 
         @Parameters(arity = "0..*", paramLabel = "NODE", description = "Nodes to upgrade (default: all members).")
@@ -68,9 +67,7 @@ public final class UpgradeCommand extends GroupCommand {
                 "The package is copied to the hosts, but the running agents are not affected. Exits"
                         + " with code 6 if a node could not run the new version."
             },
-            footer = {
-                "raftkvctl upgrade plan --package raftkv-agent.deb"
-            })
+            footer = {"raftkvctl upgrade plan --package raftkv-agent.deb"})
     static final class UpgradePlanCommand extends CtlCommand {
         @Mixin
         private Subject subject;
@@ -153,10 +150,7 @@ public final class UpgradeCommand extends GroupCommand {
                 "Exits with code 6 if the previous version cannot read the current data. Version 1.1"
                         + " cannot read the data once a TTL or a session has been used."
             },
-            footer = {
-                "raftkvctl upgrade rollback --dry-run",
-                "raftkvctl upgrade rollback"
-            })
+            footer = {"raftkvctl upgrade rollback --dry-run", "raftkvctl upgrade rollback"})
     static final class UpgradeRollbackCommand extends CtlCommand {
         @Parameters(arity = "0..*", paramLabel = "NODE", description = "Nodes to roll back (default: all members).")
         private List<String> nodes = List.of();

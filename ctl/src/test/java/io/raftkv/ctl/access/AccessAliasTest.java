@@ -1,13 +1,12 @@
 package io.raftkv.ctl.access;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.ctl.testing.CtlRun;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AccessAliasTest {
     /** The context does not exist, so the command fails before it contacts a node. */

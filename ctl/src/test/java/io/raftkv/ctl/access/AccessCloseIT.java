@@ -144,7 +144,7 @@ final class AccessCloseIT {
         program.succeed("access", "close", "--anyway", "--confirm", "playground");
         String colleague = "--config=" + ofColleague;
         assertThat(program.ctl("kv", "put", "a", "1", colleague).err())
-                .contains("speaks only https", "raftkvctl login --host");
+                .contains("accepts only HTTPS", "raftkvctl login --host");
         program.succeed("login", "--host", "node1", colleague);
         program.succeed("kv", "put", "a", "1", colleague);
 

@@ -40,7 +40,13 @@ final class TokenCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"never, with no expiration", "Never, with no expiration", "2y, until 2", "1 year, until 2", "12w, until 2"})
+    @CsvSource({
+        "never, with no expiration",
+        "Never, with no expiration",
+        "2y, until 2",
+        "1 year, until 2",
+        "12w, until 2"
+    })
     void shouldTakeLifetimesAsPeopleSayThem(String lifetime, String shown) {
         assertThat(run("token", "create", "app", "--role", "Read", "--expires", lifetime, "--dry-run")
                         .out())
@@ -64,7 +70,8 @@ final class TokenCommandTest {
         Path file =
                 Files.writeString(home.resolve("token"), TokenSecret.random().substring(0, 40) + "\r\n");
 
-        assertThat(run("whoami", "--token-file", file.toString()).err()).contains("was it cut when it was copied?");
+        assertThat(run("whoami", "--token-file", file.toString()).err())
+                .contains("it may have been truncated when it was copied");
     }
 
     @Test

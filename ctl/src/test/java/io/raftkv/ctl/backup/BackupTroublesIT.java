@@ -76,13 +76,13 @@ final class BackupTroublesIT {
     }
 
     private enum Trouble {
-        NO_LEADER(ExitCode.NO_LEADER, "no node leads"),
+        NO_LEADER(ExitCode.NO_LEADER, "the cluster has no leader"),
         LEADER_LOST_MEANWHILE(ExitCode.NO_LEADER, "NO_LEADER"),
         TOKEN_EXPIRED(ExitCode.ACCESS_DENIED, "UNAUTHENTICATED"),
         ROLE_TOO_LOW(ExitCode.ACCESS_DENIED, "FORBIDDEN"),
         NODE_FENCED(ExitCode.REFUSED, "SUPERSEDED"),
-        UNREACHABLE(ExitCode.REFUSED, "no node to take the data from"),
-        CUT_OFF(ExitCode.FAILURE, "the answer ended after"),
+        UNREACHABLE(ExitCode.REFUSED, "no suitable source node"),
+        CUT_OFF(ExitCode.FAILURE, "the response ended after"),
         DISK_FULL(ExitCode.NO_ROOM, "bytes"),
         READ_ONLY(ExitCode.NOT_WRITABLE, "mounted read-only"),
         NOT_MOUNTED(ExitCode.NOT_FOUND, "its disk is not mounted"),

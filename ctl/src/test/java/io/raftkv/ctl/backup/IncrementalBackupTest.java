@@ -165,9 +165,7 @@ final class IncrementalBackupTest {
             CtlRun mistaken = restore("there", "latest", "--endpoints", other.endpoints(), "--confirm", "test");
 
             assertThat(plan.out())
-                    .contains(
-                            "LOST: all current data. It belongs to ANOTHER CLUSTER, " + id,
-                            "--confirm " + id)
+                    .contains("LOST: all current data. It belongs to ANOTHER CLUSTER, " + id, "--confirm " + id)
                     .contains("the existing log ends with entry 70, 1970-01-01T00:00:01.070Z")
                     .contains("is still running elsewhere, add --new-cluster-id");
             assertThat(refused.code()).isEqualTo(ExitCode.REFUSED);
@@ -193,7 +191,8 @@ final class IncrementalBackupTest {
                         + "); nearest later point: none")
                 .contains("raftkvctl backup create --incremental --repo ");
         assertThat(earlier.code()).isEqualTo(ExitCode.NOT_COVERED);
-        assertThat(earlier.err()).contains("earlier point: none; nearest later point: index 60, 1970-01-01T00:00:01.060Z");
+        assertThat(earlier.err())
+                .contains("earlier point: none; nearest later point: index 60, 1970-01-01T00:00:01.060Z");
         assertThat(restore("no", "b-20200101T000000Z").code()).isEqualTo(ExitCode.NOT_FOUND);
         assertThat(restore("no").code()).isEqualTo(ExitCode.USAGE);
         assertThat(restore("no", "latest", "--to-time", "soon").code()).isEqualTo(ExitCode.USAGE);
@@ -214,7 +213,8 @@ final class IncrementalBackupTest {
 
         assertThat(damaged.err()).contains("Creating a full backup: " + ids.get(1) + " is corrupt: ");
         assertThat(due.code()).isEqualTo(ExitCode.OK);
-        assertThat(founded.err()).contains("Creating a full backup: the cluster has started a new epoch since its last backup");
+        assertThat(founded.err())
+                .contains("Creating a full backup: the cluster has started a new epoch since its last backup");
         assertThat(run("backup", "create", home + "/x.tar.gz", "--incremental").code())
                 .isEqualTo(ExitCode.USAGE);
         assertThat(run("backup", "create", "--full-every", "1d").code()).isEqualTo(ExitCode.USAGE);

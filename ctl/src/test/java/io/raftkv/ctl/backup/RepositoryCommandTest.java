@@ -316,7 +316,8 @@ final class RepositoryCommandTest {
         assertThat(run("repo", "unlock").code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
         assertThat(run("repo", "unlock", "--dry-run").err()).contains("DRY RUN: nothing changed");
         assertThat(names(repo.resolve("locks"))).containsExactly("x.json");
-        assertThat(run("repo", "unlock", "--yes").out()).contains("removed the lock held by backup prune by eva on ops7");
+        assertThat(run("repo", "unlock", "--yes").out())
+                .contains("removed the lock held by backup prune by eva on ops7");
         assertThat(run("backup", "create", "--repo", "main").code()).isEqualTo(ExitCode.OK);
     }
 
@@ -329,7 +330,8 @@ final class RepositoryCommandTest {
         CtlRun second = run("repo", "init", home.resolve("second").toString(), init[0], init[1], init[2]);
 
         assertThat(first.code()).as(first.err()).isEqualTo(ExitCode.OK);
-        assertThat(first.err()).contains("the only copy of the new key is in " + key, "copy this file to a safe location now");
+        assertThat(first.err())
+                .contains("the only copy of the new key is in " + key, "copy this file to a safe location now");
         assertThat(second.err()).isEmpty();
     }
 

@@ -105,6 +105,7 @@ final class RunningBackupTest {
                     .startsWith("error: ");
             assertThat(run.out()).isEmpty();
         }
-        assertThat(run("backup", "create", "--no-overlap", "-q").err()).contains("; try: wait for that operation to finish");
+        assertThat(run("backup", "create", "--no-overlap", "-q").err())
+                .contains("; try: wait for that operation to finish");
     }
 }

@@ -142,7 +142,7 @@ final class StreamedBackupTest {
         assertThat(cluster.node(3).requests()).contains("GET /admin/backup?consistency=linearizable&rate=20480");
         CtlRun wrong = create("--rate", "20");
         assertThat(wrong.code()).isEqualTo(ExitCode.USAGE);
-        assertThat(wrong.err()).contains("--rate: '20' is not a size; write for example 500KiB or 20MiB");
+        assertThat(wrong.err()).contains("--rate: '20' is not a size; use a value such as 500KiB or 20MiB");
     }
 
     @Test
@@ -154,7 +154,7 @@ final class StreamedBackupTest {
         CtlRun run = create();
 
         assertThat(run.code()).isEqualTo(ExitCode.FAILURE);
-        assertThat(run.err()).contains("the answer ended after");
+        assertThat(run.err()).contains("the response ended after");
         assertThat(left()).isEmpty();
     }
 

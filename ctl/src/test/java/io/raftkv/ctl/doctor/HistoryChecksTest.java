@@ -184,7 +184,10 @@ class HistoryChecksTest {
         minutes = DAY / 2;
 
         assertThat(codes()).isEmpty();
-        assertThat(check().remarks()).singleElement().asString().contains("3 ms before 09:12 today", "not enough history");
+        assertThat(check().remarks())
+                .singleElement()
+                .asString()
+                .contains("3 ms before 09:12 today", "not enough history");
     }
 
     @Test

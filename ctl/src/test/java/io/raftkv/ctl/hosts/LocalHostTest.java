@@ -59,9 +59,8 @@ final class LocalHostTest {
                 .isInstanceOfSatisfying(
                         HostException.class,
                         failure -> assertThat(failure.problem()).isEqualTo(HostProblem.HOST_UNREACHABLE))
-                .hasMessage(
-                        "node2: the context has no SSH host for this node, and http://198.51.100.7:8080 is not a"
-                                + " local address");
+                .hasMessage("node2: the context has no SSH host for this node, and http://198.51.100.7:8080 is not a"
+                        + " local address");
     }
 
     @Test

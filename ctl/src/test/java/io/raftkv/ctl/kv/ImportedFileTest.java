@@ -165,7 +165,8 @@ final class ImportedFileTest {
         CtlRun withoutValues = given(header + String.format(key, "") + "],\"count\":1}", "kv", "import");
 
         assertThat(some.err()).contains("6 keys are missing from the export, which was created with --limit");
-        assertThat(withoutValues.err()).contains("no key has a value; the export may have been created with etcdctl get --keys-only");
+        assertThat(withoutValues.err())
+                .contains("no key has a value; the export may have been created with etcdctl get --keys-only");
         assertThat(cluster.value("a")).isEqualTo("1");
     }
 
@@ -194,7 +195,8 @@ final class ImportedFileTest {
         CtlRun doubtful = run("kv", "import", input("18-consul.json"));
 
         assertThat(doubtful.code()).isEqualTo(ExitCode.USAGE);
-        assertThat(doubtful.err()).contains("--from=consul to decode the values, or --from=raftkv to import them unchanged");
+        assertThat(doubtful.err())
+                .contains("--from=consul to decode the values, or --from=raftkv to import them unchanged");
         assertThat(cluster.keyCount()).isZero();
 
         run("kv", "import", input("18-consul.json"), "--from=raftkv");

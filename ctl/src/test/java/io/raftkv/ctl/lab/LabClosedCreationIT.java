@@ -108,7 +108,8 @@ final class LabClosedCreationIT {
     @Order(4)
     void shouldCreateClosedAndOpenClustersUnderTheNameOfADestroyedOne() throws Exception {
         operator.succeed("context", "remove", "lab");
-        assertThat(operator.succeed(create(agent, "node1 --name lab"))).contains("will be unsecured", "--access secured");
+        assertThat(operator.succeed(create(agent, "node1 --name lab")))
+                .contains("will be unsecured", "--access secured");
         assertThat(on("node1", "curl -s -X PUT -d 1 -o /dev/null -w '%{http_code}' http://node1:8080/keys/open"))
                 .startsWith("20");
 

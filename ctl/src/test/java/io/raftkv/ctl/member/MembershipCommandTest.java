@@ -162,7 +162,7 @@ final class MembershipCommandTest {
         CtlRun run = CtlRun.with(home).run("kv", "put", "k", "v");
 
         assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(run.err()).contains("the context names another-cluster");
+        assertThat(run.err()).contains("the context expects another-cluster");
     }
 
     @Test

@@ -96,6 +96,7 @@ final class FiredAlertsTest {
 
     @Test
     void shouldNotCallItCalmIfNobodyWatches() {
-        assertThatThrownBy(() -> episodes("c1:8080", 100)).hasMessageContaining("does not scrape any node of this cluster");
+        assertThatThrownBy(() -> episodes("c1:8080", 100))
+                .hasMessageContaining("does not scrape any node of this cluster");
     }
 }

@@ -275,7 +275,8 @@ final class NodeCommandTest {
                         "without node1 the cluster would lose quorum",
                         "only 1 would be left (node3 is reachable but does not vote)");
         assertThat(calls()).doesNotContain("stop --");
-        assertThat(run("node", "restart", "node2", "--yes").err()).contains("without node2 the cluster would lose quorum");
+        assertThat(run("node", "restart", "node2", "--yes").err())
+                .contains("without node2 the cluster would lose quorum");
         assertThat(run("node", "stop", "node3", "--dry-run").code())
                 .as("itself it is not needed")
                 .isEqualTo(ExitCode.OK);
@@ -371,6 +372,7 @@ final class NodeCommandTest {
         assertThat(run.err()).contains("known nodes: node1, node2, node3");
         assertThat(run("node", "stop").code()).isEqualTo(ExitCode.USAGE);
         assertThat(run("node").err())
-                .contains("'raftkvctl node' needs one of: list, describe, logs, start, stop, restart, drain, undrain");
+                .contains(
+                        "'raftkvctl node' requires a subcommand: list, describe, logs, start, stop, restart, drain, undrain");
     }
 }

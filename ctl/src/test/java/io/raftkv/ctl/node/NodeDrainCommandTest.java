@@ -95,7 +95,8 @@ final class NodeDrainCommandTest {
 
         assertThat(run.code()).isEqualTo(ExitCode.TIMEOUT);
         assertThat(run.err())
-                .contains("node2 is drained, but some work did not finish in time: 3 requests in progress, node1 is the leader")
+                .contains(
+                        "node2 is drained, but some work did not finish in time: 3 requests in progress, node1 is the leader")
                 .contains("raftkvctl node undrain node2");
         assertThat(cluster.node(2).isDraining()).isTrue();
         assertThat(cluster.lease().isHeld()).isFalse();
@@ -110,8 +111,7 @@ final class NodeDrainCommandTest {
                 .contains("nodes that will serve clients: 2 of 3");
         assertThat(run.err()).isEqualTo("DRY RUN: nothing changed\n");
         assertThat(cluster.node(1).isDraining()).isFalse();
-        assertThat(run("node", "undrain", "node1", "--dry-run").out())
-                .startsWith("PLAN  Undrain node1 of prod");
+        assertThat(run("node", "undrain", "node1", "--dry-run").out()).startsWith("PLAN  Undrain node1 of prod");
     }
 
     @Test
@@ -166,7 +166,8 @@ final class NodeDrainCommandTest {
         CtlRun run = run("node", "restart", "node2", "--yes");
 
         assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(run.err()).contains("without node2 the cluster would lose quorum", "only 1 would be left (node3 is down)");
+        assertThat(run.err())
+                .contains("without node2 the cluster would lose quorum", "only 1 would be left (node3 is down)");
         assertThat(run("node", "restart", "--all", "--dry-run").outLines().get(1))
                 .as("what is down comes first")
                 .isEqualTo("  1. node3: start service raftkv on host3, which is down, let it catch up");

@@ -136,7 +136,7 @@ final class AuditCommandTest {
         CtlRun run = run("remove", "node3", "--yes");
 
         assertThat(run.code()).isEqualTo(ExitCode.OK);
-        assertThat(run.err()).containsOnlyOnce("this command could not be recorded in the audit trail");
+        assertThat(run.err()).containsOnlyOnce("this command could not be recorded in the audit log");
     }
 
     @Test

@@ -42,7 +42,7 @@ final class LeaseCommandTest {
 
         assertThat(run("lease", "show").out())
                 .contains("lease 1  alice@ops1 pid 4711  upgrade run")
-                .contains("since  2026-01-02T03:04:05Z", "it expires in 21s", "raftkvctl lease break");
+                .contains("since  2026-01-02T03:04:05Z", "the lease expires in 21s", "raftkvctl lease break");
         JsonNode json =
                 Json.mapper().readTree(run("lease", "show", "-o", "json").out());
         assertThat(json.path("kind").asText()).isEqualTo("Lease");

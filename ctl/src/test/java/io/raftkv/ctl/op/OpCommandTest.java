@@ -211,7 +211,7 @@ final class OpCommandTest {
 
         assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
         assertThat(run.err())
-                .contains("is a conversion, which this version does not know")
+                .contains("has the kind conversion, which this version does not support")
                 .contains("raftkvctl 1.9.0");
         assertThat(journal()).isEqualTo(before);
     }

@@ -82,7 +82,11 @@ final class FounderChoiceTest {
 
     @Test
     void shouldRefuseAJoinerThatFindsNobody() {
-        assertRefused("b would be unable to rejoin the cluster", "raft.join_addr: [\"http://a:8080\"]", founder("a"), other("b"));
+        assertRefused(
+                "b would be unable to rejoin the cluster",
+                "raft.join_addr: [\"http://a:8080\"]",
+                founder("a"),
+                other("b"));
         assertRefused("b would be unable to rejoin", "http://a:8080", founder("a"), other("b", url("left-out")));
     }
 }

@@ -217,7 +217,8 @@ final class QuorumRecoveryIT {
         for (String needed : survivors) {
             CtlRun run = program.ctl("node", "restart", needed, "--context", "playground", "--dry-run");
             assertThat(run.code()).as(run.out()).isEqualTo(ExitCode.REFUSED);
-            assertThat(run.err()).contains("without " + needed + " the cluster would lose quorum", voter + " is reachable but");
+            assertThat(run.err())
+                    .contains("without " + needed + " the cluster would lose quorum", voter + " is reachable but");
         }
     }
 

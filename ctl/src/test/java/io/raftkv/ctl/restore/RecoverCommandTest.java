@@ -203,7 +203,8 @@ final class RecoverCommandTest {
         CtlRun run = run("recover", "quorum", "--lost", "node2", "--accept-data-loss=" + CLUSTER, "--yes");
 
         assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(run.err()).contains("quorum is not permanently lost", "raftkvctl node start node1; raftkvctl node start node3");
+        assertThat(run.err())
+                .contains("quorum is not permanently lost", "raftkvctl node start node1; raftkvctl node start node3");
         assertThat(hosts.calls()).doesNotContain(" stop ");
     }
 

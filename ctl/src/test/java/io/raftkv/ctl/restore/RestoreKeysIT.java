@@ -135,7 +135,7 @@ final class RestoreKeysIT {
         assertThat(told.path("changes").findValuesAsText("change")).containsExactly("put", "deleted", "put", "deleted");
         JsonNode gap = told.path("gaps").get(told.path("gaps").size() - 1);
         assertThat(gap.path("to")).isEqualTo(told.path("until"));
-        assertThat(gap.path("reason").asText()).contains("no node answers");
+        assertThat(gap.path("reason").asText()).contains("no node is reachable");
         program.succeed("playground", "start", "node1");
     }
 

@@ -162,11 +162,7 @@ final class RestoredNodesTest {
     @Test
     void shouldNotLeaveOutAMemberThatLives() {
         assertRefused(
-                ExitCode.REFUSED,
-                "node3 is running and has node1 as a member",
-                "include node3",
-                "--without",
-                "node3");
+                ExitCode.REFUSED, "node3 is running and has node1 as a member", "include node3", "--without", "node3");
     }
 
     @Test

@@ -82,7 +82,8 @@ final class ReviewTest {
         assertThat(cluster.review().with(Verdict.UNKNOWN))
                 .extracting(Item::id)
                 .contains(Chore.ALERTS, Chore.ERRORS, Chore.SPEED, Chore.BACKUPS, Chore.RESTORE, Chore.CAPACITY);
-        assertThat(cluster.item(Chore.ERRORS).notSeen()).containsExactly("node2: node history requires version 1.2 or later");
+        assertThat(cluster.item(Chore.ERRORS).notSeen())
+                .containsExactly("node2: node history requires version 1.2 or later");
         assertThat(cluster.review().exitCode()).isEqualTo(ExitCode.OK);
 
         cluster.tokens = Seen.failure("forbidden");

@@ -31,7 +31,13 @@ final class RunbookCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"unusual,anomalies", "Rehearse,playground", "runbooks/configure.md,config-apply", "configuration,config-diff", "speed,benchmark"})
+    @CsvSource({
+        "unusual,anomalies",
+        "Rehearse,playground",
+        "runbooks/configure.md,config-apply",
+        "configuration,config-diff",
+        "speed,benchmark"
+    })
     void shouldAcceptThePageNamesOfEarlierReleases(String earlier, String current) {
         assertThat(show(earlier)).isEqualTo(show(current));
     }

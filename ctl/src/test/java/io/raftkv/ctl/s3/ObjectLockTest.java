@@ -147,13 +147,15 @@ final class ObjectLockTest {
         CtlRun bucket = run("repo", "init", REPO, "--lock-for", "30d");
 
         assertThat(bucket.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(bucket.err()).contains("bucket backups does not have Object Lock enabled", "--object-lock-enabled-for-bucket");
+        assertThat(bucket.err())
+                .contains("bucket backups does not have Object Lock enabled", "--object-lock-enabled-for-bucket");
         assertThat(store.objects()).isEmpty();
         Path disk = home.resolve("repo");
         assertThat(run("repo", "init", disk.toString(), "--lock-for", "30d").err())
                 .contains("locking requires an S3 bucket");
         assertThat(disk).doesNotExist();
-        assertThat(run("repo", "init", REPO, "--lock-for", "30000d").err()).contains("a lock cannot be shortened later");
+        assertThat(run("repo", "init", REPO, "--lock-for", "30000d").err())
+                .contains("a lock cannot be shortened later");
     }
 
     @Test

@@ -186,7 +186,11 @@ final class S3TroublesTest {
 
             CtlRun secure = run("s3://backups?endpoint=127.0.0.1:" + plain.getLocalPort(), "repo", "init");
 
-            assertTold(secure, ExitCode.FAILURE, "cannot establish a TLS connection to https://127.0.0.1", "endpoint=http://");
+            assertTold(
+                    secure,
+                    ExitCode.FAILURE,
+                    "cannot establish a TLS connection to https://127.0.0.1",
+                    "endpoint=http://");
         }
     }
 

@@ -125,7 +125,7 @@ final class ContextCommandTest {
         assertThat(endpoints(CtlRun.with(home).endpoints("\"http://a:1 , http://b:1,\"\r")))
                 .contains("http://a:1, http://b:1\n");
         assertThat(CtlRun.with(home).endpoints(" , ").run("status").err())
-                .contains("RAFTKVCTL_ENDPOINTS names no endpoint");
+                .contains("RAFTKVCTL_ENDPOINTS contains no endpoint");
     }
 
     @Test
@@ -170,7 +170,7 @@ final class ContextCommandTest {
         CtlRun run = run("kv", "list");
 
         assertThat(run.code()).isEqualTo(ExitCode.USAGE);
-        assertThat(run.err()).contains("there are several contexts, and none was chosen");
+        assertThat(run.err()).contains("there are several contexts, and none is selected");
     }
 
     @Test

@@ -64,8 +64,7 @@ final class SftpTroublesIT {
                 ExitCode.HOST_NOT_TRUSTED,
                 "the host key of node1 is not known on this machine",
                 "run ssh -F " + home);
-        assertFailed(
-                init(address("stranger", known, directory)), ExitCode.ACCESS_DENIED, "SSH authentication to ");
+        assertFailed(init(address("stranger", known, directory)), ExitCode.ACCESS_DENIED, "SSH authentication to ");
         assertFailed(
                 CtlRun.with(directory)
                         .run("backup", "list", "--repo", "sftp://127.0.0.1:" + SshServer.freePort() + "/srv"),

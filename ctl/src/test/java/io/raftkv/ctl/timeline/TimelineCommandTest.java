@@ -29,7 +29,9 @@ final class TimelineCommandTest {
             assertThat(run.code()).isEqualTo(ExitCode.OK);
             assertThat(run.out())
                     .startsWith("# Timeline of endpoints, ")
-                    .contains(": kv delete \\<b\\>\\|", "- node1, node2, node3: node history requires version 1.2 or later");
+                    .contains(
+                            ": kv delete \\<b\\>\\|",
+                            "- node1, node2, node3: node history requires version 1.2 or later");
             assertThat(unanswered.code()).isEqualTo(ExitCode.PARTIAL);
             assertThat(unanswered.out()).contains("kv delete", "prometheus: alerts missing");
         }

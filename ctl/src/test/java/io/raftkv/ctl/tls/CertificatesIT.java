@@ -88,11 +88,11 @@ final class CertificatesIT {
         program.succeed("playground", "start");
         program.succeed("context", "use", "playground");
         program.agents().forEach((id, url) -> urls.put(id, url.replace("http:", "https:")));
-        assertThat(program.succeed("status").out()).doesNotContain("open:");
+        assertThat(program.succeed("status").out()).doesNotContain("unsecured:");
         String bare = urls.get("node1").replace("https:", "http:");
         assertThat(program.succeed("status", "--endpoints", bare).out())
                 .as("not known to be a playground")
-                .contains("NOTE open: whoever reaches port", "raftkvctl access close");
+                .contains("NOTE unsecured: anyone who can reach port", "raftkvctl access enable");
         ca = Path.of(program.succeed("tls", "init", "-o", "name").out().strip());
         client = home.resolve("operator.pem");
         urls.keySet().forEach(id -> program.succeed("tls", "add", id));

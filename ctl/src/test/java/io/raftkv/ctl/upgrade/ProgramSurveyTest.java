@@ -40,7 +40,8 @@ final class ProgramSurveyTest {
                 .withMessageContaining("a TTL or a session has been used")
                 .satisfies(refusal -> {
                     assertThat(refusal.exitCode()).isEqualTo(ExitCode.REFUSED);
-                    assertThat(refusal.remedy().orElseThrow()).contains("kv export", "before the first TTL or session was used");
+                    assertThat(refusal.remedy().orElseThrow())
+                            .contains("kv export", "before the first TTL or session was used");
                 });
     }
 }
