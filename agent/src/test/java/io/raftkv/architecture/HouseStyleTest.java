@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What of {@code .github/DEVELOPMENT.md}, "How we write", a machine can check, over the sources of both modules. */
+/** What of {@code .github/DEVELOPMENT.md}, "Code style", a machine can check, over the sources of both modules. */
 final class HouseStyleTest {
     private static final int LINES_MAX = 800;
     private static final int FILES_MAX = 60;

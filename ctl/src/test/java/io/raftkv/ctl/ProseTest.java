@@ -119,9 +119,9 @@ final class ProseTest {
         List<String> lines = Files.readAllLines(page);
         boolean inShellBlock = false;
         for (int i = 0; i < lines.size(); i++) {
-            String line = lines.get(i).trim();
+            String line = lines.get(i).trim().replaceFirst("^\\$ ", "");
             if (line.startsWith("```")) {
-                inShellBlock = line.equals("```bash") || line.equals("```sh");
+                inShellBlock = line.matches("```(bash|sh|console)");
             } else if (inShellBlock && line.startsWith(PROGRAM)) {
                 commands.add(new WrittenCommand(PROJECT.relativize(page).toString(), i + 1, line));
             }

@@ -130,7 +130,7 @@ public final class BenchCommand extends GroupCommand {
             description = {
                 "Compare a saved benchmark result with a new run or another saved result.",
                 "A new run uses the same settings as the saved result.",
-                "Exits with 10 if throughput has dropped by more than 25 percent in any measurement."
+                "Exits with code 10 if throughput has dropped by more than 25 percent in any measurement."
             },
             footer = {"raftkvctl bench compare before.json", "raftkvctl bench compare before.json after.json"})
     static final class BenchCompareCommand extends CtlCommand {

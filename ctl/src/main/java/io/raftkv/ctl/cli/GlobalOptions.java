@@ -108,7 +108,7 @@ public final class GlobalOptions {
     @Option(
             names = "--no-input",
             scope = ScopeType.INHERIT,
-            description = "Never prompt. Exit with 13 if input is required.")
+            description = "Never prompt. Exit with code 13 if input is required.")
     private boolean noInput;
 
     @Option(

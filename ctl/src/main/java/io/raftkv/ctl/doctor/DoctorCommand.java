@@ -43,7 +43,7 @@ import picocli.CommandLine.Option;
                     + " when a disk will be full.",
             "It works even if nodes are down. With SSH access, it also checks the hosts (see raftkvctl"
                     + " runbook show hosts).",
-            "Exits with 10 if a problem is found."
+            "Exits with code 10 if a problem is found."
         },
         footer = {"raftkvctl doctor", "raftkvctl doctor --node node2", "raftkvctl doctor --fix"})
 public final class DoctorCommand extends CtlCommand {

@@ -63,7 +63,7 @@ public final class KvCommand extends GroupCommand {
                 "Print a key's value to stdout, byte for byte.",
                 "With -o wide, the command shows the key's revision, size, and remaining TTL or session"
                         + " instead. With -o json or -o yaml, the value is base64-encoded.",
-                "Exits with 4 if the key does not exist."
+                "Exits with code 4 if the key does not exist."
             },
             footer = {
                 "raftkvctl kv get config/color",
@@ -135,7 +135,7 @@ public final class KvCommand extends GroupCommand {
             description = {
                 "Set a key's value from an argument, a file or stdin.",
                 "Without --ttl, the key does not expire, even if it previously had a TTL or a session.",
-                "Exits with 6 if a condition is not met or an agent is too old for --ttl, and with 8 if"
+                "Exits with code 6 if a condition is not met or an agent is too old for --ttl, and with 8 if"
                         + " the outcome of the write is unknown."
             },
             footer = {

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
             "Delete a key, or all keys with a prefix.",
             "The command succeeds even if no such key exists.",
             "With --prefix, the command counts the keys, asks for confirmation and deletes them in"
-                    + " batches. It exits with 3 if only some keys were deleted; run it again to delete the rest."
+                    + " batches. It exits with code 3 if only some keys were deleted; run it again to delete the rest."
         },
         footer = {"raftkvctl kv delete config/color", "raftkvctl kv delete --prefix cache/ --dry-run"})
 final class KvDeleteCommand extends CtlCommand {

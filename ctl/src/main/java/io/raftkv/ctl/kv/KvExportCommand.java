@@ -46,7 +46,7 @@ import picocli.CommandLine.Parameters;
                     + " preserve TTLs. Keys that are attached to sessions, such as locks, are skipped.",
             "Keys are read in pages. Each page is consistent, but the export as a whole is not. For a"
                     + " point-in-time copy, use raftkvctl backup.",
-            "Exits with 3 if a key cannot be written as a file."
+            "Exits with code 3 if a key cannot be written as a file."
         },
         footer = {"raftkvctl kv export keys.ndjson", "raftkvctl kv export --prefix config/ --dir exported-config"})
 final class KvExportCommand extends CtlCommand {

@@ -50,7 +50,7 @@ import picocli.CommandLine.Parameters;
                     + " all of the cluster's data.",
             "Deletions caused by an expired TTL or the end of a session are marked. The history does not"
                     + " record who made a change.",
-            "Exits with 3 if a backup could not be read or no node was reachable."
+            "Exits with code 3 if a backup could not be read or no node was reachable."
         },
         footer = {
             "raftkvctl kv history config/color --values",

@@ -43,9 +43,9 @@ import picocli.CommandLine.Parameters;
                     + " starts when the key is imported and is at least one second. Keys that are attached to a"
                     + " RaftKV session are skipped.",
             "The format of the whole input is validated before anything is written. --dry-run also lists"
-                    + " keys that exceed the cluster's size limits, and exits with 3 if there are any.",
+                    + " keys that exceed the cluster's size limits, and exits with code 3 if there are any.",
             "An import is safe to repeat, because it sets each key to the same value again.",
-            "Exits with 3 if only some keys were imported, and with 6 if keys have a TTL and an agent is"
+            "Exits with code 3 if only some keys were imported, and with 6 if keys have a TTL and an agent is"
                     + " too old to support TTLs."
         },
         footer = {

@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
             "COMMAND runs once at startup and again after each change. Changes that arrive during a run"
                     + " trigger one more run, and a failed run is retried. COMMAND does not receive the changes,"
                     + " so it must read the keys, for example with kv get.",
-            "Exits with 6 if missed changes are no longer in any node's watch buffer, unless you specify"
+            "Exits with code 6 if missed changes are no longer in any node's watch buffer, unless you specify"
                     + " --initial or a command."
         },
         footer = {

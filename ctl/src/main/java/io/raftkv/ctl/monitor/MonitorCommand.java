@@ -45,7 +45,7 @@ public final class MonitorCommand extends GroupCommand {
             description = {
                 "Generate a Prometheus configuration, alert rules and Grafana dashboards.",
                 "The context's nodes are used as the scrape targets.",
-                "Exits with 6 if a file already exists with different contents."
+                "Exits with code 6 if a file already exists with different contents."
             },
             footer = {
                 "raftkvctl monitor generate ./monitoring",
@@ -95,7 +95,7 @@ public final class MonitorCommand extends GroupCommand {
             name = "check",
             description = {
                 "Check that Prometheus scrapes every member and has all alert rules.",
-                "Exits with 10 if a scrape target or an alert rule is missing or not working."
+                "Exits with code 10 if a scrape target or an alert rule is missing or not working."
             },
             footer = {"raftkvctl monitor check --prometheus http://prometheus.example.com:9090"})
     static final class MonitorCheckCommand extends CtlCommand {

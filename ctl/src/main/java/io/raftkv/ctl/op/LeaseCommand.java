@@ -92,7 +92,7 @@ public final class LeaseCommand extends GroupCommand {
             } else {
                 report.line("lease ", lease.lease(), "  ", lease.holder(), "  ", lease.operation())
                         .line("  since  ", lease.since())
-                        .line("  until  ", StandingLease.until(lease))
+                        .line("  status ", StandingLease.until(lease))
                         .line("  if that process is no longer running, break its lease: raftkvctl lease break")
                         .name(lease.holder());
             }

@@ -42,7 +42,7 @@ import picocli.CommandLine.Option;
             "Run the maintenance checklist and report which tasks are due.",
             "The checklist has daily, weekly, monthly and quarterly items. Each item shows a"
                     + " measurement, a trend and a verdict. Manual tasks refer to their runbooks.",
-            "Exits with 10 if an item is due. Otherwise, exits with 3 if a node, a repository or"
+            "Exits with code 10 if an item is due. Otherwise, exits with code 3 if a node, a repository or"
                     + " Prometheus could not be queried."
         },
         footer = {

@@ -19,8 +19,8 @@ import picocli.CommandLine.Option;
         name = "health",
         description = {
             "Check whether the cluster is healthy, and list any problems.",
-            "Exits with 0 if the cluster is healthy, and with 10 if it is not. With --exit-when-healthy,"
-                    + " exits with 8 if the cluster is still unhealthy after --timeout."
+            "Exits with code 0 if the cluster is healthy, and with 10 if it is not. With --exit-when-healthy,"
+                    + " exits with code 8 if the cluster is still unhealthy after --timeout."
         },
         footer = {"raftkvctl health", "raftkvctl health --exit-when-healthy --timeout 5m"})
 public final class HealthCommand extends CtlCommand {

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
         name = "status",
         description = {
             "Show the status of the cluster and each node.",
-            "Unreachable nodes are listed as down. Exits with 10 only if no node is reachable."
+            "Unreachable nodes are listed as down. Exits with code 10 only if no node is reachable."
         },
         footer = {
             "raftkvctl status",

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
                     + " access to its host, its log and history are still collected.",
             "All parts are collected in parallel. The timeout is 10s for agents and 45s for hosts;"
                     + " --timeout overrides both.",
-            "Exits with 3 if parts are missing. The archive is still written, and its README.txt lists"
+            "Exits with code 3 if parts are missing. The archive is still written, and its README.txt lists"
                     + " the missing parts."
         },
         footer = {"raftkvctl support bundle", "raftkvctl support bundle incident.tar.gz --since 12h"})
