@@ -6,27 +6,27 @@ package io.raftkv.api;
  */
 public enum ExitCode {
     OK(0, "done"),
-    FAILURE(1, "failed for a reason without an exit code of its own"),
-    USAGE(2, "the command line or its input is wrong; nothing was sent"),
-    PARTIAL(3, "only part of it was done; the message says what is missing"),
-    NOT_FOUND(4, "what you asked for does not exist"),
-    ACCESS_DENIED(5, "not logged in, or the role does not allow it"),
-    REFUSED(6, "refused by a precondition or the quorum rule; nothing was changed"),
+    FAILURE(1, "general failure with no more specific exit code"),
+    USAGE(2, "invalid command line or input; nothing was sent"),
+    PARTIAL(3, "partially completed; the message says what is missing"),
+    NOT_FOUND(4, "the requested item does not exist"),
+    ACCESS_DENIED(5, "not authenticated, or not permitted by the role"),
+    REFUSED(6, "a precondition or the quorum check failed; nothing was changed"),
     NO_LEADER(7, "the cluster has no leader; nothing was changed"),
-    TIMEOUT(8, "not done in time; unless the error is TIMEOUT, a change may have happened"),
-    LOCKED(9, "an operation, a lock or the data directory is in other hands"),
+    TIMEOUT(8, "timed out; unless the error is TIMEOUT, a change may have been applied"),
+    LOCKED(9, "locked by another operation or process"),
     UNHEALTHY(10, "the cluster or a node is not healthy"),
     DAMAGED(11, "an integrity check failed"),
-    ROLLED_BACK(12, "failed half way, and was rolled back"),
-    CONFIRMATION_NEEDED(13, "confirmation is needed, but was not given"),
-    UNREACHABLE(14, "a host cannot be reached by ssh"),
-    HOST_NOT_TRUSTED(15, "the ssh key of a host is unknown, or has changed"),
-    SUDO_REFUSED(16, "root is needed on a host, but sudo does not allow it"),
+    ROLLED_BACK(12, "failed partway and was rolled back"),
+    CONFIRMATION_NEEDED(13, "confirmation is required but was not given"),
+    UNREACHABLE(14, "a host is unreachable over SSH"),
+    HOST_NOT_TRUSTED(15, "a host's SSH key is unknown or has changed"),
+    SUDO_REFUSED(16, "root access is required on a host, but sudo denies it"),
     KEY_NEEDED(17, "the key of an encrypted archive is missing, wrong, or readable by others"),
     NO_ROOM(18, "not enough disk space; nothing was changed"),
-    NOT_WRITABLE(19, "no permission to write there, or read-only; nothing was changed"),
+    NOT_WRITABLE(19, "the destination is not writable; nothing was changed"),
     NOT_COVERED(20, "no backup covers that index or time; nothing was changed"),
-    INTERRUPTED(130, "stopped by Ctrl-C");
+    INTERRUPTED(130, "interrupted by Ctrl-C");
 
     private final int value;
     private final String meaning;

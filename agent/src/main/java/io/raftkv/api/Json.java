@@ -34,7 +34,7 @@ public final class Json {
         try {
             return MAPPER.writeValueAsString(value);
         } catch (JsonProcessingException e) {
-            throw new InvariantViolation("a value is no plain data", e);
+            throw new InvariantViolation("cannot serialize a value as JSON", e);
         }
     }
 }

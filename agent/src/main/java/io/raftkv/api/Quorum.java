@@ -39,7 +39,7 @@ public record Quorum(int voters) {
         }
         return Optional.of(
                 voters == 2
-                        ? "2 voters tolerate no failure: with both needed, the cluster stops when either does; add a third"
+                        ? "2 voters tolerate no failure: quorum requires both; add a third"
                         : voters + " voters tolerate " + tolerates() + (tolerates() == 1 ? " failure" : " failures")
                                 + ", no more than " + (voters - 1) + " would: add or remove one");
     }

@@ -42,7 +42,7 @@ public final class AuditFiles {
      */
     public AuditFiles(Path directory, long sizeBytesMax, int keep) {
         Check.argument(
-                sizeBytesMax > 0 && keep > 0, "an audit trail needs room: %s bytes, %s files", sizeBytesMax, keep);
+                sizeBytesMax > 0 && keep > 0, "invalid audit log limits: %s bytes, %s files", sizeBytesMax, keep);
         this.directory = directory;
         this.sizeBytesMax = sizeBytesMax;
         this.keep = keep;
@@ -60,7 +60,7 @@ public final class AuditFiles {
      * @throws IOException if the line was not written, or only partly; a partial line does not count
      */
     public void append(String line) throws IOException {
-        Check.argument(line.indexOf('\n') < 0, "an audit line is one line");
+        Check.argument(line.indexOf('\n') < 0, "an audit record must be a single line");
         createDirectory();
         byte[] bytes = (line + "\n").getBytes(StandardCharsets.UTF_8);
         if (sizeOf(current()) + bytes.length > sizeBytesMax) {

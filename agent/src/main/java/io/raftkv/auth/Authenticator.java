@@ -87,7 +87,8 @@ public final class Authenticator {
             if (!stored.isCurrent()) {
                 throw new ApiException(
                         ErrorCode.NOT_READY,
-                        "this node has not caught up since its start, and may not know this token yet. Without a leader, use: raftkvctl login --host");
+                        "this node has not caught up since it started and may not have this token yet."
+                                + " If there is no leader, use: raftkvctl login --host");
             }
             throw AuthException.notValid();
         }

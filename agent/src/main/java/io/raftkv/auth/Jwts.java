@@ -73,7 +73,7 @@ public final class Jwts {
         byte[] bytes = secret.getBytes(StandardCharsets.UTF_8);
         if (bytes.length < SECRET_BYTES_MIN) {
             throw new IllegalArgumentException("auth.jwt_secret has " + bytes.length + " bytes, but needs at least "
-                    + SECRET_BYTES_MIN + "; make one with openssl rand -base64 48");
+                    + SECRET_BYTES_MIN + "; generate one with openssl rand -base64 48");
         }
         return Algorithm.HMAC256(bytes);
     }
@@ -161,15 +161,15 @@ public final class Jwts {
         if (audience.isPresent() && !meantFor.contains(audience.get())) {
             throw new AuthException(
                     AuthFailure.BAD_TOKEN,
-                    "the token is not for this cluster: its claim aud must be " + audience.get());
+                    "the token is not for this cluster: its aud claim must be " + audience.get());
         }
         String subject = decoded.getSubject();
         if (subject == null || subject.isBlank()) {
-            throw new AuthException(AuthFailure.BAD_TOKEN, "the token does not name its owner (claim sub)");
+            throw new AuthException(AuthFailure.BAD_TOKEN, "the token has no subject (sub claim)");
         }
         Role role = Role.ofJwt(decoded.getClaim(ROLE).asString())
                 .orElseThrow(() -> new AuthException(
-                        AuthFailure.FORBIDDEN, "the token's claim role must be admin, write or read"));
+                        AuthFailure.FORBIDDEN, "the token's role claim must be admin, write or read"));
         return new Caller(
                 subject, Caller.Kind.JWT, List.of(Grant.of(role)), millis(decoded.getExpiresAtAsInstant()), superseded);
     }

@@ -123,7 +123,7 @@ public final class ArchiveReader {
         } catch (EOFException e) {
             throw new BackupInvalidException(archive, "it is incomplete: its end is missing");
         } catch (ZipException e) {
-            throw new BackupInvalidException(archive, "its compressed data is damaged: " + e.getMessage());
+            throw new BackupInvalidException(archive, "its compressed data is corrupt: " + e.getMessage());
         }
     }
 
@@ -133,7 +133,8 @@ public final class ArchiveReader {
             throw new BackupInvalidException(
                     archive,
                     "it contains an entry of type '1' named " + path
-                            + "; a link is accepted only to an earlier file, in an archive of plain tar");
+                            + "; hard links are accepted only in plain tar archives, and must point to an earlier"
+                            + " file");
         }
     }
 
@@ -338,7 +339,7 @@ public final class ArchiveReader {
                 throw known;
             }
             if (failure instanceof RuntimeException || failure instanceof Error) {
-                throw new InvariantViolation("a source of bytes failed", failure);
+                throw new InvariantViolation("cannot read the input stream", failure);
             }
         }
 

@@ -145,7 +145,7 @@ public final class BackupKey {
             mac.init(new SecretKeySpec(secret, "HmacSHA256"));
             return mac.doFinal(input);
         } catch (GeneralSecurityException e) {
-            throw new InvariantViolation("every Java platform has HmacSHA256", e);
+            throw new InvariantViolation("HmacSHA256 is unavailable", e);
         }
     }
 

@@ -63,12 +63,12 @@ public record BackupManifest(
     public BackupManifest {
         Check.argument(
                 formatVersion >= FORMAT_VERSION_FIRST && formatVersion <= FORMAT_VERSION,
-                "format version %s, known are %s to %s",
+                "format version %s, supported versions are %s to %s",
                 formatVersion,
                 FORMAT_VERSION_FIRST,
                 FORMAT_VERSION);
-        Check.argument(group == 0, "group %s, this program knows group 0", group);
-        Objects.requireNonNull(clusterId, "cluster id");
+        Check.argument(group == 0, "group %s, this version supports only group 0", group);
+        Objects.requireNonNull(clusterId, "cluster ID");
         Check.argument(epoch >= 0, "negative epoch: %s", epoch);
         Check.argument(
                 last.index() >= follows.index() && last.term() >= follows.term(),
@@ -169,7 +169,7 @@ public record BackupManifest(
             try {
                 return (WRITER.writeValueAsString(manifest) + "\n").getBytes(StandardCharsets.UTF_8);
             } catch (JsonProcessingException e) {
-                throw new InvariantViolation("a manifest is plain data", e);
+                throw new InvariantViolation("cannot serialize the manifest", e);
             }
         }
 

@@ -39,7 +39,7 @@ public sealed interface BackupStart {
 
         public Continuation {
             Check.argument(isName(parent), "'%s' is not the name of a backup", parent);
-            Objects.requireNonNull(clusterId, "cluster id");
+            Objects.requireNonNull(clusterId, "cluster ID");
             Objects.requireNonNull(last, "last entry");
         }
 

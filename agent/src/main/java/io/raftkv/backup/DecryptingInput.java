@@ -68,7 +68,7 @@ public final class DecryptingInput extends InputStream {
             throws IOException {
         if (key.isEmpty()) {
             throw new BackupKeyException("backup " + archive + " is encrypted with key " + header.keyIdText()
-                    + ", but no key was given; add --key-file with the file of that key");
+                    + ", but no key was given; specify that key with --key-file");
         }
         if (!key.get().id().equals(header.keyIdText())) {
             throw new BackupKeyException("backup " + archive + " is encrypted with key " + header.keyIdText()
@@ -143,7 +143,7 @@ public final class DecryptingInput extends InputStream {
         boolean whole = count >= FrameCipher.TAG_BYTES
                 && cipher.decrypt(number, !last, encrypted, count, frame).isPresent();
         if (!whole) {
-            return "is damaged, incomplete, or in the wrong place";
+            return "is corrupt, incomplete, or in the wrong place";
         }
         return last
                 ? "should not be the last one: the rest is missing"

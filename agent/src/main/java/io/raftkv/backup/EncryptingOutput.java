@@ -142,14 +142,14 @@ final class EncryptingOutput extends OutputStream {
             }
             ByteBuffer header = ByteBuffer.wrap(bytes);
             if (header.getInt(CHECKSUM_AT) != checksum(bytes)) {
-                throw new BackupInvalidException(archive, "its encryption header is damaged");
+                throw new BackupInvalidException(archive, "its encryption header is corrupt");
             }
             int version = header.getInt(MAGIC.length);
             int frame = header.getInt(MAGIC.length + Integer.BYTES);
             if (version != FORMAT_VERSION || frame != FRAME_BYTES) {
                 throw new BackupInvalidException(
                         archive,
-                        "its encryption has format version " + version + ", but this program only knows "
+                        "its encryption has format version " + version + ", but this binary supports only "
                                 + FORMAT_VERSION);
             }
             int keyAt = MAGIC.length + 2 * Integer.BYTES;
@@ -186,7 +186,7 @@ final class EncryptingOutput extends OutputStream {
             try {
                 this.cipher = Cipher.getInstance("AES/GCM/NoPadding");
             } catch (GeneralSecurityException e) {
-                throw new InvariantViolation("every Java platform has AES/GCM", e);
+                throw new InvariantViolation("AES/GCM is unavailable", e);
             }
         }
 
@@ -196,7 +196,7 @@ final class EncryptingOutput extends OutputStream {
                 cipher.init(Cipher.ENCRYPT_MODE, key, nonce(number, last));
                 return cipher.doFinal(frame, 0, length, target, 0);
             } catch (GeneralSecurityException e) {
-                throw new InvariantViolation("encryption has no way to fail", e);
+                throw new InvariantViolation("unexpected encryption failure", e);
             }
         }
 
@@ -208,7 +208,7 @@ final class EncryptingOutput extends OutputStream {
             } catch (AEADBadTagException e) {
                 return Optional.empty();
             } catch (GeneralSecurityException e) {
-                throw new InvariantViolation("decryption fails by its tag only", e);
+                throw new InvariantViolation("unexpected decryption failure", e);
             }
         }
 

@@ -92,7 +92,7 @@ final class OwnArchive {
     void requireSame(TarEntry entry, String sha256) throws BackupInvalidException {
         FileEntry expected = missing.remove(below(entry));
         if (!expected.sha256().equals(sha256)) {
-            throw refused(entry.path() + " is damaged: its SHA-256 differs from the manifest");
+            throw refused(entry.path() + " is corrupt: its SHA-256 differs from the manifest");
         }
     }
 
@@ -193,7 +193,7 @@ final class OwnArchive {
         LogPosition before = manifest.follows();
         if (log.segments().isEmpty()) {
             if (!manifest.last().equals(before)) {
-                throw refused("it has no log, but its manifest says that it reaches " + manifest.last());
+                throw refused("it has no log, but its manifest says that it ends at " + manifest.last());
             }
             return;
         }

@@ -140,7 +140,7 @@ final class PlainArchive {
                 throw new SnapshotInvalidException(archive, "file " + file.name() + " is missing");
             }
             if (found.sizeBytes() != file.sizeBytes() || !found.sha256().equals(file.sha256())) {
-                throw new SnapshotInvalidException(archive, "file " + file.name() + " is damaged");
+                throw new SnapshotInvalidException(archive, "file " + file.name() + " is corrupt");
             }
         }
     }

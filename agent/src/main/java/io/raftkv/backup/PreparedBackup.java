@@ -304,7 +304,8 @@ public final class PreparedBackup implements BackupContent {
             if (!wholeRead || entryBytes != entry.sizeBytes() || !digest.hex().equals(entry.sha256())) {
                 throw new BackupInvalidException(
                         content,
-                        "its content differs from the manifest: it is damaged, or was changed while it was being read");
+                        "its content differs from the manifest: it is corrupt, or was changed while it"
+                                + " was being read");
             }
             pad(entryBytes);
         }

@@ -158,7 +158,7 @@ public final class RestorePointSearch {
                 throw new BackupInvalidException(
                         first.archive(),
                         "it is incremental and continues " + first.parent().orElse("another backup") + " after entry "
-                                + first.follows().index() + "; give that backup first");
+                                + first.follows().index() + "; specify that backup first");
             }
             return new ArchiveChain(first);
         }

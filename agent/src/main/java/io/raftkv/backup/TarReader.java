@@ -40,7 +40,7 @@ final class TarReader {
         while (true) {
             skipRest();
             if (!readBlock()) {
-                throw refused("it is incomplete: the end mark of tar is missing");
+                throw refused("it is incomplete: the tar end-of-archive marker is missing");
             }
             if (isZero()) {
                 if (longName != null || longTarget != null || pax != PaxHeader.NONE) {
@@ -68,7 +68,7 @@ final class TarReader {
                 }
                 case '0', '\0', '5' -> {
                     if (longTarget != null || pax.linkPath().isPresent()) {
-                        throw refused("it has the target of a link before an entry that is none");
+                        throw refused("it has a link target header before an entry that is not a link");
                     }
                     String name = pax.path().orElse(longName == null ? headerName() : longName);
                     return entry(
@@ -157,14 +157,14 @@ final class TarReader {
     private void requireNothingMore() throws IOException {
         while (readBlock()) {
             if (!isZero()) {
-                throw refused("there is extra data after the end mark of tar");
+                throw refused("there is extra data after the tar end-of-archive marker");
             }
         }
     }
 
     private void requireChecksum() throws BackupInvalidException {
         if (TarHeader.checksum(block) != number(TarHeader.CHECKSUM_OFFSET, TarHeader.CHECKSUM_BYTES)) {
-            throw refused("a header is damaged");
+            throw refused("a header is corrupt");
         }
     }
 
@@ -182,7 +182,7 @@ final class TarReader {
             value = value << 3 | block[at] - '0';
         }
         if (at < offset + length && block[at] != 0 && block[at] != ' ') {
-            throw refused("a number in a header is damaged");
+            throw refused("a number in a header is corrupt");
         }
         return value;
     }
@@ -298,7 +298,7 @@ final class TarReader {
         }
 
         private static BackupInvalidException damaged(Path archive) {
-            return new BackupInvalidException(archive, "an extended header is damaged");
+            return new BackupInvalidException(archive, "an extended header is corrupt");
         }
     }
 

@@ -51,7 +51,7 @@ public final class UnfinishedArchive implements Closeable {
             disk.rename(file, archive);
         } catch (NoSuchFileException e) {
             throw new IOException(
-                    archive + " is being written by another run, which started later; wait for that one, or choose"
+                    archive + " is being written by another run, which started later; wait for that run, or choose"
                             + " another file",
                     e);
         }

@@ -13,7 +13,7 @@ import java.nio.file.NotDirectoryException;
  * reason.
  */
 public final class ProblemWords {
-    private static final String UNKNOWN = "it failed, and no reason was given";
+    private static final String UNKNOWN = "unknown error";
 
     private ProblemWords() {}
 

@@ -21,8 +21,8 @@ public final class ServiceSandbox {
                 || !String.valueOf(failure.getMessage()).endsWith("Read-only file system")) {
             return Optional.empty();
         }
-        return Optional.of("the service may write only to " + own + ": make " + directory
-                + " a directory of the user raftkv, run systemctl edit raftkv, add ReadWritePaths=" + directory
-                + " under [Service], and restart it");
+        return Optional.of("the service may write only to " + own + ": create " + directory
+                + " with owner raftkv, run systemctl edit raftkv, add ReadWritePaths=" + directory
+                + " under [Service], and restart the service");
     }
 }

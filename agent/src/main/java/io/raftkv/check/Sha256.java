@@ -13,7 +13,7 @@ public final class Sha256 {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new InvariantViolation("every Java platform has SHA-256", e);
+            throw new InvariantViolation("SHA-256 is unavailable", e);
         }
     }
 

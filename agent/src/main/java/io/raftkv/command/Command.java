@@ -36,7 +36,7 @@ public sealed interface Command {
             conditions = List.copyOf(conditions);
             mutations = List.copyOf(mutations);
             Check.argument(!mutations.isEmpty() || !conditions.isEmpty(), "a write needs a mutation or a condition");
-            Check.argument(space == Space.DATA || !Mutation.areTimed(mutations), "only keys of clients have lifetimes");
+            Check.argument(space == Space.DATA || !Mutation.areTimed(mutations), "only client keys can expire");
         }
 
         @Override
@@ -97,7 +97,7 @@ public sealed interface Command {
      */
     record OpenSession(long ttlMillis, Bytes name, Bytes by) implements Command {
         public OpenSession {
-            Check.argument(ttlMillis > 0, "not a time to live: %s ms", ttlMillis);
+            Check.argument(ttlMillis > 0, "invalid TTL: %s ms", ttlMillis);
         }
 
         @Override
@@ -116,7 +116,7 @@ public sealed interface Command {
         public static final int KEYS_MAX = 1000;
 
         public EndSession {
-            Check.argument(id > 0, "not the id of a session: %s", id);
+            Check.argument(id > 0, "invalid session ID: %s", id);
             Check.argument(expiredInTerm >= 0, "term is negative: %s", expiredInTerm);
         }
 

@@ -83,7 +83,7 @@ public final class CommandCodec {
         }
         if (encoded[0] < VERSION_FIRST || encoded[0] > VERSION) {
             throw new CommandFormatException("command group has version " + (encoded[0] & 0xff)
-                    + ", but this program reads versions " + VERSION_FIRST + " to " + VERSION);
+                    + ", but this binary reads versions " + VERSION_FIRST + " to " + VERSION);
         }
     }
 

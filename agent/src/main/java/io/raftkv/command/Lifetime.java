@@ -10,14 +10,14 @@ public sealed interface Lifetime {
         public static final Duration MAX = Duration.ofDays(366);
 
         public Ttl {
-            Check.argument(millis > 0 && millis <= MAX.toMillis(), "not a time to live: %s ms", millis);
+            Check.argument(millis > 0 && millis <= MAX.toMillis(), "invalid TTL: %s ms", millis);
         }
     }
 
     /** As long as this session. */
     record Session(long id) implements Lifetime {
         public Session {
-            Check.argument(id > 0, "not the id of a session: %s", id);
+            Check.argument(id > 0, "invalid session ID: %s", id);
         }
     }
 }

@@ -71,7 +71,7 @@ final class Addresses {
         String name = WILDCARDS.contains(written) ? hostOf(advertisedRaft()) : written;
         String url = scheme + "://" + name.toLowerCase(Locale.ROOT) + ":" + httpAddr.port();
         if (name.contains("_") && settings.value(ConfigKeys.RAFT_ENABLED)) {
-            warnings.add("server.advertise_http is not set, and other nodes cannot call this one at " + url
+            warnings.add("server.advertise_http is not set, and other nodes cannot reach this node at " + url
                     + JoinAddress.aboutUnderscores(url));
         }
         return url;
@@ -157,8 +157,8 @@ final class Addresses {
          */
         static String aboutUnderscores(String url) {
             return HOST_WITH_UNDERSCORE.matcher(url).find()
-                    ? "; a host name in a URL has no underscore: use another name of that host, such as the name of its"
-                            + " service in Docker Compose"
+                    ? "; a host name in a URL cannot contain an underscore: use another name for that"
+                            + " host, such as its Docker Compose service name"
                     : "";
         }
     }

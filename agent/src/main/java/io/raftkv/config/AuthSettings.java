@@ -34,7 +34,7 @@ record AuthSettings(Settings settings, List<String> warnings) {
     private static final String BYTE_ORDER_MARK = "\uFEFF";
     private static final String ALGORITHM = "HmacSHA256";
     private static final String PURPOSE = "raftkv cluster token, version 1";
-    private static final String CLOSE_IT = "; close it with: raftkvctl access close";
+    private static final String CLOSE_IT = "; secure the cluster with: raftkvctl access enable";
 
     Auth read() {
         Optional<Secret> jwtSecret = secret(JWT_SECRET);
@@ -65,7 +65,7 @@ record AuthSettings(Settings settings, List<String> warnings) {
                             + CLOSE_IT);
             if (settings.isSet(AUTH_ANONYMOUS)) {
                 settings.problem(
-                        AUTH_ANONYMOUS, "is set, but auth.enabled is false: nobody would be asked for credentials");
+                        AUTH_ANONYMOUS, "is set, but auth.enabled is false: requests would not be authenticated");
             }
         } else if (auth.anonymousAdmin()) {
             warnings.add(
@@ -88,8 +88,8 @@ record AuthSettings(Settings settings, List<String> warnings) {
             gaps.add("auth.enabled is true, but tls.enabled is not: anyone on the network can read the tokens");
         }
         if (config.tls().isChangingOver()) {
-            gaps.add("tls.plain is " + plain(config.tls()) + ": the HTTP port also takes requests without TLS"
-                    + (config.tls().clientAuth() ? ", and so without a client certificate" : "") + CLOSE_IT);
+            gaps.add("tls.plain is " + plain(config.tls()) + ": the HTTP port also accepts plaintext requests"
+                    + (config.tls().clientAuth() ? ", which have no client certificate" : "") + CLOSE_IT);
         }
         if (config.raft().enabled() && members.isChangingOver()) {
             gaps.add("raft.tls.plain is " + plain(members) + ": anyone who can reach the Raft port can act as a member"
@@ -100,8 +100,8 @@ record AuthSettings(Settings settings, List<String> warnings) {
                 && config.raft().peerName().isEmpty()
                 && config.tls().clientAuth()
                 && !Collections.disjoint(authorities(members), authorities(config.tls()))) {
-            gaps.add("raft.tls.ca has a CA that also signs clients (tls.ca): each of them can act as a member. Set"
-                    + " raft.tls.peer_name to a name that only the certificates of members have");
+            gaps.add("raft.tls.ca has a CA that also signs client certificates (tls.ca): any of those clients can"
+                    + " act as a member. Set raft.tls.peer_name to a name that only member certificates have");
         }
         return gaps;
     }
@@ -130,8 +130,9 @@ record AuthSettings(Settings settings, List<String> warnings) {
         String text = secret.map(Secret::value).orElse("");
         if (!Values.bare(text).equals(text) || text.startsWith(BYTE_ORDER_MARK)) {
             warnings.add(key.name()
-                    + ": the quotes, blanks or byte order mark around it are part of the secret, as they were in"
-                    + " version 1.0.0. If you remove them, do so on all nodes, because members must agree on it");
+                    + ": the quotes, whitespace or byte order mark around the value are part of the secret, as"
+                    + " they were in version 1.0.0. If you remove them, do so on all nodes, because members must"
+                    + " use the same secret");
         }
         return secret;
     }
@@ -146,7 +147,7 @@ record AuthSettings(Settings settings, List<String> warnings) {
             mac.init(new SecretKeySpec(jwtSecret.value().getBytes(StandardCharsets.UTF_8), ALGORITHM));
             return new Secret(HexFormat.of().formatHex(mac.doFinal(PURPOSE.getBytes(StandardCharsets.UTF_8))));
         } catch (GeneralSecurityException e) {
-            throw new InvariantViolation("every Java platform has " + ALGORITHM, e);
+            throw new InvariantViolation("unavailable algorithm: " + ALGORITHM, e);
         }
     }
 }

@@ -32,7 +32,7 @@ final class ConfigKeys {
     private static final Duration YEAR = Duration.ofDays(365);
 
     static final ConfigKey<ListenAddress> HTTP_ADDR =
-            key("server.http_addr", ":8080", Values::listenAddress, "address on which the HTTP interface listens");
+            key("server.http_addr", ":8080", Values::listenAddress, "listen address of the HTTP API");
     static final ConfigKey<String> ADVERTISE_HTTP = derived(
             "server.advertise_http",
             "from `http_addr` and `raft.advertise_addr`",
@@ -43,14 +43,15 @@ final class ConfigKeys {
             "server.names",
             "any",
             text -> text,
-            "names that the `Host` header of a request that needs no token may have, against DNS rebinding; `auto`: IP addresses,"
-                    + " names without a dot, and those of this cluster's nodes");
+            "allowed `Host` header values for requests that need no token, to prevent DNS rebinding;"
+                    + " `auto` allows IP addresses, names without a dot, and the names of this cluster's nodes");
 
     static final ConfigKey<Duration> IDLE_TIMEOUT = key(
             "server.idle_timeout",
             "75s",
             duration(Duration.ofSeconds(1), Duration.ofHours(1)),
-            "an HTTP connection without requests is closed after this; longer than a load balancer keeps its own");
+            "time after which an idle HTTP connection is closed; set it higher than your load balancer's"
+                    + " idle timeout");
 
     static final ConfigKey<Path> DATA_DIR = key(
             "storage.data_dir",
@@ -61,43 +62,46 @@ final class ConfigKeys {
             "storage.snapshot_every",
             "10000",
             count(1, Long.MAX_VALUE),
-            "operations between automatic snapshots; 256MiB of new WAL also trigger one");
+            "number of operations between automatic snapshots; 256MiB of new WAL also triggers a snapshot");
     static final ConfigKey<Duration> SNAPSHOT_MIN_INTERVAL = key(
             "storage.snapshot_min_interval",
             "30s",
             duration(Duration.ZERO, DAY),
             "minimum time between automatic snapshots");
     static final ConfigKey<Integer> SNAPSHOTS_KEEP = key(
-            "storage.snapshots_keep", "3", number(1, 1000), "how many snapshots stay on disk; older ones are deleted");
+            "storage.snapshots_keep", "3", number(1, 1000), "number of snapshots to retain; older snapshots are deleted");
     static final ConfigKey<Long> RESERVE = key(
             "storage.reserve",
             "512MiB",
             size(0, TIB),
-            "with less free disk space than this, writes are refused with 507; reads and deletes still work");
+            "free disk space below which writes are rejected with 507; reads and deletes still work");
 
     static final ConfigKey<Boolean> BATCH_ENABLED =
-            key("wal.batch_enabled", "true", Values::bool, "save operations that arrive together with one disk write");
+            key("wal.batch_enabled", "true", Values::bool, "combine concurrent operations into one disk write (group commit)");
     static final ConfigKey<Integer> BATCH_SIZE =
             key("wal.batch_size", "100", number(1, 100_000), "maximum number of operations in one batch");
     static final ConfigKey<Duration> BATCH_WAIT_TIME = key(
             "wal.batch_wait_time",
             "10ms",
             duration(Duration.ZERO, Duration.ofSeconds(1)),
-            "longest time that a batch waits for more operations. It goes out at once when no other batch is being written; only after a large one it waits, for at most a quarter of the time that one took");
+            "maximum time that a batch waits for more operations. A batch is normally written as soon as"
+                    + " no other batch is in progress. After a large batch, the next waits for up to a quarter of"
+                    + " the large batch's write time");
     static final ConfigKey<Long> BATCH_BYTES =
             key("wal.batch_bytes", "1048576", size(KIB, 64 * MIB), "maximum number of bytes in one batch");
     static final ConfigKey<Long> SEGMENT_SIZE =
-            key("wal.segment_size", "64MiB", size(64 * KIB, 1024 * MIB), "size of one `*.wal` file");
+            key("wal.segment_size", "64MiB", size(64 * KIB, 1024 * MIB), "size of a WAL segment (`*.wal` file)");
     static final ConfigKey<Boolean> COMPACTION_ENABLED =
-            key("wal.compaction_enabled", "true", Values::bool, "delete log files that a snapshot covers");
+            key("wal.compaction_enabled", "true", Values::bool, "delete WAL segments that a snapshot covers");
     static final ConfigKey<Long> COMPACTION_MARGIN = key(
             "wal.compaction_margin",
             "100",
             count(0, Long.MAX_VALUE),
-            "log entries kept from before the newest snapshot; an incremental backup needs the entries since the last backup");
+            "number of log entries retained from before the newest snapshot; an incremental backup needs"
+                    + " the entries since the last backup");
 
     static final ConfigKey<Boolean> CACHE_ENABLED =
-            key("cache.enabled", "true", Values::bool, "keep values in memory after they were read");
+            key("cache.enabled", "true", Values::bool, "cache values in memory after they are read");
     static final ConfigKey<Long> CACHE_MAX_SIZE = key(
             "cache.max_size",
             "10000",
@@ -107,42 +111,45 @@ final class ConfigKeys {
             "cache.ttl",
             "0",
             duration(Duration.ZERO, YEAR),
-            "how long an entry stays in the cache; 0: until space is needed");
+            "how long an entry stays in the cache; 0 keeps it until it is evicted for space");
     static final ConfigKey<Long> CACHE_MAX_BYTES =
             key("cache.max_bytes", "64MiB", size(0, TIB), "maximum size of all keys and values in the cache");
 
     static final ConfigKey<Boolean> RAFT_ENABLED =
-            key("raft.enabled", "false", Values::bool, "false: the node runs alone and opens no Raft port");
+            key("raft.enabled", "false", Values::bool, "enable replication; if false, the node runs standalone and opens no Raft port");
     static final ConfigKey<String> NODE_ID = derived(
-            "raft.node_id", "host name", Values::nodeId, "name of this node; unique in the cluster, and never changed");
+            "raft.node_id", "host name", Values::nodeId, "this node's ID; must be unique in the cluster and must never change");
     static final ConfigKey<ListenAddress> RAFT_ADDR =
-            key("raft.raft_addr", ":7000", Values::listenAddress, "address on which Raft listens");
+            key("raft.raft_addr", ":7000", Values::listenAddress, "listen address for Raft traffic");
     static final ConfigKey<ListenAddress> ADVERTISE_ADDR = derived(
             "raft.advertise_addr",
             "`raft_addr` as written, or `<host name>:7000`",
             Values::listenAddress,
-            "`host:port` under which members know this node; compared as text, never resolved for that");
+            "`host:port` that identifies this node to other members; addresses are compared as text,"
+                    + " without DNS resolution");
     static final ConfigKey<String> JOIN_ADDR = derived(
             "raft.join_addr",
             "none",
             text -> text,
-            "members to ask to join the cluster: `/cluster/join` URL, base URL or host:port; one or a list, in which "
-                    + "this node itself is skipped");
+            "member or list of members to join through, each as a `/cluster/join` URL, base URL or"
+                    + " host:port; the node skips its own address");
     static final ConfigKey<Boolean> BOOTSTRAP = key(
             "raft.bootstrap",
             "false",
             Values::bool,
-            "found a new cluster if there is no `raft/`; set it on exactly one node");
+            "bootstrap a new cluster if the data directory has no `raft/`; set it on exactly one node");
     static final ConfigKey<Long> SNAPSHOT_BANDWIDTH = key(
             "raft.snapshot_bandwidth",
             "0",
             size(0, TIB),
-            "bytes per second for sending snapshots to members; 0: no limit");
+            "bytes per second for sending snapshots to members; 0 means unlimited");
     static final ConfigKey<Duration> ELECTION_TIMEOUT = key(
             "raft.election_timeout",
             "1000ms",
             duration(Duration.ofMillis(100), Duration.ofMinutes(1)),
-            "how long a follower waits for a silent leader before it starts an election (it does not wait for one whose process is gone); the same on all nodes, and at least five network round trips between the two most distant nodes");
+            "how long a follower waits for an unresponsive leader before it starts an election; it does"
+                    + " not wait if the leader's process has exited. Use the same value on all nodes, at least"
+                    + " five times the longest round-trip time between nodes");
 
     static final ConfigKey<Boolean> RAFT_TLS_ENABLED =
             key("raft.tls.enabled", "false", Values::bool, "mutual TLS between members");
@@ -157,19 +164,22 @@ final class ConfigKeys {
             "raft.tls.ca",
             "none",
             Values::path,
-            "PEM file: the CAs of the members; without `raft.tls.peer_name` they must sign nothing else");
+            "PEM file: the CAs that sign member certificates; unless `raft.tls.peer_name` is set, they"
+                    + " must sign no other certificates");
     static final ConfigKey<String> RAFT_TLS_PEER_NAME = derived(
             "raft.tls.peer_name",
             "none",
             Values::dnsName,
-            "DNS name that the certificate of every member must have, such as `member.raftkv` or `*.db.corp`; it must then name the member's host too");
+            "DNS name that every member certificate must contain, such as `member.raftkv` or"
+                    + " `*.db.corp`; if set, each certificate must also contain its member's host name");
     static final ConfigKey<Boolean> RAFT_TLS_CLIENT_AUTH = key(
-            "raft.tls.client_auth", "true", Values::bool, "members must present a certificate; cannot be switched off");
+            "raft.tls.client_auth", "true", Values::bool, "members must present a certificate; cannot be disabled");
     static final ConfigKey<String> RAFT_TLS_PLAIN = key(
             "raft.tls.plain",
             "refused",
             oneOf("refused", "accepted", "used"),
-            "connections without TLS while a cluster changes over: `refused`, `accepted`, or `used` by this node too");
+            "plaintext Raft connections during an access migration: `refused`, `accepted` (incoming"
+                    + " only), or `used` (incoming and outgoing)");
 
     static final ConfigKey<Boolean> AUTH_ENABLED =
             key("auth.enabled", "false", Values::bool, "require a token on every route that is not public");
@@ -177,38 +187,40 @@ final class ConfigKeys {
             "auth.anonymous",
             "none",
             oneOf("none", "admin"),
-            "role of a request without valid credentials: `none`, or `admin` while a cluster changes over");
+            "role of a request without valid credentials: `none`, or `admin` during an access migration");
     static final ConfigKey<Secret> JWT_SECRET = derived(
             "auth.jwt_secret",
             "none",
             secret(JWT_SECRET_BYTES_MIN),
-            "HS256 secret, at least 32 bytes; better set in `RAFTKV_JWT_SECRET` or `RAFTKV_JWT_SECRET_FILE`");
+            "HS256 secret, at least 32 bytes; prefer setting it through `RAFTKV_JWT_SECRET` or"
+                    + " `RAFTKV_JWT_SECRET_FILE`");
     static final ConfigKey<Secret> JWT_SECRET_ALSO = derived(
             "auth.jwt_secret_also",
             "none",
             secret(JWT_SECRET_BYTES_MIN),
-            "a second secret that is accepted but not used, while the secret is changed; better set in"
-                    + " `RAFTKV_JWT_SECRET_ALSO`");
+            "second secret for a rotation, which verifies JWTs but does not sign them; prefer setting it"
+                    + " through `RAFTKV_JWT_SECRET_ALSO`");
     static final ConfigKey<String> JWT_AUDIENCE = derived(
             "auth.jwt_audience",
             "none",
             text -> text,
-            "a JWT is taken only if its claim `aud` names this; without it, the claim is ignored");
+            "value that a JWT's `aud` claim must contain; if unset, the claim is ignored");
     static final ConfigKey<Secret> CLUSTER_TOKEN = derived(
             "auth.cluster_token",
             "from the JWT secret, if there is one",
             secret(CLUSTER_TOKEN_BYTES_MIN),
-            "token that nodes use to join and to talk to each other; the same on all nodes, at least 16 bytes");
+            "token that nodes use to join and to authenticate to each other; at least 16 bytes, and the"
+                    + " same on all nodes");
     static final ConfigKey<Secret> CLUSTER_TOKEN_ALSO = derived(
             "auth.cluster_token_also",
             "from the second JWT secret, if there is one",
             secret(CLUSTER_TOKEN_BYTES_MIN),
-            "a second token that is accepted but not used, while the token is changed");
+            "second cluster token for a rotation, which is accepted but not sent");
     static final ConfigKey<Boolean> PUBLIC_STATS =
-            key("auth.public_stats", "true", Values::bool, "`/stats` needs no token");
+            key("auth.public_stats", "true", Values::bool, "serve `/stats` without authentication");
 
     static final ConfigKey<Boolean> PUBLIC_METRICS =
-            key("auth.public_metrics", "true", Values::bool, "`/metrics` needs no token");
+            key("auth.public_metrics", "true", Values::bool, "serve `/metrics` without authentication");
 
     static final ConfigKey<Boolean> TLS_ENABLED =
             key("tls.enabled", "false", Values::bool, "HTTPS instead of HTTP, TLS 1.2 or later");
@@ -227,47 +239,52 @@ final class ConfigKeys {
             "tls.plain",
             "refused",
             oneOf("refused", "accepted", "used"),
-            "requests without TLS while a cluster changes over: `refused`, `accepted`, or `used` by this node too");
+            "plaintext HTTP requests during an access migration: `refused`, `accepted` (incoming only),"
+                    + " or `used` (incoming and outgoing)");
 
     static final ConfigKey<Long> MAX_REQUEST_SIZE = key(
             "limits.max_request_size",
             "1MiB",
             size(KIB, 64 * MIB),
-            "maximum size of a request body; larger ones get 413");
+            "maximum size of a request body; larger bodies are rejected with 413");
     static final ConfigKey<Long> MAX_KEY_SIZE =
-            key("limits.max_key_size", "4KiB", size(1, 64 * KIB), "maximum size of a key; larger ones get 413");
+            key("limits.max_key_size", "4KiB", size(1, 64 * KIB), "maximum size of a key; larger keys are rejected with 413");
     static final ConfigKey<Integer> MAX_CONNECTIONS = key(
             "limits.max_connections",
             "1024",
             number(1, 1_000_000),
-            "with more HTTP connections, idle ones are closed; with more requests in progress, clients get 503");
+            "maximum number of HTTP connections, above which idle connections are closed; also limits"
+                    + " concurrent requests, above which clients receive 503");
     static final ConfigKey<Duration> REQUEST_TIMEOUT = key(
             "limits.request_timeout",
             "10s",
             duration(Duration.ofMillis(100), Duration.ofHours(1)),
-            "a request is answered after this time, even if it is not finished; changes of the membership may take a minute");
+            "time after which an unfinished request returns a timeout error; membership changes may take"
+                    + " up to a minute");
     static final ConfigKey<Integer> RATE_LIMIT = key(
             "limits.rate_limit",
             "0",
             number(0, Integer.MAX_VALUE),
-            "requests per second for each client address; 0: no limit");
+            "requests per second for each client address; 0 means unlimited");
     static final ConfigKey<String> MEMORY = key(
             "limits.memory",
             "auto",
             text -> text,
-            "memory for heap, block cache, memtables and read cache together; auto: half of the available memory, at most 2GiB");
+            "total memory for the heap, block cache, memtables and read cache; `auto` is half of the"
+                    + " available memory, up to 2GiB");
 
     static final ConfigKey<Integer> WATCH_MAX_STREAMS = derived(
             "watch.max_streams",
             "10000; fewer with little memory or few open files",
             number(1, 1_000_000),
-            "maximum number of watches and waiting requests; they do not count towards `limits.max_connections`");
+            "maximum number of watches and waiting requests; they do not count toward" + " `limits.max_connections`");
     static final ConfigKey<Long> WATCH_HISTORY = key(
             "watch.history",
             "16MiB",
             size(0, 1024 * MIB),
-            "memory for the latest changes, from which a watch continues; at least 256KiB and at most a thirty-second of the"
-                    + " heap are used; 0: no watches and no waiting");
+            "size of the watch buffer, which holds recent changes so that watches can resume; the"
+                    + " effective size is between 256KiB and 1/32 of the heap; 0 disables watches and waiting"
+                    + " requests");
 
     static final ConfigKey<String> LOG_LEVEL = key(
             "log.level",
@@ -279,21 +296,21 @@ final class ConfigKeys {
             "log.slow_threshold",
             "100ms",
             duration(Duration.ZERO, Duration.ofHours(1)),
-            "an operation that takes longer is logged with the time of each part");
+            "operations slower than this are logged with a timing breakdown");
     static final ConfigKey<Boolean> LOG_ACCESS =
-            key("log.access", "false", Values::bool, "one JSON line per request, without keys, values or secrets");
+            key("log.access", "false", Values::bool, "log one JSON line per request, without keys, values or secrets");
 
     static final ConfigKey<Boolean> AUDIT_ENABLED =
-            key("audit.enabled", "true", Values::bool, "one JSON line for each operation by an administrator");
+            key("audit.enabled", "true", Values::bool, "write an audit log, with one JSON line per administrative action");
     static final ConfigKey<Path> AUDIT_DIR = derived(
             "audit.dir",
             "`audit` in `storage.data_dir`",
             Values::path,
-            "directory of the audit trail; outside the data directory it survives a restore");
+            "audit log directory; place it outside the data directory to keep the log across a restore");
     static final ConfigKey<Long> AUDIT_MAX_SIZE =
             key("audit.max_size", "10MiB", size(64 * KIB, 1024 * MIB), "maximum size of one audit file");
     static final ConfigKey<Integer> AUDIT_KEEP =
-            key("audit.keep", "10", number(1, 1000), "number of audit files; the oldest is deleted");
+            key("audit.keep", "10", number(1, 1000), "number of audit files to retain; the oldest is deleted first");
 
     /** Numbers of bytes. */
     static final Set<ConfigKey<?>> SIZES = Set.of(

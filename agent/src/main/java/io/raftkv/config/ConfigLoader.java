@@ -85,7 +85,7 @@ public final class ConfigLoader {
         if (strict || !host.hasServed(config.storage().dataDir())) {
             problems.addAll(doubts);
         }
-        doubts.forEach(doubt -> warnings.add(doubt + ". Until then it is taken as by versions 1.0 and 1.1"));
+        doubts.forEach(doubt -> warnings.add(doubt + ". Until you correct it, the value is interpreted as in versions 1.0 and 1.1"));
         refuseProblems();
         warnings.addAll(AuthSettings.gaps(config));
         if (config.limits().rateLimitPerSecond() > 0
@@ -182,7 +182,7 @@ public final class ConfigLoader {
                 .filter(name -> !name.matches("[a-z0-9._-]+|\\[[0-9a-f:]+]"))
                 .forEach(name -> settings.problem(
                         ConfigKeys.NAMES,
-                        "'" + name + "' is no host name: write it without scheme, port and wildcards"));
+                        "'" + name + "' is not a host name: omit the scheme, port and wildcards"));
         return names;
     }
 
@@ -208,8 +208,8 @@ public final class ConfigLoader {
             settings.problem(
                     DATA_DIR,
                     "version 1.0.0 kept the data of this node in " + shown
-                            + ", because it took the quotes, blanks and line breaks around a variable for a part of the"
-                            + " name: move that directory to " + dataDir);
+                            + ", because it treated quotes and whitespace around an environment variable's value"
+                            + " as part of the path: move that directory to " + dataDir);
         }
     }
 
@@ -224,7 +224,7 @@ public final class ConfigLoader {
         } else if (!Files.isWritable(existing)) {
             // The service may run as another user than the one who validates its configuration.
             warnings.add(DATA_DIR.name() + ": the user " + System.getProperty("user.name") + " cannot write to "
-                    + existing + ", so the agent must run as another user, or its start will fail");
+                    + existing + ", so the agent must run as another user, or it will fail to start");
         }
     }
 
@@ -251,11 +251,11 @@ public final class ConfigLoader {
                 && listen.port() > 0
                 && listen.port() == httpAddr.port()
                 && (anywhere || listen.host().equalsIgnoreCase(httpAddr.host()))) {
-            settings.problem(RAFT_ADDR, "is also server.http_addr: give each a port of its own");
+            settings.problem(RAFT_ADDR, "conflicts with server.http_addr: use different ports");
         }
         if (!raft.enabled() && (settings.isSet(JOIN_ADDR) && !raft.joinAddr().isEmpty() || raft.bootstrap())) {
-            warnings.add("raft.enabled is false: this node runs alone, and raft.bootstrap and raft.join_addr have no "
-                    + "effect");
+            warnings.add("raft.enabled is false: this node runs standalone, and raft.bootstrap and raft.join_addr"
+                    + " have no effect");
         }
         return raft;
     }

@@ -99,8 +99,8 @@ final class EnvironmentSettings {
                             JWT_SECRET_FILE,
                             key,
                             file
-                                    + " has comments or variables, and all of that would be the secret: write only the secret"
-                                    + " into it"));
+                                    + " contains comments or variables, which would become part of the secret: put"
+                                    + " only the secret in the file"));
                 }
             } catch (EncodingException e) {
                 problems.add(new ConfigProblem(JWT_SECRET_FILE, key, e.getMessage()));

@@ -31,7 +31,7 @@ public final class NearestName {
                 return "did you mean '" + nearest + "'?";
             }
         }
-        return "known are " + String.join(", ", valid);
+        return "expected one of " + String.join(", ", valid);
     }
 
     /** Returns the nearest name, unless more than half of the written characters would have to change. */

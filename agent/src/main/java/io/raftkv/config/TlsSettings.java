@@ -63,7 +63,7 @@ record TlsSettings(
         if (tls.clientAuth()) {
             require(settings, ca, tls.ca());
         } else if (this.equals(RAFT)) {
-            settings.problem(clientAuth, "must stay true: members always identify themselves to each other");
+            settings.problem(clientAuth, "must stay true: members always authenticate to each other");
         }
         Optional<List<X509Certificate>> chain =
                 tls.certificate().flatMap(file -> readable(settings, certificate, file, PemFiles::certificates));

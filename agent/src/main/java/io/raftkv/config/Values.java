@@ -135,7 +135,7 @@ public final class Values {
         String fraction = number.endsWith("0")
                 ? new BigDecimal(number).stripTrailingZeros().toPlainString()
                 : number + "0";
-        return Optional.of("'" + size + "' can mean two things: write " + number.replace(".", "") + matcher.group(2)
+        return Optional.of("'" + size + "' is ambiguous: write " + number.replace(".", "") + matcher.group(2)
                 + " or " + fraction + matcher.group(2));
     }
 
@@ -232,7 +232,7 @@ public final class Values {
     static String nodeId(String text) {
         if (!NODE_ID.matcher(text).matches()) {
             throw new IllegalArgumentException(
-                    "'" + text + "' is not a node id: use at most 63 letters, digits, '.', '_' and '-'");
+                    "'" + text + "' is not a node ID: use at most 63 letters, digits, '.', '_' and '-'");
         }
         return text;
     }

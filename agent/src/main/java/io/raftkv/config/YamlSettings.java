@@ -72,7 +72,7 @@ final class YamlSettings {
         } catch (NoSuchFileException e) {
             problems.add(new ConfigProblem(file.toString(), "", "no such file"));
         } catch (AccessDeniedException e) {
-            problems.add(new ConfigProblem(file.toString(), "", "this user may not read it; try with sudo"));
+            problems.add(new ConfigProblem(file.toString(), "", "permission denied; try with sudo"));
         } catch (IOException e) {
             problems.add(new ConfigProblem(file.toString(), "", "cannot be read: " + ProblemWords.reason(e)));
         }

@@ -89,7 +89,7 @@ public interface Disk {
 
         /** @param path the file or directory that was forced */
         public ForceFailedException(Path path, IOException cause) {
-            super("could not force " + path + " to disk: " + cause.getMessage(), cause);
+            super("could not fsync " + path + ": " + cause.getMessage(), cause);
         }
 
         /** Whether a failure was caused by a failed force. */

@@ -89,7 +89,7 @@ public final class TextFile {
         } catch (EncodingException e) {
             throw e;
         } catch (IOException e) {
-            throw new IllegalStateException("bytes in memory cannot fail", e);
+            throw new IllegalStateException("unexpected I/O error on an in-memory buffer", e);
         }
     }
 
@@ -263,7 +263,7 @@ public final class TextFile {
                             name,
                             line,
                             "line " + line
-                                    + " has a zero byte; it looks like UTF-16 without a byte order mark, or is no"
+                                    + " has a zero byte; it looks like UTF-16 without a byte order mark, or is not"
                                     + " text: save the file as UTF-8");
                 }
                 beyondAscii |= each >= 0x80;

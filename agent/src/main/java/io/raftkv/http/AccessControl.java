@@ -111,7 +111,7 @@ final class AccessControl {
         }
         InetSocketAddress network = network(exchange);
         if (failures.isExhausted(network) && authenticator.isCostly(authorization)) {
-            throw new ApiException(ErrorCode.RATE_LIMITED, "too many credentials from this address were refused");
+            throw new ApiException(ErrorCode.RATE_LIMITED, "too many failed authentication attempts from this address");
         }
         try {
             return authenticator.authenticate(authorization);

@@ -150,7 +150,7 @@ final class Answer {
         }
 
         void giveUp() {
-            finish(new TimeoutException("the client kept sending the body after its request was answered"));
+            finish(new TimeoutException("the client kept sending the body after the response was sent"));
         }
 
         private void finish(Throwable failure) {

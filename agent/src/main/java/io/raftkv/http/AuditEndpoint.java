@@ -40,16 +40,16 @@ final class AuditEndpoint {
                 asked.time("since", Instant.EPOCH),
                 asked.time("until", Instant.MAX));
         if (trail == null) {
-            throw new ApiException(ErrorCode.UNKNOWN_PATH, "this node has no audit trail: audit.enabled is false");
+            throw new ApiException(ErrorCode.UNKNOWN_PATH, "this node has no audit log: audit.enabled is false");
         }
         if (!readers.tryAcquire()) {
             throw new ApiException(
-                    ErrorCode.OVERLOADED, "another request is already reading the audit trail; try again");
+                    ErrorCode.OVERLOADED, "another request is already reading the audit log; try again");
         }
         try {
             AuditReader.newestFirst(trail.files(), found::take);
         } catch (IOException e) {
-            throw new ApiException(ErrorCode.INTERNAL, "cannot read the audit trail: " + e.getMessage());
+            throw new ApiException(ErrorCode.INTERNAL, "cannot read the audit log: " + e.getMessage());
         } finally {
             readers.release();
         }

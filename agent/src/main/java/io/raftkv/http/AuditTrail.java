@@ -160,7 +160,7 @@ final class AuditTrail {
             failure = null;
             written.increment();
         } catch (IOException | RuntimeException e) {
-            failed("cannot write to the audit trail", e);
+            failed("cannot write to the audit log", e);
             LOG.warn("audit line={}", line);
         }
     }
@@ -175,7 +175,7 @@ final class AuditTrail {
         try {
             files.force();
         } catch (IOException | RuntimeException e) {
-            failed("cannot force the audit trail to disk", e);
+            failed("cannot fsync the audit log", e);
         }
     }
 
@@ -197,7 +197,7 @@ final class AuditTrail {
         if (thread.isStalled()) {
             return Optional.of(new Problem(
                     Problem.AUDIT,
-                    "the disk of the audit trail in " + files.directory() + " is stalled; lines are queued in memory"));
+                    "the disk of the audit log in " + files.directory() + " is stalled; lines are queued in memory"));
         }
         return Optional.ofNullable(failure).map(words -> new Problem(Problem.AUDIT, words, remedy));
     }

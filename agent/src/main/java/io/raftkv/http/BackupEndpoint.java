@@ -109,7 +109,7 @@ final class BackupEndpoint implements AutoCloseable {
             throw QueryParameters.bad("query parameter '" + FROM + "' must be " + OLDEST);
         }
         if (continued.isPresent()) {
-            throw QueryParameters.bad("query parameter '" + FROM + "' is not for a backup that continues another one");
+            throw QueryParameters.bad("query parameter '" + FROM + "' cannot be used for an incremental backup");
         }
         return () -> node.pastBackup(consistency);
     }
@@ -180,7 +180,7 @@ final class BackupEndpoint implements AutoCloseable {
         try {
             return (MessageDigest) digest.clone();
         } catch (CloneNotSupportedException e) {
-            throw new IllegalStateException("a SHA-256 can be copied", e);
+            throw new IllegalStateException("cannot clone the SHA-256 digest", e);
         }
     }
 

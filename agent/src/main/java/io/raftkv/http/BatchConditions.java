@@ -36,7 +36,8 @@ final class BatchConditions {
             all.add(wanted(condition, "conditions[" + all.size() + "]", keySizeBytesMax));
         }
         if (all.stream().filter(wanted -> wanted.value() != null).count() > VALUES_MAX) {
-            throw QueryParameters.bad("more than " + VALUES_MAX + " conditions name a value: name revisions instead");
+            throw QueryParameters.bad("more than " + VALUES_MAX
+                    + " conditions compare a value: compare revisions instead");
         }
     }
 
@@ -48,8 +49,8 @@ final class BatchConditions {
                         != 1
                 || (asked.revision() != null && asked.revision() < 0)) {
             throw QueryParameters.bad(
-                    field + ".revision must be a revision, or 0 if the key must not exist. In its place"
-                            + " a condition may have 'exists' or 'value', but only one of the three");
+                    field + ".revision must be a revision, or 0 if the key must not exist. A condition must have"
+                            + " exactly one of 'revision', 'exists' and 'value'");
         }
         Bytes key = BatchEndpoint.key(asked.key(), asked.keyEncoding(), field, keySizeBytesMax);
         if (asked.value() != null) {
@@ -99,7 +100,7 @@ final class BatchConditions {
 
     String explain(Unmet unmet) {
         Wanted wanted = all.get(unmet.index());
-        String reason = unmet.revision() == 0 ? "does not exist" : "has another value";
+        String reason = unmet.revision() == 0 ? "does not exist" : "has a different value";
         if (wanted.condition() instanceof Condition.RevisionIs expected) {
             reason = "has revision " + unmet.revision() + ", not " + expected.revision();
         }

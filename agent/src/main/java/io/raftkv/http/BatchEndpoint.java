@@ -117,7 +117,7 @@ final class BatchEndpoint {
                         throw bad(field + ".value is not allowed: a delete has no value");
                     }
                     if (lifetime != null) {
-                        throw bad(field + " is a delete, and cannot have a ttl or a session");
+                        throw bad(field + " is a delete, and cannot have a TTL or a session");
                     }
                     mutations.add(new Mutation.Delete(key));
                 }
@@ -202,7 +202,7 @@ final class BatchEndpoint {
             for (int i = 0; i < text.length(); i++) {
                 if (Character.isSurrogate(text.charAt(i))) {
                     if (Character.charCount(text.codePointAt(i)) == 1) {
-                        throw new IllegalArgumentException("utf8 cannot express half of a surrogate pair");
+                        throw new IllegalArgumentException("utf8 cannot encode an unpaired surrogate");
                     }
                     i++;
                 }

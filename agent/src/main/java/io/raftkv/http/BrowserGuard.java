@@ -44,21 +44,21 @@ final class BrowserGuard {
         if (method.equals("POST") && isForeign(headers) && !isJson(headers)) {
             throw new ApiException(
                     ErrorCode.FORBIDDEN,
-                    "a web page of another site may not send this. If the page is yours, let it send"
-                            + " Content-Type: application/json");
+                    "cross-site request rejected. If the web page is yours, send Content-Type:" + " application/json");
         }
         if (method.equals("POST") && isForeign(headers) && mayNotHaveAsked(headers)) {
             throw new ApiException(
                     ErrorCode.FORBIDDEN,
-                    "a web page of another site may not send this. If the page is yours and a proxy is in between, let that pass"
-                            + " on the Host header; in nginx: proxy_set_header Host $http_host");
+                    "cross-site request rejected. If the web page is yours and is behind a proxy,"
+                            + " configure the proxy to forward the Host header; in nginx: proxy_set_header Host"
+                            + " $http_host");
         }
         String host = names.isEmpty() ? null : headers.get(HttpHeader.HOST);
         if (host != null && !isOwn(hostOf(host))) {
             throw new ApiException(
                     ErrorCode.FORBIDDEN,
-                    "this node does not answer to the name in the request's Host header. If that name is meant to lead here,"
-                            + " add it to server.names");
+                    "the name in the request's Host header is not allowed. If it is a valid name for"
+                            + " this node, add it to server.names");
         }
     }
 

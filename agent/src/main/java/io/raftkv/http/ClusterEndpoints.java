@@ -45,8 +45,8 @@ final class ClusterEndpoints {
         if (exchange.caller().kind() == Caller.Kind.TOLERATED && movesMember(request)) {
             throw new ApiException(
                     ErrorCode.UNAUTHENTICATED,
-                    "giving a member an address on another host needs an administrator's credentials, also while"
-                            + " auth.anonymous is admin. Remedy: raftkvctl login --host NODE");
+                    "changing a member's address to another host needs an administrator's credentials,"
+                            + " even when auth.anonymous is admin. Remedy: raftkvctl login --host NODE");
         }
         OptionalLong lease = LeaseEndpoints.named(exchange);
         if (exchange.handOver()) {
@@ -158,7 +158,7 @@ final class ClusterEndpoints {
             try {
                 return OptionalLong.of(Long.parseLong(text));
             } catch (NumberFormatException e) {
-                throw new ApiException(ErrorCode.BAD_REQUEST, "header " + HEADER + " must be the number of a lease");
+                throw new ApiException(ErrorCode.BAD_REQUEST, "header " + HEADER + " must be a lease number");
             }
         }
     }

@@ -339,7 +339,7 @@ final class Exchange implements Callback {
         }
         int counted = isCounted(status) ? Answer.weight(content) : 0;
         if (!context.answerBudget().take(counted)) {
-            error(ErrorCode.OVERLOADED, "too many large answers are waiting for slow clients", null);
+            error(ErrorCode.OVERLOADED, "too many large responses are waiting for slow clients", null);
         } else if (handover.claimAnswer()) {
             send(status, contentType, content, more, counted);
         } else {
@@ -455,7 +455,7 @@ final class Exchange implements Callback {
             LOG.error("request failed request_id={} route={}", requestId, route == null ? "" : route.template(), cause);
             error(
                     ErrorCode.INTERNAL,
-                    "the request failed on this node; look for its request id in the agent's log",
+                    "the request failed on this node; look for its request ID in the agent's log",
                     null);
         }
     }

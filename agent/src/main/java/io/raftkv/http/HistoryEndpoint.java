@@ -22,7 +22,7 @@ record HistoryEndpoint(Chronicle chronicle) {
                 .orElseThrow(
                         () -> new ApiException(ErrorCode.OVERLOADED, "too many requests are waiting for the history"))
                 .exceptionally(failure -> {
-                    throw new ApiException(ErrorCode.INTERNAL, "this node keeps no history: " + failure.getMessage());
+                    throw new ApiException(ErrorCode.INTERNAL, "node history is unavailable: " + failure.getMessage());
                 });
         exchange.answerWhen(told, history -> exchange.answerJson(200, history));
     }

@@ -98,7 +98,7 @@ public final class HttpServer implements AutoCloseable {
             try {
                 part.close();
             } catch (Exception e) {
-                LOG.warn("http part did not stop cleanly cause={}", e.toString());
+                LOG.warn("http component did not stop cleanly cause={}", e.toString());
             }
         }
     }

@@ -53,8 +53,8 @@ final class KeyEndpoints {
             exchange.answerWhen(kv.get(exchange.caller(), key, consistency, exchange.trace()), answer);
         } else if (consistency == Consistency.STALE) {
             throw QueryParameters.bad(
-                    "query parameter 'wait' does not go with consistency=stale: a node that is cut off"
-                            + " would say that nothing has changed");
+                    "query parameter 'wait' cannot be combined with consistency=stale: a partitioned"
+                            + " node would report that nothing has changed");
         } else {
             new KeyWait(exchange, kv, turns, key, preconditions::isNothingNew, answer).begin(patience.get());
         }
@@ -111,8 +111,8 @@ final class KeyEndpoints {
         }
         List<Condition> absent = List.of(new Condition.RevisionIs(key, 0));
         if (!Preconditions.of(exchange.request().getHeaders()).asConditions(key).equals(Optional.of(absent))) {
-            throw QueryParameters.bad("query parameter 'wait' needs the header If-None-Match: * and no other condition:"
-                    + " a PUT can wait only until its key is gone");
+            throw QueryParameters.bad("query parameter 'wait' needs the header If-None-Match: * and no other condition: a PUT can"
+                    + " wait only until its key is deleted");
         }
         kv.requireWritable(exchange.caller(), absent, List.of(put));
         waitingPuts.add(exchange, key, patience.get(), write);
@@ -125,13 +125,14 @@ final class KeyEndpoints {
         if (type != null && type.strip().toLowerCase(Locale.ROOT).startsWith("multipart/form-data")) {
             throw new ApiException(
                     ErrorCode.UNSUPPORTED_BODY,
-                    "the body is a form, and the value would be the form: send the file itself, as curl -T FILE does");
+                    "the body is a form, and the form encoding would be stored as the value: send the"
+                            + " raw file, as curl -T FILE does");
         }
         if (encoding != null && !encoding.strip().equalsIgnoreCase("identity")) {
             throw new ApiException(
                     ErrorCode.UNSUPPORTED_BODY,
-                    "the body is encoded (Content-Encoding), and would be stored like that: leave out the encoding, or the"
-                            + " header if the value is meant to be so");
+                    "the body has a Content-Encoding and would be stored without decoding: send it"
+                            + " unencoded, or omit the header to store the encoded bytes");
         }
     }
 

@@ -29,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
  * looked up, so a refusal says nothing about it: these calls throw {@link ApiException} FORBIDDEN.
  */
 final class KvAccess {
-    static final String WATCHES_OFF = "watches and waiting are switched off on this node: watch.history is 0";
+    static final String WATCHES_OFF = "watches and waiting requests are disabled on this node: watch.history is 0";
     /** To watch when only the time matters. There is no key in it, so everybody may. */
     static final KeyRange NO_KEY = KeyRange.only(Bytes.EMPTY);
 

@@ -139,7 +139,7 @@ final class LeaderClient implements AutoCloseable {
                     if (exchange.handOver()) {
                         begun.set(true);
                     } else {
-                        beginning.abort(new CancellationException("answered before it could be sent"));
+                        beginning.abort(new CancellationException("the request completed before it could be forwarded"));
                     }
                 })
                 .onRequestCommit(head -> written.set(true));
@@ -282,9 +282,8 @@ final class LeaderClient implements AutoCloseable {
         }
         exchange.error(
                 exchange.route().effect() == Route.Effect.WRITES ? ErrorCode.OUTCOME_UNKNOWN : ErrorCode.TIMEOUT,
-                "the leader did not answer the forwarded request ("
-                        + failure.getClass().getSimpleName() + "); "
-                        + "it may still take effect",
+                "the leader did not respond to the forwarded request (" + failure.getClass().getSimpleName()
+                        + "); it may still take effect",
                 null);
     }
 
@@ -378,7 +377,7 @@ final class LeaderClient implements AutoCloseable {
                 mac.init(new SecretKeySpec(clusterToken.value().getBytes(StandardCharsets.UTF_8), ALGORITHM));
                 return HexFormat.of().formatHex(mac.doFinal(PURPOSE.getBytes(StandardCharsets.UTF_8)));
             } catch (GeneralSecurityException e) {
-                throw new InvariantViolation("every Java platform has " + ALGORITHM, e);
+                throw new InvariantViolation("unavailable algorithm: " + ALGORITHM, e);
             }
         }
     }

@@ -172,7 +172,7 @@ final class LeaderForwarder {
     }
 
     private void refuse(Exchange exchange) {
-        LOG.debug("request refused, no leader request_id={}", exchange.requestId());
+        LOG.debug("request rejected, no leader request_id={}", exchange.requestId());
         exchange.error(ErrorCode.NO_LEADER, "no leader: nothing was written", null);
     }
 }

@@ -74,8 +74,8 @@ public final class PortCertificates implements AutoCloseable {
                 .distinct()
                 .map(reason -> new Problem(
                         Problem.CERTIFICATE,
-                        "new files for TLS cannot be used, so the old ones stay in use: " + reason,
-                        "correct the files before this node is restarted; it reads them again by itself"))
+                        "the new TLS files cannot be used, so the previous files remain active: " + reason,
+                        "correct the files before you restart this node; it reloads them automatically"))
                 .toList();
     }
 

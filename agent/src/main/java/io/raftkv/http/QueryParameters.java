@@ -22,7 +22,7 @@ final class QueryParameters {
 
     private static final Duration WAIT_MAX = Duration.ofMinutes(10);
     private static final String NO_PATIENCE =
-            "query parameter 'wait' must be a time of at most 10m, such as 500ms or 30s";
+            "query parameter 'wait' must be a duration of at most 10m, such as 500ms or 30s";
 
     private final Map<String, Bytes> values = new HashMap<>();
 

@@ -280,7 +280,7 @@ final class RequestRecorder {
                 waiting = said != null;
             }
             if (said != null) {
-                LOG.warn("slow operations, this was the worst of the last second count={} {}", count, said.text());
+                LOG.warn("slow operations, showing the slowest of the last second count={} {}", count, said.text());
                 later.execute(this::logWorst);
             }
         }

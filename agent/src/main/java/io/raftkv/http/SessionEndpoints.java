@@ -42,7 +42,7 @@ final class SessionEndpoints {
 
     void open(Exchange exchange) {
         if (exchange.body().length > 0) {
-            throw QueryParameters.bad("this route takes no body: write POST /sessions?ttl=30s&name=NAME");
+            throw QueryParameters.bad("this route accepts no body: use POST /sessions?ttl=30s&name=NAME");
         }
         Duration ttl = Lifetimes.ofSession(exchange.parameters());
         String name = name(exchange.parameters().bytes("name").orElse(Bytes.EMPTY));

@@ -68,8 +68,8 @@ final class TokenEndpoints {
         if (exchange.caller().kind() == Caller.Kind.NONE) {
             throw new ApiException(
                     ErrorCode.CONFLICT,
-                    "access control is off, so everybody may do everything, and tokens mean nothing. Remedy: switch it on"
-                            + " first (raftkvctl runbook show tokens)");
+                    "authentication is disabled, so all requests are allowed and tokens have no effect."
+                            + " Remedy: enable authentication first (raftkvctl runbook show tokens)");
         }
     }
 
@@ -77,8 +77,8 @@ final class TokenEndpoints {
         if (exchange.caller().kind() == Caller.Kind.TOLERATED) {
             throw new ApiException(
                     ErrorCode.UNAUTHENTICATED,
-                    "changing tokens needs an administrator's credentials, also while auth.anonymous is admin. Remedy:"
-                            + " raftkvctl login --host NODE");
+                    "changing tokens needs an administrator's credentials, even when auth.anonymous is"
+                            + " admin. Remedy: raftkvctl login --host NODE");
         }
         if (exchange.handOver()) {
             exchange.answerWhen(change.get(), changed -> exchange.answerJson(200, changed));

@@ -43,7 +43,7 @@ public final class UnconfiguredTls extends SslContextFactory.Client {
             super.doStart();
             loaded = true;
         } catch (Exception e) {
-            throw new InvariantViolation("the JVM's own certificates cannot be read", e);
+            throw new InvariantViolation("cannot read the JVM's default trust store", e);
         }
     }
 }

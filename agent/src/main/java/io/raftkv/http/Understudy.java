@@ -79,9 +79,9 @@ public final class Understudy {
                 while (!caughtUp.getAsBoolean()) {
                     Thread.sleep(LOOK_EVERY.toMillis());
                 }
-                LOG.debug("practised serving clients requests={}", practise(config));
+                LOG.debug("request warm-up finished requests={}", practise(config));
             } catch (Exception e) { // whatever it is, the node is only slower for a moment
-                LOG.debug("could not practise serving clients", e);
+                LOG.debug("request warm-up failed", e);
             }
         });
     }

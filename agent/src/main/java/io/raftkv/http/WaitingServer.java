@@ -97,7 +97,7 @@ public final class WaitingServer implements AutoCloseable {
         try {
             server.stop();
         } catch (Exception e) {
-            LOG.warn("http of a waiting node did not stop cleanly cause={}", e.toString());
+            LOG.warn("http server of a waiting node did not stop cleanly cause={}", e.toString());
         }
         accepted.channels.forEach(IO::close);
     }

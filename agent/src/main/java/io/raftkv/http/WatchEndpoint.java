@@ -59,7 +59,7 @@ final class WatchEndpoint {
         }
         if (Stream.of("prefix", "start", "end")
                 .anyMatch(name -> parameters.bytes(name).isPresent())) {
-            throw QueryParameters.bad("query parameter 'key' does not go with 'prefix', 'start' or 'end'");
+            throw QueryParameters.bad("query parameter 'key' cannot be combined with 'prefix', 'start' or 'end'");
         }
         if (key.get().isEmpty()) {
             throw QueryParameters.bad("query parameter 'key' is empty; leave it out to watch every key");

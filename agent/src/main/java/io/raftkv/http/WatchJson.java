@@ -103,7 +103,7 @@ enum WatchJson implements Format {
             if (bytes.size() > ListEndpoint.PAGE_BYTES_MAX) {
                 throw new ApiException(
                         ErrorCode.TOO_LARGE,
-                        "the answer would have more than " + (ListEndpoint.PAGE_BYTES_MAX >> 20)
+                        "the response would exceed " + (ListEndpoint.PAGE_BYTES_MAX >> 20)
                                 + " MiB: watch fewer keys, or with values=false");
             }
             json.writeStartObject();

@@ -174,7 +174,7 @@ final class Agent {
                 BuildInfo.ENGINE);
         if (prepared.identity().fence() != null) {
             log.warn(
-                    "this node serves nobody reason=\"{}\"",
+                    "this node is not serving clients reason=\"{}\"",
                     String.join("; ", node.status().health().reasons()));
         }
         return new Agent(certificates, client, prepared, node, http, chronicle);

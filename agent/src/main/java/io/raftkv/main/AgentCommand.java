@@ -27,13 +27,18 @@ import picocli.CommandLine.Spec;
 /** {@code raftkv-agent}: runs a node, or checks a configuration. Its subcommands are added in {@link Main}. */
 @Command(
         name = "raftkv-agent",
-        description = "Runs one node of a RaftKV cluster.",
+        description = {
+            "Run a node of a RaftKV cluster.",
+            "Every key in config.yaml can also be set with an environment variable named RAFTKV_<SECTION>__<KEY>, for"
+                    + " example RAFTKV_STORAGE__DATA_DIR. Flags override the environment, which overrides the file."
+        },
         mixinStandardHelpOptions = true,
         versionProvider = AgentCommand.Version.class,
+        footerHeading = "%nExamples:%n",
         footer = {
-            "",
-            "Every key of config.yaml can also be set by an environment variable, RAFTKV_<SECTION>__<KEY>,",
-            "for example RAFTKV_STORAGE__DATA_DIR. A flag wins over the environment, which wins over the file."
+            "  raftkv-agent --config /etc/raftkv/config.yaml",
+            "  raftkv-agent --config /etc/raftkv/config.yaml --validate",
+            "  raftkv-agent --data-dir ./data --http-addr 127.0.0.1:8080"
         })
 final class AgentCommand implements Callable<Integer> {
     /** Not an exit code: the node runs on its own threads, and the process ends when they do. */
@@ -50,12 +55,12 @@ final class AgentCommand implements Callable<Integer> {
 
     @Option(
             names = "--settings",
-            description = "Print the settings that a start would use, as JSON and without secrets, and exit.")
+            description = "Print the effective settings as JSON, without secrets, and exit.")
     private boolean printSettings;
 
     @Option(
             names = "--formats",
-            description = "Print the versions of the formats that this program writes and reads, as JSON, and exit.")
+            description = "Print the format versions that this binary reads and writes as JSON, and exit.")
     private boolean formats;
 
     @Option(names = "--node-id", paramLabel = "NAME", description = "raft.node_id")
@@ -79,14 +84,15 @@ final class AgentCommand implements Callable<Integer> {
     @Option(names = "--log-level", paramLabel = "LEVEL", description = "log.level")
     private String logLevel;
 
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Any other key, for example raft.enabled=true.")
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Set any configuration key, for example raft.enabled=true.")
     private Map<String, String> settings = new HashMap<>();
 
     @Option(
             names = "--throwaway",
             description = {
-                "For programs that test a copy of a node. The agent contacts no other agent, lets no key expire, and stops as soon as its"
-                        + " standard input ends, even if the program that started it was killed."
+                "Run an isolated agent to test a copy of a node. The agent contacts no other agents and"
+                        + " expires no keys. It exits when its standard input closes, even if its parent process"
+                        + " was killed."
             })
     private boolean throwaway;
 

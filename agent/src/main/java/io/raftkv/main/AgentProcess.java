@@ -93,7 +93,7 @@ final class AgentProcess {
             new Rehearsal(config.storage().dataDir().resolve("cluster"), build, fatal).play(agent, extent);
             return AgentExitCode.OK.value();
         } catch (IOException | InterruptedException | InvalidConfigException | StartRefusedException e) {
-            return ended(err, "raftkv-agent: the rehearsal failed: " + reason(e), AgentExitCode.FAILURE);
+            return ended(err, "raftkv-agent: the warm-up run failed: " + reason(e), AgentExitCode.FAILURE);
         }
     }
 
@@ -133,14 +133,14 @@ final class AgentProcess {
                 return;
             }
             LastLine.thenHalt(
-                    () -> log.warn("stopping at once after a second signal reason=\"{}\"", signal.description()),
+                    () -> log.warn("stopping immediately after a second signal reason=\"{}\"", signal.description()),
                     AgentExitCode.TERMINATED);
         }
         thread("raftkv-stop-limit", () -> {
             sleep(STOP_LIMIT);
             LastLine.thenHalt(
                     () -> log.warn(
-                            "not stopped within {} s, stopping at once reason=\"{}\"",
+                            "shutdown timed out after {} s, stopping immediately reason=\"{}\"",
                             STOP_LIMIT.toSeconds(),
                             signal.description()),
                     AgentExitCode.TERMINATED);

@@ -29,11 +29,12 @@ final class FatalStop implements Consumer<Throwable> {
     private enum Kind {
         DISK(
                 AgentExitCode.FATAL,
-                "check the disk that holds the data directory (dmesg, df, mount). When the disk works again, start the"
-                        + " node: acknowledged writes are in its log. If it does not start, it says why"),
+                "check the disk that holds the data directory (dmesg, df, mount). When the disk works"
+                        + " again, start the node: acknowledged writes are in its log. If it does not start, it"
+                        + " logs the reason"),
         HANG(
                 AgentExitCode.HUNG,
-                "start the node again, and keep this log: its last lines 'thread' show why the agent hung"),
+                "start the node again, and keep this log: the thread dump at its end shows why the agent" + " hung"),
         BUG(AgentExitCode.FATAL, "start the node again, and keep this log: it shows a bug in raftkv-agent");
 
         private final AgentExitCode exitCode;

@@ -34,10 +34,13 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "in-turn",
         description = {
-            "Run a command that restarts this machine's agent, as soon as the other nodes can do without it.",
-            "Exit 6 if that moment does not come: then the command was not run."
+            "Restart this host's agent when the cluster can tolerate its absence.",
+            "Waits until a restart is safe, then runs the given command. If the wait times out, exits"
+                    + " with code 6 without running the command."
         },
-        footer = {"", "  raftkv-agent in-turn --pid \"$(systemctl show -P MainPID raftkv)\" -- systemctl restart raftkv"
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  raftkv-agent in-turn --pid \"$(systemctl show -P MainPID raftkv)\" -- systemctl restart raftkv"
         })
 final class InTurnCommand implements Callable<Integer> {
     /** Signed anew for each request; long enough for clocks that differ. */
@@ -46,14 +49,14 @@ final class InTurnCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--pid", required = true, paramLabel = "PID", description = "The process of the running agent.")
+    @Option(names = "--pid", required = true, paramLabel = "PID", description = "Process ID of the running agent.")
     private long pid;
 
     @Option(
             names = "--wait",
             paramLabel = "TIME",
             defaultValue = "5m",
-            description = "How long to wait for the turn (default: ${DEFAULT-VALUE}).")
+            description = "How long to wait until a restart is safe (default: ${DEFAULT-VALUE}).")
     private Duration wait;
 
     @Option(
@@ -62,7 +65,7 @@ final class InTurnCommand implements Callable<Integer> {
             description = "Show this help message and exit.")
     private boolean help;
 
-    @Parameters(arity = "1..*", paramLabel = "COMMAND", description = "What restarts it.")
+    @Parameters(arity = "1..*", paramLabel = "COMMAND", description = "The command that restarts the agent.")
     private List<String> command;
 
     @Override

@@ -11,6 +11,9 @@ import picocli.CommandLine;
 
 /** The entry of {@code raftkv-agent}. */
 public final class Main {
+    /** Wide enough that no example is wrapped. */
+    private static final int HELP_WIDTH = 100;
+
     private Main() {}
 
     public static void main(String[] arguments) {
@@ -45,14 +48,15 @@ public final class Main {
                                 : new OfflineCommand())
                 .addSubcommand(new TokenCommand())
                 .addSubcommand(new InTurnCommand())
+                .setUsageHelpWidth(HELP_WIDTH)
                 .registerConverter(Duration.class, Main::duration)
                 .setExecutionStrategy(parsed -> {
                     if (agent.isThrowaway()) {
                         InputWatch.start(
                                 System.in,
                                 () -> LastLine.thenHalt(
-                                        () -> System.err.println("raftkv-agent: stopped, because the program that"
-                                                + " started it with --throwaway has ended"),
+                                        () -> System.err.println("raftkv-agent: stopped, because the process that started it with"
+                                                + " --throwaway has exited"),
                                         AgentExitCode.ABANDONED));
                     }
                     return new CommandLine.RunLast().execute(parsed);

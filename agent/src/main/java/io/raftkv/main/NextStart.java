@@ -62,7 +62,7 @@ final class NextStart {
                         .start();
             }
         } catch (IOException e) {
-            log.debug("the next start is not prepared reason={}", e.toString());
+            log.debug("cannot prepare the startup cache reason={}", e.toString());
         }
     }
 }

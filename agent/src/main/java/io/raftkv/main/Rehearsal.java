@@ -99,7 +99,7 @@ final class Rehearsal {
         everything(alone, "");
         load(alone, "", extent.requests);
         if (extent != Extent.NODE) {
-            alone.stop("the rehearsal goes on", Duration.ZERO);
+            alone.stop("the warm-up run is in progress", Duration.ZERO);
             playCluster(extent.requests / 4 + 1);
         }
     }
@@ -152,7 +152,7 @@ final class Rehearsal {
                     return answer.body();
                 }
                 if (answer.status() / 100 == 4 && answer.status() != 409 || System.nanoTime() - end > 0) {
-                    throw new IOException(request + " was answered with " + answer.status() + " " + answer.body());
+                    throw new IOException(request + " returned " + answer.status() + " " + answer.body());
                 }
             }
             AgentProcess.sleep(ASK_AGAIN);

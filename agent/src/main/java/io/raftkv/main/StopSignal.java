@@ -8,9 +8,9 @@ import sun.misc.Signal;
 
 /** A signal that asks the agent to end, and what the last line of the log says of it. */
 enum StopSignal {
-    TERM(AgentExitCode.TERMINATED, "SIGTERM, which systemctl stop and kill send"),
-    INT(AgentExitCode.INTERRUPTED, "SIGINT, which Ctrl-C sends"),
-    HUP(AgentExitCode.TERMINAL_CLOSED, "SIGHUP, which a terminal sends when it is closed");
+    TERM(AgentExitCode.TERMINATED, "SIGTERM (sent by systemctl stop or kill)"),
+    INT(AgentExitCode.INTERRUPTED, "SIGINT (Ctrl-C)"),
+    HUP(AgentExitCode.TERMINAL_CLOSED, "SIGHUP (terminal closed)");
 
     private final AgentExitCode exitCodeAtOnce;
     private final String description;
@@ -44,7 +44,7 @@ enum StopSignal {
 
     /** The last line of a process that was asked to end while it started. */
     String endOfStart() {
-        return "raftkv-agent: stopped before the start was complete, because it received " + description;
+        return "raftkv-agent: stopped during startup because it received " + description;
     }
 
     /**
@@ -54,7 +54,7 @@ enum StopSignal {
      *     a reason of its own, such as a port that may be taken. Only another failure is worth telling.
      */
     String endOfStart(Throwable failure) {
-        return isInterruption(failure) ? endOfStart() : endOfStart() + "; the start had also failed: " + failure;
+        return isInterruption(failure) ? endOfStart() : endOfStart() + "; startup had also failed: " + failure;
     }
 
     private static boolean isInterruption(Throwable failure) {

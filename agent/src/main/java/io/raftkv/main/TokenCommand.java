@@ -24,14 +24,19 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "token",
         description = {
-            "Print a JWT, signed with the secret of this machine's agent. No agent has to run.",
-            "It is valid on all nodes until it expires, is revoked, or the secret is changed."
+            "Print a JWT signed with this host's JWT secret.",
+            "The agent does not need to be running. The JWT is valid on all nodes until it expires, is"
+                    + " revoked, or the secret is changed."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  raftkv-agent token alice --role admin --expires 1h"
         })
 final class TokenCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "NAME", description = "Whose it is; the audit trail shows this name.")
+    @Parameters(paramLabel = "NAME", description = "The token's subject, which is shown in the audit log.")
     private String name;
 
     @Option(names = "--role", required = true, paramLabel = "ROLE", description = "read, write or admin.")
@@ -41,14 +46,15 @@ final class TokenCommand implements Callable<Integer> {
             names = "--expires",
             paramLabel = "TIME",
             defaultValue = "90d",
-            description = "For how long it is valid (default: ${DEFAULT-VALUE}).")
+            description = "How long the token is valid (default: ${DEFAULT-VALUE}).")
     private Duration expires;
 
     @Option(
             names = "--config",
             paramLabel = "FILE",
             defaultValue = "/etc/raftkv/config.yaml",
-            description = "The secret is read from here, or from raftkv.env beside it (default: ${DEFAULT-VALUE}).")
+            description = "Configuration file. The secret is read from this file or from raftkv.env in the same"
+                    + " directory (default: ${DEFAULT-VALUE}).")
     private Path config;
 
     @Option(
@@ -64,7 +70,7 @@ final class TokenCommand implements Callable<Integer> {
             throw wrong("NAME is empty");
         }
         if (expires.toSeconds() < 1) {
-            throw wrong("--expires must be a second or more");
+            throw wrong("--expires must be at least one second");
         }
         PrintWriter err = spec.commandLine().getErr();
         Optional<Path> file = Optional.of(config);

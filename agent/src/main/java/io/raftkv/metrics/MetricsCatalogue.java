@@ -15,23 +15,25 @@ public enum MetricsCatalogue {
     HTTP_REQUESTS(
             "kvstore_http_requests_total",
             COUNTER,
-            "Finished requests. status is the class (2xx), route the template, never the key.",
+            "Completed requests. The status label is the class (2xx); route is the route template, never"
+                    + " the key.",
             "method",
             "route",
             "status"),
     HTTP_DURATION(
             "kvstore_http_request_duration_seconds",
             HISTOGRAM,
-            "Time from receiving the request headers to the end of the answer.",
+            "Time from receiving the request headers to the end of the response.",
             "method",
             "route"),
     HTTP_IN_FLIGHT("kvstore_http_requests_in_flight", GAUGE, "Requests in progress."),
-    HTTP_CONNECTIONS("kvstore_http_connections", GAUGE, "Open connections, without watches and waiting requests."),
-    HTTP_CONNECTIONS_MAX("kvstore_http_connections_max", GAUGE, "The setting limits.max_connections."),
+    HTTP_CONNECTIONS("kvstore_http_connections", GAUGE, "Open connections, excluding watches and waiting requests."),
+    HTTP_CONNECTIONS_MAX("kvstore_http_connections_max", GAUGE, "Configured value of limits.max_connections."),
     HTTP_TOP_CLIENT(
             "kvstore_http_top_client_connections",
             GAUGE,
-            "Connections of the address with the most; present for five minutes after the limit was exceeded.",
+            "Connection count of the client address with the most connections; exported for five minutes"
+                    + " after the limit is exceeded.",
             "address"),
     HTTP_REQUEST_SIZE("kvstore_http_request_size_bytes", HISTOGRAM, "Sizes of request bodies.", "method"),
     HTTP_RESPONSE_SIZE("kvstore_http_response_size_bytes", HISTOGRAM, "Sizes of response bodies.", "method"),
@@ -47,27 +49,28 @@ public enum MetricsCatalogue {
             "reason"),
 
     WATCH_STREAMS("raftkv_watch_streams", GAUGE, "Open streams of GET /watch."),
-    WAITING_REQUESTS("raftkv_waiting_requests", GAUGE, "Requests with wait that are not answered yet."),
+    WAITING_REQUESTS("raftkv_waiting_requests", GAUGE, "Pending requests that use the wait parameter."),
     WATCH_CHANGES_SENT(
             "raftkv_watch_changes_sent_total",
             COUNTER,
-            "Changes sent to streams and long polls, once for each of them."),
+            "Changes sent to streams and long polls, counted once per recipient."),
     WATCH_ENDED(
             "raftkv_watch_ended_total",
             COUNTER,
-            "Streams that ended: client, slow, compacted, no_leader, unauthenticated, draining, other.",
+            "Closed watch streams by reason: client, slow, compacted, no_leader, unauthenticated,"
+                    + " draining, other.",
             "reason"),
     WATCH_DELAY(
             "raftkv_watch_delay_seconds",
             HISTOGRAM,
             "Time from applying a change on this node until it is written to a watcher's socket."),
-    WATCH_HISTORY_REVISIONS("raftkv_watch_history_revisions", GAUGE, "How many revisions a watch can reach back."),
+    WATCH_HISTORY_REVISIONS("raftkv_watch_history_revisions", GAUGE, "Number of past revisions from which a watch can resume."),
 
-    SESSIONS("raftkv_sessions", GAUGE, "Open sessions of the cluster."),
+    SESSIONS("raftkv_sessions", GAUGE, "Open sessions in the cluster."),
     SESSION_RENEWALS(
             "raftkv_session_renewals_total",
             COUNTER,
-            "Renewals that this node answered as the leader: renewed, lost.",
+            "Session renewals that this node handled as the leader: renewed, lost.",
             "result"),
     SESSIONS_ENDED(
             "raftkv_sessions_ended_total",
@@ -77,17 +80,17 @@ public enum MetricsCatalogue {
     EXPIRED_KEYS(
             "raftkv_expired_keys_total",
             COUNTER,
-            "Keys that this node deleted as the leader because their ttl was over."),
+            "Keys that this node deleted as the leader because their TTL expired."),
     EXPIRY_BACKLOG(
             "raftkv_expiry_backlog_seconds",
             GAUGE,
-            "For how long the first key that is due has waited to be deleted; 0 on a follower."),
+            "How long the oldest expired key has been waiting for deletion; 0 on a follower."),
 
-    AUDIT_ENTRIES("raftkv_audit_entries_total", COUNTER, "Lines written to the audit trail."),
+    AUDIT_ENTRIES("raftkv_audit_entries_total", COUNTER, "Lines written to the audit log."),
     AUDIT_ERRORS(
             "raftkv_audit_errors_total",
             COUNTER,
-            "Lines that could not be written to the audit trail or forced to disk."),
+            "Lines that could not be written to the audit log or fsynced."),
 
     STORAGE_KEYS("kvstore_storage_keys_total", GAUGE, "Live keys."),
     STORAGE_VALUE_BYTES("kvstore_storage_value_bytes", GAUGE, "Size of live keys and values."),
@@ -114,23 +117,23 @@ public enum MetricsCatalogue {
     CACHE_EVICTIONS(
             "kvstore_cache_evictions_total",
             COUNTER,
-            "Entries evicted. cause is size, or mixed when cache.ttl is set too.",
+            "Cache entries evicted. The cause label is size, or mixed when cache.ttl is also set.",
             "cause"),
 
     WAL_SIZE("raftkv_wal_size_bytes", GAUGE, "Size of the write-ahead log on disk."),
     WAL_SEGMENTS("raftkv_wal_segments_total", GAUGE, "Segments (files) of the write-ahead log."),
-    WAL_FSYNC("raftkv_wal_fsync_duration_seconds", HISTOGRAM, "Time to force one group commit to disk."),
+    WAL_FSYNC("raftkv_wal_fsync_duration_seconds", HISTOGRAM, "WAL fsync latency per group commit."),
     WAL_BATCH_SIZE("raftkv_wal_batch_size", HISTOGRAM, "Operations per group commit."),
     WAL_BATCH_WAIT(
             "raftkv_wal_batch_wait_seconds", HISTOGRAM, "How long the first operation of a group commit waited."),
     WAL_APPENDED_BYTES("raftkv_wal_appended_bytes_total", COUNTER, "Bytes appended to the write-ahead log."),
     WAL_APPENDED_ENTRIES("raftkv_wal_appended_entries_total", COUNTER, "Entries appended to the write-ahead log."),
-    WAL_ERRORS("raftkv_wal_errors_total", COUNTER, "Errors of the write-ahead log.", "op", "kind"),
-    WAL_REPLAY("raftkv_wal_replay_duration_seconds", GAUGE, "How long the last start took to replay the log."),
+    WAL_ERRORS("raftkv_wal_errors_total", COUNTER, "Write-ahead log errors.", "op", "kind"),
+    WAL_REPLAY("raftkv_wal_replay_duration_seconds", GAUGE, "Time spent replaying the WAL at the last startup."),
 
     COMPACTIONS("raftkv_compactions_total", COUNTER, "Compactions of the write-ahead log.", "result"),
     COMPACTION_DURATION(
-            "raftkv_compaction_duration_seconds", HISTOGRAM, "Time to delete what a snapshot has made superfluous."),
+            "raftkv_compaction_duration_seconds", HISTOGRAM, "Time to delete the WAL segments that a snapshot covers."),
     COMPACTION_RECLAIMED(
             "raftkv_compaction_reclaimed_bytes_total", COUNTER, "Bytes freed by compacting the write-ahead log."),
     COMPACTION_LAST_SUCCESS(
@@ -139,7 +142,7 @@ public enum MetricsCatalogue {
             "Unix time of the last compaction; 0 if there was none."),
 
     SNAPSHOTS("raftkv_snapshots_total", COUNTER, "Snapshots by result and trigger.", "result", "trigger"),
-    SNAPSHOT_DURATION("raftkv_snapshot_duration_seconds", HISTOGRAM, "Time to make and publish a snapshot."),
+    SNAPSHOT_DURATION("raftkv_snapshot_duration_seconds", HISTOGRAM, "Time to create and publish a snapshot."),
     SNAPSHOT_SIZE("raftkv_snapshot_size_bytes", GAUGE, "Size of the newest snapshot."),
     SNAPSHOT_LAST_SUCCESS(
             "raftkv_snapshot_last_success_timestamp_seconds",
@@ -148,11 +151,11 @@ public enum MetricsCatalogue {
     SNAPSHOT_LAST_FAILURE(
             "raftkv_snapshot_last_failure_timestamp_seconds",
             GAUGE,
-            "Unix time at which a snapshot last failed; 0 if none has since the start."),
+            "Unix time at which a snapshot last failed; 0 if none has failed since startup."),
     SNAPSHOT_LAST_INDEX("raftkv_snapshot_last_index", GAUGE, "Last log index in the newest snapshot."),
 
-    SCRUB_BYTES("raftkv_scrub_bytes_total", COUNTER, "Bytes of snapshots read back in the background, once a day."),
-    SCRUB_ERRORS("raftkv_scrub_errors_total", COUNTER, "Damaged files found by that."),
+    SCRUB_BYTES("raftkv_scrub_bytes_total", COUNTER, "Snapshot bytes verified by the daily background scrub."),
+    SCRUB_ERRORS("raftkv_scrub_errors_total", COUNTER, "Corrupt files found by the snapshot scrub."),
 
     BACKUP_STREAMS("raftkv_backup_streams_total", COUNTER, "Backups sent to clients, by result.", "result"),
     BACKUP_RUNNING("raftkv_backup_streams_running", GAUGE, "Backups being sent now."),
@@ -164,17 +167,17 @@ public enum MetricsCatalogue {
     DISK_FAILURE(
             "raftkv_disk_failure_timestamp_seconds",
             GAUGE,
-            "Unix time at which a failing disk last ended the agent; 0 if none has."),
+            "Unix time at which the agent last exited because of a disk failure; 0 if it never has."),
     HANG(
             "raftkv_hang_timestamp_seconds",
             GAUGE,
-            "Unix time at which the agent last ended itself because it hung; 0 if it never has."),
+            "Unix time at which the agent last exited because it hung; 0 if it never has."),
 
     RAFT_IS_LEADER(
             "raftkv_raft_is_leader",
             GAUGE,
-            "1 while this node is the leader and its quorum is confirmed; also on a single node."),
-    RAFT_HAS_LEADER("raftkv_raft_has_leader", GAUGE, "1 while this node knows a leader."),
+            "1 while this node is the leader and its quorum is confirmed; a standalone node reports 1."),
+    RAFT_HAS_LEADER("raftkv_raft_has_leader", GAUGE, "1 while this node has a leader."),
     RAFT_STATE("raftkv_raft_state", GAUGE, "1 for the current state of this node, 0 for the others.", "state"),
     RAFT_TERM("raftkv_raft_term", GAUGE, "Current term."),
     RAFT_COMMIT_INDEX("raftkv_raft_commit_index", GAUGE, "Highest log index known to be committed."),
@@ -195,11 +198,11 @@ public enum MetricsCatalogue {
     RAFT_FAILURE_TOLERANCE(
             "raftkv_raft_failure_tolerance", GAUGE, "How many of the voters can fail without losing quorum."),
     RAFT_FOLLOWER_LAG(
-            "raftkv_raft_follower_lag_entries", GAUGE, "Leader only: how many entries a member is behind.", "peer"),
+            "raftkv_raft_follower_lag_entries", GAUGE, "Leader only: a member's replication lag in log entries.", "peer"),
     RAFT_FOLLOWER_LAST_CONTACT(
             "raftkv_raft_follower_last_contact_seconds",
             GAUGE,
-            "Leader only: how long ago a member last answered.",
+            "Leader only: time since a member last responded.",
             "peer"),
     RAFT_PEER_SENT(
             "raftkv_raft_peer_sent_bytes_total",
@@ -207,20 +210,20 @@ public enum MetricsCatalogue {
             "Size of the requests that this node sent to a member.",
             "peer"),
     RAFT_PEER_RECEIVED(
-            "raftkv_raft_peer_received_bytes_total", COUNTER, "Size of the member's answers to them.", "peer"),
+            "raftkv_raft_peer_received_bytes_total", COUNTER, "Size of the responses that this node received from a member.", "peer"),
     RAFT_PEER_ERRORS(
             "raftkv_raft_rpc_errors_total",
             COUNTER,
-            "Requests to a member that could not be sent, or were not answered in time.",
+            "Requests to a member that could not be sent or timed out.",
             "peer"),
     RAFT_PEER_HEARTBEATS(
-            "raftkv_raft_peer_heartbeats_total", COUNTER, "Heartbeats that a member has answered.", "peer"),
+            "raftkv_raft_peer_heartbeats_total", COUNTER, "Heartbeats that a member has acknowledged.", "peer"),
     RAFT_PEER_HEARTBEAT_SECONDS(
             "raftkv_raft_peer_heartbeat_seconds_total",
             COUNTER,
-            "Time until they were answered, altogether: divided by their number, the round trip.",
+            "Total round-trip time of acknowledged heartbeats. Divide by the heartbeat count for the" + " average.",
             "peer"),
-    RAFT_PROPOSALS_PENDING("raftkv_raft_proposals_pending", GAUGE, "Writes that wait for their result."),
+    RAFT_PROPOSALS_PENDING("raftkv_raft_proposals_pending", GAUGE, "Proposed writes that have not completed yet."),
     RAFT_PROPOSALS("raftkv_raft_proposals_total", COUNTER, "Writes by result.", "result"),
     RAFT_PROPOSALS_FAILED("raftkv_raft_proposals_failed_total", COUNTER, "Failed writes by reason.", "reason"),
     RAFT_COMMIT_DURATION(
@@ -236,7 +239,7 @@ public enum MetricsCatalogue {
             "direction",
             "result"),
 
-    BUILD_INFO("raftkv_build_info", GAUGE, "Always 1.", "version", "revision", "java"),
+    BUILD_INFO("raftkv_build_info", GAUGE, "Build information in labels; the value is always 1.", "version", "revision", "java"),
     CONFIG_LOADED(
             "raftkv_config_last_reload_success_timestamp_seconds",
             GAUGE,
@@ -254,11 +257,13 @@ public enum MetricsCatalogue {
     TOKEN_EXPIRY(
             "raftkv_token_expiry_timestamp_seconds",
             GAUGE,
-            "Unix time at which the first token expires that was used on this node within 30 days; 0 for none."),
+            "Unix time of the earliest expiry among tokens used on this node in the last 30 days; 0 if"
+                    + " there is none."),
     REPLICA_DIVERGENCE(
             "raftkv_replica_divergence",
             GAUGE,
-            "1 when this node's data differs from other members' at the same index, and no majority shares it.");
+            "1 when this node's data differs from other members' at the same index, and no majority has"
+                    + " this node's state hash.");
 
     /** Prometheus' types. */
     public enum Kind {

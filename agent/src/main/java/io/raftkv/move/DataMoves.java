@@ -90,7 +90,7 @@ public final class DataMoves {
             throw new OfflineException(
                     AgentExitCode.REFUSED,
                     "an agent has used " + place.unpacked() + ", so it is not deleted",
-                    "check what is in it");
+                    "check its contents");
         }
         files.deleteTree(place.staging());
     }
@@ -180,7 +180,7 @@ public final class DataMoves {
             if (now.isTaken()) {
                 throw new OfflineException(
                         AgentExitCode.REFUSED,
-                        place.data() + " was created after this operation started; it is left alone",
+                        place.data() + " was created after this operation started; it was not changed",
                         "if an agent created it, stop that agent and move the directory away, then try again");
             }
             return;
@@ -220,7 +220,7 @@ public final class DataMoves {
         if (now.isTaken()) {
             throw new OfflineException(
                     AgentExitCode.REFUSED,
-                    place.data() + " is in the way of the old data, which is in "
+                    place.data() + " already exists and blocks restoring the old data from "
                             + place.aside().get(),
                     "move it away, then try again");
         }

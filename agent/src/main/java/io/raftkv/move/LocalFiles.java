@@ -150,7 +150,7 @@ public class LocalFiles implements FileView {
 
     /** Deletes what an operation may delete, if it exists. */
     void deleteTree(Path directory) throws IOException {
-        Check.argument(DataPlace.mayBeDeleted(directory), "%s is nothing that an operation may delete", directory);
+        Check.argument(DataPlace.mayBeDeleted(directory), "an operation must not delete %s", directory);
         disk.deleteTree(directory);
         if (disk.isDirectory(directory.getParent())) {
             disk.syncDirectory(directory.getParent());
@@ -240,7 +240,8 @@ public class LocalFiles implements FileView {
                         view.setGroup(group);
                     } catch (FileSystemException e) {
                         throw new IOException(
-                                "cannot give " + path + " to " + user + ":" + group + "; run this as root or as "
+                                "cannot change the owner of " + path + " to " + user + ":" + group
+                                        + "; run this as root or as "
                                         + user,
                                 e);
                     }

@@ -42,7 +42,7 @@ public final class MoveProgram {
      */
     public static AgentExitCode run(List<String> arguments, PrintWriter out, PrintWriter err) {
         if (arguments.size() < ARGUMENTS_MIN) {
-            err.println("raftkv-agent: this command is for raftkvctl");
+            err.println("raftkv-agent: this command is for internal use by raftkvctl");
             return AgentExitCode.USAGE;
         }
         Optional<Path> aside =

@@ -112,7 +112,7 @@ public final class MovedData {
             throw new OfflineException(
                     AgentExitCode.REFUSED,
                     data + " is a link to " + target.get() + ", but the directory itself has to be replaced",
-                    "give " + target.get()
+                    "specify " + target.get()
                             + " as the data directory: --data-dir, or data_dir of the node in the context");
         }
         Path surroundings = mounted ? DataPlace.within(data) : data.getParent();

@@ -118,7 +118,7 @@ final class Compaction {
             return Optional.of("the WAL still holds deleted values, because wal.compaction_enabled is false");
         }
         if (wal.firstIndex() <= lastOldIndex || parts.snapshots().found().size() > 1) {
-            return Optional.of("an older snapshot or WAL segment was kept, because it is in use or damaged");
+            return Optional.of("an older snapshot or WAL segment was kept, because it is in use or corrupt");
         }
         return Optional.empty();
     }

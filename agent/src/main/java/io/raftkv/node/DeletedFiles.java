@@ -64,20 +64,20 @@ final class DeletedFiles {
                 leave.accept(problem(
                         Problem.FILES_DELETED,
                         "do not restart it: run raftkvctl replace " + nodeId
-                                + ", and it gets the data of the others (raftkvctl runbook show replace)"));
+                                + ", which copies the data from the other members (raftkvctl runbook show replace)"));
             }
             return;
         }
         try {
             looksWithout = !engineStopped && names.leadToOwnFiles() ? 0 : looksWithout + 1;
         } catch (IOException unknown) {
-            log.debug("cannot look at the node's own files reason={}", unknown.toString());
+            log.debug("cannot check the node's data files reason={}", unknown.toString());
             return;
         }
         if (looksWithout >= LOOKS_FOR_PROOF) {
             looksWithout = 0;
             proven = true;
-            log.error("files deleted while the node runs directory={}", directory);
+            log.error("files deleted while the node is running directory={}", directory);
         }
     }
 
@@ -93,7 +93,7 @@ final class DeletedFiles {
             if (explain(failure)) {
                 engineStopped = true;
                 stopEngine.run();
-                log.error("the engine cannot go on without its files, and stops error=\"{}\"", failure.toString());
+                log.error("raft engine stopping because its files are missing error=\"{}\"", failure.toString());
             } else {
                 fatal.accept(failure);
             }
@@ -122,11 +122,12 @@ final class DeletedFiles {
         return proven && !left
                 ? Optional.of(problem(
                         Problem.FILES_MISSING,
-                        "do not restart it. Save what it holds: "
+                        "do not restart it. Save its data: "
                                 + (engineStopped
-                                        ? "raftkvctl kv list --stale and kv get --stale, as it serves nothing else"
+                                        ? "raftkvctl kv list --stale and kv get --stale, because it serves"
+                                                + " only stale reads"
                                         : "raftkvctl kv export FILE")
-                                + ". In a cluster, first bring back or replace the others that are missing"))
+                                + ". In a cluster, first bring back or replace the other unavailable members"))
                 : Optional.empty();
     }
 
@@ -134,7 +135,8 @@ final class DeletedFiles {
         return new Problem(
                 code,
                 "the files of " + nodeId + " in " + directory
-                        + " were deleted or replaced while it runs: what only it holds is lost when its process ends",
+                        + " were deleted or replaced while it was running: data that exists only on this node will"
+                        + " be lost when its process exits",
                 remedy);
     }
 }

@@ -84,7 +84,7 @@ final class Draining {
         try {
             keepLeadershipAway();
         } catch (ApiException e) {
-            log.warn("drain continues, but this node still leads reason={}", e.getMessage());
+            log.warn("drain continues, but this node is still the leader reason={}", e.getMessage());
         }
     }
 

@@ -111,7 +111,7 @@ final class NodeStatus implements NodeService {
         if (problems.isEmpty() && view.awaitsVote()) {
             problems.add(new Problem(
                     Problem.AWAITING_VOTE,
-                    "has no vote yet: until then, the cluster survives no more failures than without this node"));
+                    "not a voter yet: this node adds no fault tolerance until it is promoted"));
         }
         return HealthResponse.of(problems.isEmpty() ? "ready" : "not ready", self.nodeId(), problems, null);
     }
@@ -152,7 +152,7 @@ final class NodeStatus implements NodeService {
     public CompletableFuture<SnapshotResponse> snapshot() {
         if (engine.status().role() == EngineRole.INACTIVE) {
             return CompletableFuture.failedFuture(gate.refusal()
-                    .orElseGet(() -> new ApiException(ErrorCode.NOT_READY, "this node's engine is not running")));
+                    .orElseGet(() -> new ApiException(ErrorCode.NOT_READY, "this node's Raft engine is not running")));
         }
         long begun = System.nanoTime();
         return snapshots

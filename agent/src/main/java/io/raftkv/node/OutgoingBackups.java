@@ -117,7 +117,7 @@ public final class OutgoingBackups {
         requireSound();
         if (engine.status().role() == EngineRole.INACTIVE) {
             throw gate.refusal()
-                    .orElseGet(() -> new ApiException(ErrorCode.NOT_READY, "this node's engine is not running"));
+                    .orElseGet(() -> new ApiException(ErrorCode.NOT_READY, "this node's Raft engine is not running"));
         }
         if (consistency == Consistency.LINEARIZABLE) {
             confirm();
@@ -217,7 +217,7 @@ public final class OutgoingBackups {
     private static ApiException cannotContinue(BackupEnd parent, String reason) {
         return new ApiException(
                 ErrorCode.NO_CONTINUATION,
-                parent.name() + " cannot be continued: " + reason + ". Make a full backup instead");
+                parent.name() + " cannot be continued: " + reason + ". Create a full backup instead");
     }
 
     /** @param end read at once, so that hash and count are those of the index */
@@ -247,7 +247,7 @@ public final class OutgoingBackups {
         if (reserve.isLow() && log.keptBytes() > 0) {
             throw new ApiException(
                     ErrorCode.NO_SPACE,
-                    "the backup was cancelled: the data disk is getting full, and the backup kept " + log.keptBytes()
+                    "the backup was canceled: the data disk is getting full, and the backup kept " + log.keptBytes()
                             + " bytes of log from being deleted. Download it faster, or from another node");
         }
     }

@@ -70,6 +70,6 @@ final class RequestedSnapshots {
                 .anyMatch(cause -> cause instanceof KeySpaceFailure storage && storage.isOutOfSpace());
         return new ApiException(
                 outOfSpace ? ErrorCode.NO_SPACE : ErrorCode.INTERNAL,
-                "no snapshot was made: " + Leadership.unwrap(failure).getMessage());
+                "no snapshot was created: " + Leadership.unwrap(failure).getMessage());
     }
 }

@@ -436,7 +436,7 @@ public final class RunningNode implements AutoCloseable {
         try {
             engine.snapshot().get(left.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            log.warn("could not make a last snapshot, the next start replays the log instead reason={}", e.toString());
+            log.warn("could not create a final snapshot, the next start replays the log instead reason={}", e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -525,8 +525,8 @@ public final class RunningNode implements AutoCloseable {
         long mebibytes = parts.wal().wal().deletableBytes() >> 20;
         return behind.isEmpty() || mebibytes == 0 || !reserve.hasPlenty()
                 ? Optional.empty()
-                : Optional.of("up to " + mebibytes + " MiB of log are kept for " + String.join(", ", behind)
-                        + ", which would otherwise need a whole snapshot");
+                : Optional.of("up to " + mebibytes + " MiB of log are retained for " + String.join(", ", behind)
+                        + ", which would otherwise need a full snapshot");
     }
 
     private boolean filesAreAtTheirNames() throws IOException {

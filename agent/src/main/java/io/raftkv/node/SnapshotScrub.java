@@ -78,15 +78,16 @@ final class SnapshotScrub implements AutoCloseable {
             List<String> problems = SnapshotVerification.FULL.problems(disk, snapshot.directory(), pace::read);
             for (String problem : problems) {
                 log.error(
-                        "snapshot damaged: {}. Tables are shared with the state, so its data may be damaged too. Remedy, while"
-                                + " the other members are well: raftkvctl replace with the name of this node path={}",
+                        "snapshot corrupt: {}. The snapshot shares table files with the live database,"
+                                + " which may be corrupt too. Remedy, if the other members are healthy: run"
+                                + " raftkvctl replace with this node's ID path={}",
                         problem,
                         snapshot.directory());
             }
             listener.snapshotScrubbed(pace.bytes(), problems.size());
             if (problems.isEmpty()) {
                 log.info(
-                        "snapshot read back whole index={} bytes={}",
+                        "snapshot verified index={} bytes={}",
                         snapshot.manifest().index(),
                         pace.bytes());
             }

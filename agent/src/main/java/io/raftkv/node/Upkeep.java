@@ -73,7 +73,7 @@ final class Upkeep implements AutoCloseable {
         try {
             looks.forEach(Runnable::run);
         } catch (RuntimeException e) {
-            log.warn("upkeep failed, will retry error={}", e.toString());
+            log.warn("periodic maintenance failed, will retry error={}", e.toString());
         } catch (Error broken) {
             fatal.accept(broken);
         }

@@ -54,17 +54,22 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "backup",
         description = {
-            "Backs up a stopped node: its newest intact snapshot, or a new one built from its log, and the log after"
-                    + " it.",
-            "From a cluster member it takes only entries known to be committed; from a node that ran alone, everything."
-                    + " It reads every key before it writes anything, and it does not change the data directory."
+            "Back up a stopped node.",
+            "The backup contains the newest intact snapshot (or a new one built from the WAL) and the"
+                    + " WAL after it. For a cluster member, only entries known to be committed are included. For a"
+                    + " standalone node, all entries are included. Every key is read before the archive is"
+                    + " written. The data directory is not modified."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:backup written; with --dry-run: it can be written",
             "6:no entry is known to be committed, or the archive already exists",
             "9:an agent is using the directory",
-            "11:the log is damaged, or there is neither an intact snapshot nor a log from entry 1 on"
+            "11:the log is corrupt, or there is neither an intact snapshot nor a log that starts at" + " entry 1"
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  raftkv-agent offline backup /var/lib/raftkv /var/backups/node1.tar.gz"
         })
 final class BackupCommand extends OfflineSubcommand {
     private static final Path STANDARD_OUTPUT = Path.of("-");
@@ -132,7 +137,7 @@ final class BackupCommand extends OfflineSubcommand {
             throw new OfflineException(
                     AgentExitCode.DAMAGED,
                     e.getMessage(),
-                    "raftkv-agent offline check " + directory + " to list all damage");
+                    "raftkv-agent offline check " + directory + " to list all corruption");
         }
     }
 
@@ -202,8 +207,8 @@ final class BackupCommand extends OfflineSubcommand {
                 throw new OfflineException(
                         AgentExitCode.REFUSED,
                         reading.path()
-                                + " belongs to a member that never made a snapshot. Only the other members know which"
-                                + " entries of its log are committed",
+                                + " belongs to a member that never created a snapshot. Only the other members know"
+                                + " which entries of its log are committed",
                         "back up the running cluster, or add --whole-log to include every entry");
             }
             throw RebuiltState.damaged(
@@ -224,7 +229,7 @@ final class BackupCommand extends OfflineSubcommand {
             if (damage.isPresent()) {
                 throw new OfflineException(
                         AgentExitCode.DAMAGED,
-                        "the log is damaged: " + damage.get().describe(),
+                        "the log is corrupt: " + damage.get().describe(),
                         "raftkv-agent offline repair --to DIR " + reading.path()
                                 + " to copy what is still readable into DIR, then back up DIR");
             }
@@ -252,7 +257,7 @@ final class BackupCommand extends OfflineSubcommand {
                         + " later entries are left out, because only the other members know whether they are committed"
                         + " (--whole-log includes them)";
             }
-            return end + (alone ? ", everything: the node ran alone" : ", everything that the node has");
+            return end + (alone ? ", all entries: the node ran standalone" : ", all of the node's entries");
         }
     }
 
@@ -288,7 +293,7 @@ final class BackupCommand extends OfflineSubcommand {
                 StateHeader header =
                         Replay.run(disk, choice.reading().path(), choice.lastIndex(), new KvStateMachine(state));
                 Check.invariant(
-                        StateTotals.of(state).matches(header), "a state that was just made is not what it says");
+                        StateTotals.of(state).matches(header), "the rebuilt state does not match its header");
                 SnapshotPublisher publisher = new SnapshotPublisher(disk, new SnapshotStore(disk, directory.path()));
                 PublishedSnapshot snapshot = publisher.create(state, origin(disk, choice.reading(), header));
                 return new BackupMaterial(source(choice, snapshot.directory(), header), Optional.of(directory));
@@ -307,7 +312,7 @@ final class BackupCommand extends OfflineSubcommand {
                     .toList();
             UUID clusterId = reading.clusterId()
                     .orElseThrow(() -> RebuiltState.damaged(
-                            reading, reading.path() + " does not say which cluster it belongs to"));
+                            reading, reading.path() + " does not record which cluster it belongs to"));
             return new SnapshotOrigin(clusterId, header.epoch(), MAKER, state -> members);
         }
 

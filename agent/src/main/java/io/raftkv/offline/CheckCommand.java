@@ -16,12 +16,19 @@ import picocli.CommandLine.Parameters;
 /** {@code raftkv-agent offline check}. */
 @Command(
         name = "check",
-        description = "Reads every byte that a stopped node needs, and lists all damage. Changes nothing.",
+        description = {
+            "Check a stopped node's data directory for corruption.",
+            "Reads every byte that the node needs and lists all problems. The directory is not modified."
+        },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:everything is intact (a torn tail is normal after a crash)",
-            "10:something is damaged, but the node can start without it",
-            "11:something is damaged that the node needs"
+            "10:some data is corrupt, but the node can start without it",
+            "11:data that the node needs is corrupt"
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  raftkv-agent offline check /var/lib/raftkv"
         })
 final class CheckCommand extends OfflineSubcommand {
     @Parameters(paramLabel = "DATA_DIR", description = "Data directory of a stopped node.")
@@ -55,8 +62,8 @@ final class CheckCommand extends OfflineSubcommand {
             return lines.line(dataDir + " (segments: " + segments + ", snapshots: " + snapshots + "): "
                     + switch (exitCode()) {
                         case OK -> "everything is intact";
-                        case DEGRADED -> "damaged, but the node can start without the damaged part";
-                        default -> "DAMAGED, the node cannot run on this";
+                        case DEGRADED -> "corrupt, but the node can start without the corrupt part";
+                        default -> "CORRUPT, the node cannot start with this data";
                     });
         }
     }

@@ -19,9 +19,16 @@ import picocli.CommandLine.Parameters;
 /** {@code raftkv-agent offline diff}. */
 @Command(
         name = "diff",
-        description = "Compares two stopped members at the last index that both have. Shows keys, never values.",
+        description = {
+            "Compare the data of two stopped members.",
+            "The members are compared at the last index that both have. The output shows keys, never values."
+        },
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:no difference", "14:they differ"})
+        exitCodeList = {"0:no difference", "14:the members differ"},
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  raftkv-agent offline diff /mnt/node1/raftkv /mnt/node2/raftkv"
+        })
 final class DiffCommand extends OfflineSubcommand {
     @Mixin
     private WorkDirectory workDirectory;
@@ -49,7 +56,7 @@ final class DiffCommand extends OfflineSubcommand {
             throw new OfflineException(
                     AgentExitCode.USAGE,
                     "both directories are " + directoryA,
-                    "give the data directories of two members");
+                    "specify the data directories of two members");
         }
         try (StoppedDirectory a = StoppedDirectory.toRead(disk, directoryA);
                 StoppedDirectory b = StoppedDirectory.toRead(disk, directoryB)) {

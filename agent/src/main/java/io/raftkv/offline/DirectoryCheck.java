@@ -48,7 +48,7 @@ final class DirectoryCheck {
         this.disk = disk;
         this.reading = reading;
         String nodeId = reading.identity().map(Identity::nodeId).orElse("NODE");
-        this.restore = "in a cluster, " + Replacement.of(nodeId) + ". If the node runs alone, restore a backup";
+        this.restore = "in a cluster, " + Replacement.of(nodeId) + ". If the node runs standalone, restore a backup";
     }
 
     /** @throws IOException if a directory cannot be listed; a file that cannot be read is a finding */

@@ -191,11 +191,11 @@ record DumpedEntry(
                 case "if_revision" -> "if" + place + " has revision " + number;
                 case "if_exists" -> "if" + place + " exists";
                 case "open_epoch" -> "opens epoch " + number;
-                case "open_session" -> "opens a session with a ttl of " + ttlMs + " ms";
+                case "open_session" -> "opens a session with a TTL of " + ttlMs + " ms";
                 case "close_session" -> "closes session " + number;
                 case "expire_session" -> "session " + number + " expires";
                 case "expire" -> "expire" + place + " if it has revision " + number;
-                case "tick" -> "notes the service clock";
+                case "tick" -> "records the service clock";
                 default -> what + place;
             };
         }

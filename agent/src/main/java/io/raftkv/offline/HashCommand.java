@@ -29,7 +29,15 @@ import picocli.CommandLine.Parameters;
 /** {@code raftkv-agent offline hash}. */
 @Command(
         name = "hash",
-        description = "Rebuilds the state of a stopped node from its snapshot and log, and hashes every key.")
+        description = {
+            "Compute the state hash of a stopped node.",
+            "Rebuilds the state from the node's snapshot and WAL, and hashes every key."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  raftkv-agent offline hash /var/lib/raftkv",
+            "  raftkv-agent offline hash --at-index 120000 /var/lib/raftkv"
+        })
 final class HashCommand extends OfflineSubcommand {
     @Mixin
     private WorkDirectory workDirectory;
@@ -44,7 +52,7 @@ final class HashCommand extends OfflineSubcommand {
             names = "--sample",
             paramLabel = "N",
             defaultValue = "0",
-            description = "Also list N keys, sampled across the whole key space; never values.")
+            description = "Also list N keys, sampled across the whole key space. Values are not shown.")
     private int sampleSize;
 
     @Option(names = "--seed", paramLabel = "S", defaultValue = "0", description = "Seed for the sample (default: 0).")
@@ -53,7 +61,8 @@ final class HashCommand extends OfflineSubcommand {
     @Option(
             names = "--when-told",
             description =
-                    "Wait for a line on standard input before starting: for a program that is still filling DATA_DIR.")
+                    "Wait for a line on standard input before starting. Use this when another process is"
+                            + " still writing DATA_DIR.")
     private boolean whenTold;
 
     @Parameters(paramLabel = "DATA_DIR", description = "Data directory of a stopped node.")

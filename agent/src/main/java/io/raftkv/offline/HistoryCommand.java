@@ -32,30 +32,37 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "history",
         description = {
-            "Shows what was put and deleted, oldest first, as far as the log of a stopped node or of an unpacked backup tells."
-                    + " With -o json: one object per line.",
-            "The log is replayed, so a write whose condition did not hold is not shown. Who made a change is not recorded."
+            "Show the key history of a stopped node or an unpacked backup.",
+            "Lists the puts and deletes that are still in the WAL, oldest first. With -o json, prints"
+                    + " one object per line.",
+            "The WAL is replayed, so conditional writes that failed are not shown. The WAL does not"
+                    + " record who made a change."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  raftkv-agent offline history --key config/db /var/lib/raftkv",
+            "  raftkv-agent offline history --prefix config/ --values 80 /var/lib/raftkv"
         })
 final class HistoryCommand extends OfflineSubcommand {
     @Mixin
     private WorkDirectory workDirectory;
 
-    @Option(names = "--key", paramLabel = "KEY", description = "Only this key. May be given several times.")
+    @Option(names = "--key", paramLabel = "KEY", description = "Show only this key. Can be repeated.")
     private List<String> keys = List.of();
 
     @Option(
             names = "--prefix",
             paramLabel = "PREFIX",
-            description = "Only keys that begin with PREFIX. May be given several times.")
+            description = "Show only keys that begin with PREFIX. Can be repeated.")
     private List<String> prefixes = List.of();
 
     @Option(names = "--base64", description = "KEY and PREFIX are base64, for keys that are not text.")
     private boolean base64;
 
-    @Option(names = "--since", paramLabel = "TIME", description = "Only from this time on: 2026-01-09T12:30:45Z.")
+    @Option(names = "--since", paramLabel = "TIME", description = "Show changes since this time, for example 2026-01-09T12:30:45Z.")
     private Instant since;
 
-    @Option(names = "--until", paramLabel = "TIME", description = "Only up to this time.")
+    @Option(names = "--until", paramLabel = "TIME", description = "Show changes up to this time.")
     private Instant until;
 
     @Option(
@@ -68,15 +75,15 @@ final class HistoryCommand extends OfflineSubcommand {
     @Option(
             names = "--keep-state",
             paramLabel = "DIR",
-            description = "Keep the state at the end in this new directory, for --after-state.")
+            description = "Save the final state in this new directory, for use with --after-state.")
     private Path keptState;
 
     @Option(
             names = "--after-state",
             paramLabel = "DIR",
             description =
-                    "Go on after the state that --keep-state kept. If the log does not lead on from there, first show"
-                            + " which keys differ.")
+                    "Continue from a state saved by --keep-state. If the WAL does not continue from that"
+                            + " state, first show the keys that differ.")
     private Path earlierState;
 
     @Parameters(paramLabel = "DATA_DIR", description = "Data directory of a stopped node, or an unpacked backup.")
@@ -116,7 +123,7 @@ final class HistoryCommand extends OfflineSubcommand {
         try {
             return base64 ? Bytes.wrap(Base64.getDecoder().decode(text)) : Bytes.utf8(text);
         } catch (IllegalArgumentException e) {
-            throw new OfflineException(AgentExitCode.USAGE, "'" + text + "' is not base64", "leave out --base64");
+            throw new OfflineException(AgentExitCode.USAGE, "'" + text + "' is not base64", "omit --base64");
         }
     }
 

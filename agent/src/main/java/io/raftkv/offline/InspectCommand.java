@@ -23,7 +23,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code raftkv-agent offline inspect}. */
-@Command(name = "inspect", description = "Shows who a stopped node is and what data it has. Changes nothing.")
+@Command(name = "inspect", description = {
+            "Show a stopped node's identity and a summary of its data.",
+            "The data directory is not modified."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  raftkv-agent offline inspect /var/lib/raftkv"
+        })
 final class InspectCommand extends OfflineSubcommand {
     @Parameters(paramLabel = "DATA_DIR", description = "Data directory of a stopped node.")
     private Path directory;
@@ -215,7 +222,7 @@ final class InspectCommand extends OfflineSubcommand {
                     .field("node", nodeId == null ? "unknown: " + raft : nodeId + " at " + address)
                     .field("data dir", dataDir)
                     .field("cluster", clusterId)
-                    .field("epoch", epoch == null ? null : epoch + (foundedEpoch ? ", founded by this node" : ""))
+                    .field("epoch", epoch == null ? null : epoch + (foundedEpoch ? ", bootstrapped by this node" : ""))
                     .field("fenced", fenced)
                     .field("instance", instanceId)
                     .field("last boot", starts == null ? null : "start " + starts + ", " + identityWritten)

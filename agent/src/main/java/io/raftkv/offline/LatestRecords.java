@@ -110,7 +110,7 @@ record LatestRecords(MemberDirectory.Contents contents, Optional<StateHeader> st
 
         @Override
         public void scan(Space space, KeyRange range, boolean reverse, Visitor visitor) {
-            Check.argument(space == Space.SYSTEM && !reverse, "only the records are kept, in their order");
+            Check.argument(space == Space.SYSTEM && !reverse, "only system records can be stored, in order");
             NavigableMap<Bytes, StoredValue> records = new TreeMap<>();
             snapshot.ifPresent(view -> view.scan(space, range, false, (key, value) -> {
                 records.put(key, value);
@@ -143,7 +143,7 @@ record LatestRecords(MemberDirectory.Contents contents, Optional<StateHeader> st
 
         @Override
         public View view() {
-            throw new UnsupportedOperationException("nobody reads beside the replay");
+            throw new UnsupportedOperationException("concurrent reads are not supported during replay");
         }
 
         @Override

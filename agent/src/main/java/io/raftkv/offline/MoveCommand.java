@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code raftkv-agent offline move}: for {@code raftkvctl}, which knows what has to come before and after. */
-@Command(name = "move", hidden = true, description = "Moves a data directory for an operation of raftkvctl.")
+@Command(name = "move", hidden = true, description = "Move a data directory as part of a raftkvctl operation.")
 final class MoveCommand implements Callable<Integer> {
     @Spec
     private CommandSpec command;

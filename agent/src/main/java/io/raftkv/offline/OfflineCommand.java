@@ -8,12 +8,14 @@ import picocli.CommandLine.Command;
 @Command(
         name = OfflineCommand.NAME,
         description =
-                "Works on the data directory of a stopped node: inspects, checks, backs up or repairs it, unpacks a backup"
-                        + " into a new one, or recovers a cluster from it.",
+                "Inspect, back up, repair or recover a stopped node's data directory.",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND")
 public final class OfflineCommand {
     public static final String NAME = "offline";
+
+    /** raftkvctl still calls this name, which older agents also accept. */
+    private static final String FORMER_METRICS_NAME = "past";
 
     private static final List<Class<?>> COMMANDS = List.of(
             InspectCommand.class,
@@ -40,7 +42,15 @@ public final class OfflineCommand {
                 .filter(command ->
                         arguments.contains(command.getAnnotation(Command.class).name()))
                 .toList();
-        (called.isEmpty() ? COMMANDS : called).forEach(group::addSubcommand);
+        called.forEach(group::addSubcommand);
+        if (arguments.contains(FORMER_METRICS_NAME)) {
+            // Registered separately because picocli lists aliases in the help.
+            CommandLine former = new CommandLine(new PastCommand()).setCommandName(FORMER_METRICS_NAME);
+            former.getCommandSpec().usageMessage().hidden(true);
+            group.addSubcommand(former);
+        } else if (called.isEmpty()) {
+            COMMANDS.forEach(group::addSubcommand);
+        }
         return group;
     }
 }

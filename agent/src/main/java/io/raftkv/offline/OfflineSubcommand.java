@@ -33,7 +33,7 @@ abstract class OfflineSubcommand implements Callable<Integer> {
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
             defaultValue = "table",
-            description = "table (default) or json.")
+            description = "Output format: table (default) or json.")
     private Format format;
 
     final Disk disk = new LocalDisk();
@@ -96,7 +96,8 @@ abstract class OfflineSubcommand implements Callable<Integer> {
                 .map(WalReport::verdict)
                 .filter(verdict -> !verdict.usable())
                 .ifPresent(
-                        verdict -> say("raftkv-agent: warning: the log is damaged and is only used up to the damage: "
+                        verdict -> say("raftkv-agent: warning: the log is corrupt and is only used up to the"
+                                + " corruption: "
                                 + verdict.describe()));
     }
 
@@ -191,8 +192,8 @@ abstract class OfflineSubcommand implements Callable<Integer> {
                 names = "--work-dir",
                 paramLabel = "DIR",
                 description =
-                        "Where to rebuild the state (default: the system's temporary directory). On the same file system"
-                                + " as the data, nothing needs to be copied.")
+                        "Where to rebuild the state (default: the system's temporary directory). If it"
+                                + " is on the same file system as the data, no files are copied.")
         private Path path;
 
         Path path() {

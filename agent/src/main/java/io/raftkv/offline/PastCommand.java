@@ -23,10 +23,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raftkv-agent offline past}. */
+/** {@code raftkv-agent offline metrics}. */
 @Command(
-        name = "past",
-        description = "Shows what a node remembers of itself: its figures by the minute or hour, and its events.")
+        name = "metrics",
+        description = "Show a node's metrics and event history.",
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  raftkv-agent offline metrics /var/lib/raftkv",
+            "  raftkv-agent offline metrics --step hour --since 2026-01-09T00:00:00Z /var/lib/raftkv"
+        })
 final class PastCommand extends OfflineSubcommand {
     private static final Duration UNASKED = Duration.ofHours(1);
     private static final List<Measure> SHOWN = List.of(
@@ -39,16 +44,16 @@ final class PastCommand extends OfflineSubcommand {
             Measure.KEYS,
             Measure.FREE_BYTES);
 
-    @Option(names = "--step", paramLabel = "STEP", defaultValue = "minute", description = "minute (default) or hour.")
+    @Option(names = "--step", paramLabel = "STEP", defaultValue = "minute", description = "Sample interval: minute (default) or hour.")
     private Step step;
 
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            description = "Such as 2026-01-02T03:04:05Z (default: an hour before the node last wrote).")
+            description = "Start time, such as 2026-01-02T03:04:05Z (default: one hour before the node's last record).")
     private String since;
 
-    @Option(names = "--until", paramLabel = "TIME", description = "Likewise (default: no end).")
+    @Option(names = "--until", paramLabel = "TIME", description = "End time, in the same format as --since (default: no limit).")
     private String until;
 
     @Option(
@@ -56,7 +61,8 @@ final class PastCommand extends OfflineSubcommand {
             paramLabel = "DIR",
             defaultValue = "/var/cache/raftkv",
             description =
-                    "Where the node's service keeps the history (default: ${DEFAULT-VALUE}). If the data directory has a newer one, that is read.")
+                    "Directory in which the service stores the node history (default: ${DEFAULT-VALUE})."
+                            + " If the data directory has a newer history, that history is used instead.")
     private Path cacheDirectory;
 
     @Parameters(paramLabel = "DATA_DIR", description = "Data directory of the node.")
@@ -89,8 +95,9 @@ final class PastCommand extends OfflineSubcommand {
         }
         throw new OfflineException(
                 AgentExitCode.NOT_FOUND,
-                "there is no history of " + directory + ", neither there nor in " + cacheDirectory,
-                "agents before 1.2 keep none; if the service has another CacheDirectory=, name it with --cache-dir");
+                "no node history found in " + directory + " or in " + cacheDirectory,
+                "agents before 1.2 record no history; if the service uses a different CacheDirectory=,"
+                        + " specify it with --cache-dir");
     }
 
     /** Whether the node is this machine's service, and not one beside it, such as one of a playground. */
@@ -121,7 +128,7 @@ final class PastCommand extends OfflineSubcommand {
                 .toList();
         return new Lines()
                 .field("since", history.oldestMillis() == null ? null : Lines.time(history.oldestMillis()))
-                .field("damaged", history.damaged() == 0 ? null : history.damaged() + " records, which are left out")
+                .field("corrupt", history.damaged() == 0 ? null : history.damaged() + " records skipped")
                 .table(
                         headings,
                         history.samples().stream().map(PastCommand::row).toList())

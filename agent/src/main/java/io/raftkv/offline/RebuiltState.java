@@ -132,7 +132,8 @@ final class RebuiltState implements AutoCloseable {
     /** With the way to all that is damaged there. */
     static OfflineException damaged(DirectoryReading reading, String reason) {
         return new OfflineException(
-                AgentExitCode.DAMAGED, reason, "raftkv-agent offline check " + reading.path() + " to list the damage");
+                AgentExitCode.DAMAGED, reason, "raftkv-agent offline check " + reading.path()
+                        + " to list the corruption");
     }
 
     private void build(DirectoryReading reading, Reach.Base base, long index) throws IOException {
@@ -213,7 +214,7 @@ final class RebuiltState implements AutoCloseable {
                 replay.applyRun();
             }
             StateHeader header = machine.skip(replay.last);
-            Check.invariant(header.applied().index() == upTo, "replayed to %s, %s was due", header.applied(), upTo);
+            Check.invariant(header.applied().index() == upTo, "replayed to %s, expected %s", header.applied(), upTo);
             return header;
         }
 

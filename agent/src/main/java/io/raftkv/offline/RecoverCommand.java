@@ -22,16 +22,22 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "recover",
         description = {
-            "For when a majority of the members is lost for good. Makes this member the only voter of a new epoch, with"
-                    + " all the data it has. Data that only the other members had is lost.",
-            "Choose the member with the newest data (highest last term, then highest index; see inspect). First make"
-                    + " sure that the other members cannot start again by themselves."
+            "Recover a cluster from this member after quorum is permanently lost.",
+            "The member keeps all of its data and becomes the only voter of a new epoch. Data that only"
+                    + " the other members had is lost.",
+            "Choose the member with the newest data (highest last term, then highest index; see"
+                    + " inspect). First make sure that the other members cannot restart automatically."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  raftkv-agent offline recover --dry-run /var/lib/raftkv",
+            "  raftkv-agent offline recover --accept-data-loss \"$CLUSTER_ID\" /var/lib/raftkv"
         })
 final class RecoverCommand extends OfflineSubcommand {
     @Option(
             names = "--accept-data-loss",
             paramLabel = "CLUSTER_ID",
-            description = "Confirms that this cluster may lose the data that only other members had.")
+            description = "Confirm that this cluster may lose the data that only other members had.")
     private String accepted;
 
     @Option(names = "--dry-run", description = "Show what would be done, and change nothing.")
@@ -69,8 +75,8 @@ final class RecoverCommand extends OfflineSubcommand {
         requireAcceptance(plan);
         RecoveryReport done = RecoveryReport.of(recovery, records, recovery.carryOut());
         print("Recovery", done, done.lines());
-        say("Done. Start the agent on this directory. The other members are fenced: set their data directories"
-                + " aside (rename them) before you start them again, and they join as new.");
+        say("Done. Start the agent on this directory. The other members are fenced: set their data"
+                + " directories aside (rename them) before you start them again, and they join as new members.");
         return AgentExitCode.OK;
     }
 
@@ -92,7 +98,7 @@ final class RecoverCommand extends OfflineSubcommand {
         if (accepted == null) {
             throw new OfflineException(
                     AgentExitCode.CONFIRMATION_NEEDED,
-                    "nothing was changed: recovery gives up the data that only other members have",
+                    "nothing was changed: recovery discards the data that only other members have",
                     right);
         }
         throw new OfflineException(

@@ -32,16 +32,21 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "repair",
         description = {
-            "Copies what is intact in a damaged data directory into a new one: a snapshot, and the log after it up to the"
-                    + " first fault. The damaged directory is only read.",
-            "The copy has no raft/, so an agent that starts on it founds a new epoch. A node that may have lost entries must"
-                    + " not vote under its old name."
+            "Copy the intact data from a corrupt data directory into a new one.",
+            "Copies a snapshot and the WAL after it, up to the first corrupt entry. The original"
+                    + " directory is not modified.",
+            "The copy has no raft/, so an agent that starts on it bootstraps a new epoch. This prevents"
+                    + " a node that may have lost entries from voting under its previous identity."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:copied; with --dry-run: it can be copied",
             "6:the target already exists, or there is too little space for it",
-            "11:nothing can be saved"
+            "11:nothing can be salvaged"
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  raftkv-agent offline repair --to /var/lib/raftkv-repaired /var/lib/raftkv"
         })
 final class RepairCommand extends OfflineSubcommand {
     @Mixin
@@ -54,7 +59,7 @@ final class RepairCommand extends OfflineSubcommand {
             description = "The new directory; it must not exist yet.")
     private Path target;
 
-    @Option(names = "--dry-run", description = "Show what can be saved, and write nothing.")
+    @Option(names = "--dry-run", description = "Show what can be salvaged, and write nothing.")
     private boolean dryRun;
 
     @Parameters(paramLabel = "DATA_DIR", description = "Data directory of a stopped node.")
@@ -161,7 +166,7 @@ final class RepairCommand extends OfflineSubcommand {
                     .field("keys", keyCount)
                     .field("state hash", stateHash);
             if (!notSaved.isEmpty()) {
-                lines.line("").line("Not saved, from these places on:");
+                lines.line("").line("Not salvaged, starting at these locations:");
                 notSaved.forEach(finding -> lines.line("  " + finding.file()
                         + (finding.offset() == null ? "" : " at byte " + finding.offset()) + ": " + finding.problem()));
             }
@@ -206,7 +211,7 @@ final class RepairCommand extends OfflineSubcommand {
                     .max(FURTHEST)
                     .orElseThrow(() -> new OfflineException(
                             AgentExitCode.DAMAGED,
-                            "nothing can be saved from " + reading.path()
+                            "nothing can be salvaged from " + reading.path()
                                     + ": no snapshot is intact, and the log cannot be read from entry 1 on",
                             "restore a backup, or use the data directory of another member"));
         }

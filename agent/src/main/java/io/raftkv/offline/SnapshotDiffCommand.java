@@ -25,17 +25,21 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "snapshot-diff",
         description = {
-            "Shows which keys were added, removed or changed between two snapshots. Never shows values.",
-            "Snapshots never change, so the agent may keep running."
+            "Show the keys added, removed or changed between two snapshots.",
+            "Values are never shown. Snapshots are immutable, so the agent can keep running."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  raftkv-agent offline snapshot-diff --keys 20 /var/tmp/restored /var/lib/raftkv"
         })
 final class SnapshotDiffCommand extends OfflineSubcommand {
-    @Option(names = "--keys", paramLabel = "N", defaultValue = "0", description = "List the first N of these keys.")
+    @Option(names = "--keys", paramLabel = "N", defaultValue = "0", description = "List the first N keys that differ.")
     private int keys;
 
     @Parameters(
             index = "0",
             paramLabel = "A",
-            description = "A snapshot-<index> directory, or a data directory, which stands for its newest snapshot.")
+            description = "A snapshot-<index> directory, or a data directory to use its newest snapshot.")
     private Path a;
 
     @Parameters(index = "1", paramLabel = "B", description = "The snapshot to compare with A, usually the later one.")
@@ -53,7 +57,7 @@ final class SnapshotDiffCommand extends OfflineSubcommand {
             return AgentExitCode.OK;
         } catch (KeySpaceFailure e) {
             throw new OfflineException(
-                    AgentExitCode.DAMAGED, e.getMessage(), "raftkvctl snapshot inspect to see the damage");
+                    AgentExitCode.DAMAGED, e.getMessage(), "raftkvctl snapshot inspect to see the corruption");
         }
     }
 
@@ -74,7 +78,7 @@ final class SnapshotDiffCommand extends OfflineSubcommand {
             throw new OfflineException(
                     AgentExitCode.NOT_FOUND,
                     path + " is neither a snapshot nor a data directory",
-                    "raftkvctl snapshot list to see which snapshots there are");
+                    "raftkvctl snapshot list to see the available snapshots");
         }
         try {
             return new Found(path, SnapshotVerification.QUICK.verify(disk, path));
@@ -164,7 +168,7 @@ final class SnapshotDiffCommand extends OfflineSubcommand {
                             "rewritten",
                             rewritten.keys() == 0 ? null : text(rewritten) + ", with the same value as before")
                     .field("members added", membersAdded.isEmpty() ? null : String.join(", ", membersAdded))
-                    .field("members gone", membersRemoved.isEmpty() ? null : String.join(", ", membersRemoved))
+                    .field("members removed", membersRemoved.isEmpty() ? null : String.join(", ", membersRemoved))
                     .field(
                             "cluster",
                             a.clusterId().equals(b.clusterId())

@@ -55,11 +55,11 @@ record StoppedDirectory(Path path, DirectoryLock lock) implements AutoCloseable 
             throw new OfflineException(
                     AgentExitCode.NOT_FOUND,
                     "directory " + path + " does not exist",
-                    "give the data directory of this node: storage.data_dir, by default /var/lib/raftkv");
+                    "specify the data directory of this node: storage.data_dir, by default" + " /var/lib/raftkv");
         }
         if (!Files.isDirectory(path)) {
             throw new OfflineException(
-                    AgentExitCode.NOT_FOUND, path + " is not a directory", "give the data directory, not a file in it");
+                    AgentExitCode.NOT_FOUND, path + " is not a directory", "specify the data directory, not a file in it");
         }
         boolean ours = disk.exists(path.resolve("raft"))
                 || disk.exists(path.resolve("snapshots"))
@@ -68,7 +68,7 @@ record StoppedDirectory(Path path, DirectoryLock lock) implements AutoCloseable 
             throw new OfflineException(
                     AgentExitCode.NOT_FOUND,
                     path + " is not the data directory of a node: it has neither raft/ nor snapshots/ nor *.wal",
-                    "give the data directory of this node: storage.data_dir in its configuration");
+                    "specify the data directory of this node: storage.data_dir in its configuration");
         }
         return path;
     }
@@ -91,7 +91,7 @@ record StoppedDirectory(Path path, DirectoryLock lock) implements AutoCloseable 
         return new OfflineException(
                 AgentExitCode.IN_USE,
                 e.reason(),
-                "stop that agent first: systemctl stop raftkv. To look at a running node, use raftkvctl" + " status");
+                "stop that agent first: systemctl stop raftkv. To inspect a running node, use raftkvctl" + " status");
     }
 
     @Override

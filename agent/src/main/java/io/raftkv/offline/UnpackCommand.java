@@ -30,16 +30,23 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "unpack",
         description = {
-            "Unpacks a backup into a new data directory, or a full backup and the ones that continue it, in order."
-                    + " Every byte is verified; if anything is damaged, nothing is left behind.",
-            "An agent that starts on it with raft.bootstrap: true opens a new epoch. Set owner and group yourself."
+            "Unpack a backup into a new data directory.",
+            "For a backup chain, list the full backup first, then its incremental backups in order."
+                    + " Every byte is verified. If an archive is corrupt, no files are left behind.",
+            "An agent that starts on the new directory with raft.bootstrap: true begins a new epoch. You"
+                    + " must set the directory's owner and group yourself."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:unpacked; with --dry-run: it can be unpacked",
             "4:no such archive, or the archives do not contain that index or time",
             "6:the target is not empty or has too little space, or the key is wrong",
-            "11:an archive is damaged, or does not continue the one before"
+            "11:an archive is corrupt, or does not continue the one before"
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  raftkv-agent offline unpack full.tar.gz /var/tmp/restored",
+            "  raftkv-agent offline unpack --to-index 1200 full.tar.gz incr.tar.gz /var/tmp/restored"
         })
 final class UnpackCommand extends OfflineSubcommand {
     private static final String RANDOM = "random";
@@ -51,7 +58,8 @@ final class UnpackCommand extends OfflineSubcommand {
             names = "--new-cluster-id",
             paramLabel = "UUID",
             description =
-                    "Give the data another cluster id, so that it can run next to the old cluster: an id, or random.")
+                    "Assign a new cluster ID, so that the restored cluster can run alongside the"
+                            + " original. Specify an ID or 'random'.")
     private String newClusterId;
 
     @Option(names = "--key-file", paramLabel = "FILE", description = "Key file for encrypted archives.")
@@ -60,8 +68,8 @@ final class UnpackCommand extends OfflineSubcommand {
     @Option(
             names = "--to-start-on",
             description =
-                    "Promises that the directory is used as it is and never copied over another one, so that the agent need not"
-                            + " read every byte again at its start.")
+                    "Let the agent skip verifying the data again at startup. Use this only if the"
+                            + " directory will be used unchanged and never copied over another data directory.")
     private boolean toStartOn;
 
     @Option(names = "--dry-run", description = "Verify the archives, show what would be unpacked, and write nothing.")
@@ -76,13 +84,13 @@ final class UnpackCommand extends OfflineSubcommand {
 
     /** Where to end; the last entry when nothing is said. */
     static final class End {
-        @Option(names = "--to-index", paramLabel = "N", description = "Stop at the state after entry N.")
+        @Option(names = "--to-index", paramLabel = "N", description = "Restore the state as of entry N.")
         private Long index;
 
         @Option(
                 names = "--to-time",
                 paramLabel = "TIME",
-                description = "Stop at the state at this time, for example 2026-01-09T12:30:45Z.")
+                description = "Restore the state as of this time, for example 2026-01-09T12:30:45Z.")
         private Instant time;
 
         private RestoreTarget target() {
@@ -95,7 +103,7 @@ final class UnpackCommand extends OfflineSubcommand {
         if (paths.size() < 2) {
             throw new OfflineException(
                     AgentExitCode.USAGE,
-                    "give at least one archive and a target directory",
+                    "specify at least one archive and a target directory",
                     "unpack ARCHIVE... TARGET_DIR");
         }
         List<Path> archives = paths.subList(0, paths.size() - 1);
@@ -126,7 +134,8 @@ final class UnpackCommand extends OfflineSubcommand {
             throw new OfflineException(
                     AgentExitCode.DAMAGED,
                     e.getMessage(),
-                    "give the archives in order, a full backup first; raftkvctl backup list shows what there is");
+                    "specify the archives in order, a full backup first; raftkvctl backup list shows the"
+                            + " available backups");
         } catch (BackupKeyException e) {
             throw new OfflineException(
                     AgentExitCode.REFUSED,
@@ -139,7 +148,7 @@ final class UnpackCommand extends OfflineSubcommand {
             throw new OfflineException(
                     AgentExitCode.NOT_FOUND,
                     "file " + e.getFile() + " does not exist",
-                    "give the archives first and the directory last");
+                    "specify the archives first and the directory last");
         }
     }
 
@@ -151,7 +160,7 @@ final class UnpackCommand extends OfflineSubcommand {
             return Optional.of(UUID.fromString(newClusterId));
         } catch (IllegalArgumentException e) {
             throw new OfflineException(
-                    AgentExitCode.USAGE, "'" + newClusterId + "' is not a cluster id", "--new-cluster-id random");
+                    AgentExitCode.USAGE, "'" + newClusterId + "' is not a cluster ID", "--new-cluster-id random");
         }
     }
 

@@ -17,11 +17,17 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "wal-dump",
         description = {
-            "Shows the log entries of a stopped node in order, each with its file and offset. Stops at the first damage.",
-            "With -o json: one object per line, the verdict last. Changes nothing."
+            "Print the WAL entries of a stopped node.",
+            "Entries are shown in order with their file and offset, up to the first corrupt entry. With"
+                    + " -o json, prints one object per line and the integrity result last. The data directory is"
+                    + " not modified."
         },
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:the log is intact (a torn tail is normal after a crash)", "11:the log is damaged"})
+        exitCodeList = {"0:the log is intact (a torn tail is normal after a crash)", "11:the log is corrupt"},
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  raftkv-agent offline wal-dump --from 1200 --to 1250 /var/lib/raftkv"
+        })
 final class WalDumpCommand extends OfflineSubcommand {
     @Option(names = "--from", paramLabel = "N", defaultValue = "1", description = "Start at entry N.")
     private long from;

@@ -211,7 +211,7 @@ public final class Chronicle {
             }
             past.close();
         } catch (InterruptedException | IOException e) {
-            log.debug("history ends", e);
+            log.debug("history recording stopped", e);
         }
     }
 
@@ -286,10 +286,10 @@ public final class Chronicle {
             if (!complained) {
                 complained = true;
                 log.warn(
-                        "history cannot be written, the node serves without it error=\"{}\" remedy=\"{}\"",
+                        "history cannot be written, the node continues without it error=\"{}\"" + " remedy=\"{}\"",
                         e.toString(),
-                        "make room, or let the agent's user own " + directory().resolve(Past.FILE_NAME)
-                                + " and restart the node");
+                        "free disk space, or make the agent's user the owner of "
+                                + directory().resolve(Past.FILE_NAME) + " and restart the node");
             }
         }
     }

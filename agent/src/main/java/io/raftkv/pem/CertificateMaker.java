@@ -185,7 +185,7 @@ public record CertificateMaker(Instant from, Instant until) {
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             return generator.generateKeyPair();
         } catch (GeneralSecurityException e) {
-            throw new InvariantViolation("every Java platform has the curve P-256", e);
+            throw new InvariantViolation("the P-256 curve is unavailable", e);
         }
     }
 

@@ -76,7 +76,7 @@ public final class CertificateValidation {
             if (!expired && !notBefore.isAfter(now)) {
                 continue;
             }
-            String state = expired ? "expired at " + notAfter : "is valid only from " + notBefore + " on";
+            String state = expired ? "expired at " + notAfter : "is not valid until " + notBefore;
             if (!link.equals(chain.leaf())) {
                 String place = chain.certificates().contains(link) ? "the certificate file" : trustStore();
                 add(

@@ -27,11 +27,11 @@ public record PeerName(String name, String ownHost) {
     public Optional<String> objectionTo(X509Certificate own) {
         try {
             if (!isIn(own)) {
-                return Optional.of("lacks the name " + name + ", which raft.tls.peer_name asks of every member");
+                return Optional.of("lacks the name " + name + ", which raft.tls.peer_name requires of every member");
             }
             return CertificateNames.of(own).include(ownHost)
                     ? Optional.empty()
-                    : Optional.of("lacks the name " + ownHost + ", by which members call this node");
+                    : Optional.of("lacks the name " + ownHost + ", which members use to reach this node");
         } catch (CertificateParsingException | IOException e) {
             return Optional.of("has names that cannot be read: " + e.getMessage());
         }

@@ -56,7 +56,7 @@ public final class PemFiles {
                 }
             }
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new IOException(file + " contains a damaged certificate: " + e.getMessage(), e);
+            throw new IOException(file + " contains a corrupt certificate: " + e.getMessage(), e);
         }
         if (certificates.isEmpty()) {
             List<String> labels = blocks.stream().map(Block::label).distinct().toList();
@@ -79,7 +79,7 @@ public final class PemFiles {
                 continue;
             }
             if (block.text().contains(ENCRYPTED)) {
-                throw new IOException(file + " contains an encrypted key, and the agent knows no password: " + CONVERT);
+                throw new IOException(file + " contains an encrypted key, which the agent cannot decrypt: " + CONVERT);
             }
             try {
                 byte[] key = Base64.getMimeDecoder().decode(block.body());
@@ -91,7 +91,7 @@ public final class PemFiles {
                             default -> key;
                         });
             } catch (IllegalArgumentException e) {
-                throw new IOException(file + " is damaged: its key cannot be decoded: " + e.getMessage(), e);
+                throw new IOException(file + " is corrupt: its key cannot be decoded: " + e.getMessage(), e);
             }
         }
         throw new IOException(file + " contains no private key (BEGIN PRIVATE KEY, PKCS #8); " + CONVERT);
@@ -133,7 +133,7 @@ public final class PemFiles {
         try {
             return certificate.getEncoded();
         } catch (GeneralSecurityException e) {
-            throw new InvariantViolation("a certificate that was read has its bytes", e);
+            throw new InvariantViolation("cannot encode the certificate", e);
         }
     }
 
@@ -183,7 +183,7 @@ public final class PemFiles {
             }
         }
         throw new IOException(
-                file + " contains a key of an unsupported kind; supported are " + String.join(", ", KEY_ALGORITHMS));
+                file + " contains a key of an unsupported type; supported types are " + String.join(", ", KEY_ALGORITHMS));
     }
 
     private static List<Block> blocks(Path file, byte[] content) throws IOException {

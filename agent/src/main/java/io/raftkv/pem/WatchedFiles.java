@@ -77,7 +77,7 @@ public final class WatchedFiles {
         current = next;
         problem = Optional.empty();
         LOG.info(
-                "certificate read again port={} file={} sha256={} not_after={} authorities={}",
+                "certificate reloaded port={} file={} sha256={} not_after={} authorities={}",
                 port,
                 files.certificate(),
                 PemFiles.fingerprint(next.certificate()),
@@ -94,7 +94,7 @@ public final class WatchedFiles {
 
     private void refuse(String reason) {
         if (!problem.equals(Optional.of(reason))) {
-            LOG.warn("certificate files cannot be used, the old ones stay in use port={} reason=\"{}\"", port, reason);
+            LOG.warn("certificate files cannot be used, the previous files remain active port={} reason=\"{}\"", port, reason);
         }
         problem = Optional.of(reason);
     }

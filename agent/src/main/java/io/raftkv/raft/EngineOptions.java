@@ -57,7 +57,7 @@ public record EngineOptions(
 
     public EngineOptions {
         Check.argument(epoch >= 1, "epochs start at 1: %s", epoch);
-        Check.argument(foundingIndex >= 0, "founding index is negative: %s", foundingIndex);
+        Check.argument(foundingIndex >= 0, "bootstrapping index is negative: %s", foundingIndex);
         Check.argument(electionTimeout.toMillis() >= 100, "election timeout below 100 ms: %s", electionTimeout);
     }
 

@@ -233,7 +233,7 @@ public final class DisposableState implements StoredKeySpace {
         if (free < needed) {
             throw new KeySpaceFailure(
                     "the data disk has " + free + " bytes free, but a snapshot may need " + needed
-                            + ". Make room, then try again",
+                            + ". Free disk space, then try again",
                     null,
                     true);
         }

@@ -47,7 +47,7 @@ public final class ManifestFile {
             return (body + ",\n  " + CHECKSUM_FIELD + " : \"" + Checksum.of(body) + "\"\n}\n")
                     .getBytes(StandardCharsets.UTF_8);
         } catch (JsonProcessingException e) {
-            throw new InvariantViolation("a manifest is plain data", e);
+            throw new InvariantViolation("cannot serialize the manifest", e);
         }
     }
 
@@ -77,7 +77,7 @@ public final class ManifestFile {
     public static String fault(IOException unread) {
         return unread instanceof ValueInstantiationException checked && checked.getCause() != null
                 ? "is not valid: " + checked.getCause().getMessage()
-                : "is damaged";
+                : "is corrupt";
     }
 
     /** A manifest of an earlier program has none. */
@@ -93,7 +93,7 @@ public final class ManifestFile {
         if (!computed.equals(end.group(1))) {
             throw new SnapshotInvalidException(
                     origin,
-                    "the manifest is damaged or was edited: its checksum is " + end.group(1) + ", computed "
+                    "the manifest is corrupt or was edited: its checksum is " + end.group(1) + ", computed "
                             + computed);
         }
     }

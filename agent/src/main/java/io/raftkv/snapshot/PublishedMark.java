@@ -55,7 +55,7 @@ final class PublishedMark {
         return matcher.matches() && Checksum.of(matcher.group(1)).equals(matcher.group(2))
                 ? new Reading(disk, time, Set.of(matcher.group(1).split("\n")), Optional.empty())
                 : new Reading(
-                        disk, time, Set.of(), Optional.of(file.path() + " is damaged: its checksum does not match"));
+                        disk, time, Set.of(), Optional.of(file.path() + " is corrupt: its checksum does not match"));
     }
 
     /**

@@ -46,11 +46,11 @@ public record SnapshotManifest(
     public SnapshotManifest {
         Check.argument(
                 formatVersion >= FORMAT_VERSION_FIRST && formatVersion <= FORMAT_VERSION,
-                "format version %s, known are %s to %s",
+                "format version %s, supported versions are %s to %s",
                 formatVersion,
                 FORMAT_VERSION_FIRST,
                 FORMAT_VERSION);
-        Objects.requireNonNull(clusterId, "cluster id");
+        Objects.requireNonNull(clusterId, "cluster ID");
         Check.argument(epoch >= 0 && index >= 0 && term >= 0, "negative position: %s/%s/%s", epoch, term, index);
         Check.argument(revision >= 0 && keyCount >= 0 && dataBytes >= 0, "negative count");
         Check.argument(stateHash != null && stateHash.matches("[0-9a-f]{32}"), "not a state hash: %s", stateHash);
@@ -111,7 +111,7 @@ public record SnapshotManifest(
      */
     public record Member(String id, String address, String http, String suffrage) {
         public Member {
-            Objects.requireNonNull(id, "member id");
+            Objects.requireNonNull(id, "member ID");
             Objects.requireNonNull(address, "member address");
             http = Objects.requireNonNullElse(http, "");
             Check.argument("Voter".equals(suffrage) || "Nonvoter".equals(suffrage), "not a suffrage: %s", suffrage);

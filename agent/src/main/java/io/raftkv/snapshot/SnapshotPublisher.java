@@ -88,7 +88,7 @@ public final class SnapshotPublisher {
             force(staging.resolve(entry.name()));
             if (!FileDigest.sha256(disk, staging.resolve(entry.name())).equals(entry.sha256())) {
                 throw new SnapshotInvalidException(
-                        received, "file " + entry.name() + " is damaged: its SHA-256 differs from the manifest");
+                        received, "file " + entry.name() + " is corrupt: its SHA-256 differs from the manifest");
             }
         }
         try (KeySpaceReader.View state = keySpace.openCheckpoint(staging)) {

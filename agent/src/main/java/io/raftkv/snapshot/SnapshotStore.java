@@ -197,7 +197,7 @@ public final class SnapshotStore {
      */
     synchronized PublishedSnapshot publish(Path staging, SnapshotManifest manifest) throws IOException {
         if (forceFailure != null) {
-            throw new IOException("an earlier change in " + directory + " was not forced to disk", forceFailure);
+            throw new IOException("an earlier change in " + directory + " was not synced to disk", forceFailure);
         }
         byte[] encoded = ManifestFile.encode(manifest);
         Path target = directory.resolve(PREFIX + manifest.index());

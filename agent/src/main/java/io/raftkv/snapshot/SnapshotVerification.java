@@ -103,7 +103,7 @@ public enum SnapshotVerification {
         }
         if (digest && !FileDigest.sha256(disk, file, pace).equals(entry.sha256())) {
             throw new SnapshotInvalidException(
-                    snapshot, "file " + entry.name() + " is damaged: its SHA-256 differs from the manifest");
+                    snapshot, "file " + entry.name() + " is corrupt: its SHA-256 differs from the manifest");
         }
     }
 

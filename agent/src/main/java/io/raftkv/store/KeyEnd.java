@@ -50,7 +50,7 @@ public record KeyEnd(Kind kind, long number) {
                     return kind;
                 }
             }
-            throw new KeySpaceFailure("a stored value has an end of the unknown kind " + code, null);
+            throw new KeySpaceFailure("a stored value has an unknown expiry type " + code, null);
         }
     }
 

@@ -126,7 +126,7 @@ public final class KvStateMachine {
         if (position.index() <= applied.index()) {
             return true;
         }
-        Check.invariant(position.term() >= applied.term(), "%s follows %s: a term went back", position, applied);
+        Check.invariant(position.term() >= applied.term(), "%s follows %s: the term decreased", position, applied);
         return false;
     }
 }

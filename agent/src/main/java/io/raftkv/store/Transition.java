@@ -317,7 +317,7 @@ final class Transition implements Command.Cases<CommandResult> {
 
     private long raised(long by) {
         if (revision > Long.MAX_VALUE - by) {
-            throw new InvariantViolation("the revision counter is used up: " + revision);
+            throw new InvariantViolation("the revision counter is exhausted: " + revision);
         }
         return revision + by;
     }

@@ -94,7 +94,7 @@ public final class Agents {
         ContentResponse response = send(request);
         JsonNode body = Json.mapper().readTree(response.getContent());
         if (response.getStatus() != 200) {
-            throw new IOException(body.path("error").asText(request.getURI() + " answers " + response.getStatus()));
+            throw new IOException(body.path("error").asText(request.getURI() + " returned " + response.getStatus()));
         }
         return Json.mapper().treeToValue(body, type);
     }
@@ -103,9 +103,9 @@ public final class Agents {
         try {
             return request.send();
         } catch (ExecutionException e) {
-            throw new IOException(request.getURI() + " does not answer: " + ProblemWords.of(e.getCause()), e);
+            throw new IOException(request.getURI() + " does not respond: " + ProblemWords.of(e.getCause()), e);
         } catch (TimeoutException e) {
-            throw new IOException(request.getURI() + " does not answer within " + TIMEOUT.toSeconds() + " s", e);
+            throw new IOException(request.getURI() + " does not respond within " + TIMEOUT.toSeconds() + " s", e);
         }
     }
 }

@@ -62,12 +62,12 @@ public final class RestartInTurn {
                 turn = votes(own) ? take() : Optional.empty();
             } catch (IOException notNow) {
                 if (System.nanoTime() - end >= 0) {
-                    say.accept(node + " was not restarted, and its old process runs on: " + notNow.getMessage()
-                            + ". Later, run: raftkvctl node restart " + node);
+                    say.accept(node + " was not restarted, and its old process is still running: "
+                            + notNow.getMessage() + ". Later, run: raftkvctl node restart " + node);
                     return AgentExitCode.REFUSED;
                 }
                 if (!waits) {
-                    say.accept(node + " waits for its turn to restart: " + notNow.getMessage());
+                    say.accept(node + " is waiting for its turn to restart: " + notNow.getMessage());
                     waits = true;
                 }
                 Thread.sleep(LOOK_EVERY.toMillis());
@@ -126,7 +126,7 @@ public final class RestartInTurn {
     private void requireOthers() throws IOException, InterruptedException {
         LeaderResponse leader = agents.leader(url);
         if (leader.leaderHttp() == null) {
-            throw new IOException("no node leads");
+            throw new IOException("the cluster has no leader");
         }
         List<NodeView> others = otherVoters(leader.leaderHttp());
         List<String> missing = new ArrayList<>();
@@ -138,7 +138,7 @@ public final class RestartInTurn {
         }
         int needed = Math.min(new Quorum(others.size() + 1).majority(), others.size());
         if (others.size() - missing.size() < needed) {
-            throw new IOException("the cluster would stop without it, because " + String.join(" and ", missing)
+            throw new IOException("the cluster would lose quorum without it, because " + String.join(" and ", missing)
                     + (missing.size() == 1 ? " is" : " are") + " down or behind");
         }
     }
@@ -155,7 +155,7 @@ public final class RestartInTurn {
             long end = System.nanoTime() + patience.toNanos();
             while (!agents.isReady(url)) {
                 if (System.nanoTime() - end >= 0) {
-                    say.accept(node + " was restarted, but does not serve yet. See why: raftkvctl doctor");
+                    say.accept(node + " was restarted, but is not serving yet. To diagnose, run: raftkvctl doctor");
                     return AgentExitCode.FAILURE;
                 }
                 turn.keep();

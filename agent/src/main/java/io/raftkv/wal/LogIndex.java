@@ -106,7 +106,7 @@ final class LogIndex {
         long term = lastTerm();
         for (WalEntry entry : entries) {
             int length = entry.payload().length;
-            Check.argument(entry.index() == expected, "entry %s where %s is due", entry.index(), expected);
+            Check.argument(entry.index() == expected, "entry %s where %s is expected", entry.index(), expected);
             Check.argument(entry.term() >= term, "entry %s: term %s after %s", expected, entry.term(), term);
             Check.argument(length <= RecordHeader.PAYLOAD_BYTES_MAX, "entry %s has %s bytes", expected, length);
             expected++;

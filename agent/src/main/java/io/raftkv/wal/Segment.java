@@ -107,7 +107,7 @@ final class Segment {
         if (!found.isPlausible(recordBytes)
                 || found.index() != index
                 || found.checksum() != RecordHeader.checksum(seed, offset, record)) {
-            throw new WalCorruptException(file, offset, "entry " + index + " is damaged");
+            throw new WalCorruptException(file, offset, "entry " + index + " is corrupt");
         }
         return WalScan.entry(found, record);
     }

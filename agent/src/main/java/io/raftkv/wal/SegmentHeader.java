@@ -64,7 +64,7 @@ public record SegmentHeader(
         }
         if (bytes.getInt(8) != FORMAT_VERSION) {
             throw new MalformedHeaderException(
-                    8, "format version " + bytes.getInt(8) + ", but this program reads " + FORMAT_VERSION);
+                    8, "format version " + bytes.getInt(8) + ", but this binary reads " + FORMAT_VERSION);
         }
         UUID clusterId = new UUID(bytes.getLong(CLUSTER_ID_OFFSET), bytes.getLong(CLUSTER_ID_OFFSET + 8));
         return new SegmentHeader(

@@ -134,7 +134,8 @@ final class SegmentScan {
                         End.DAMAGED,
                         garbageEnd,
                         String.format(
-                                "entry %d is damaged, but the later entry %d is intact at byte %d, so this is not a torn tail",
+                                "entry %d is corrupt, but the later entry %d is intact at byte %d, so"
+                                        + " this is not a torn tail",
                                 lastIndex + 1, later.index(), at));
             }
             at += later == null ? RecordHeader.ALIGNMENT_BYTES : later.recordBytes();

@@ -264,7 +264,7 @@ public final class Wal implements Closeable {
         long bytes = superfluous.stream().mapToLong(Segment::sizeBytes).sum();
         if (bytes > 0) {
             LOG.info(
-                    "compaction: log shortened segments={} bytes={} first_index={}",
+                    "compaction: log truncated segments={} bytes={} first_index={}",
                     superfluous.size(),
                     bytes,
                     firstIndex());

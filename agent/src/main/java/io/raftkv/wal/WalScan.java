@@ -157,7 +157,7 @@ public final class WalScan {
                     segment.file(),
                     result.endOffset(),
                     String.format(
-                            "entry %d is damaged or missing, but the next segment starts at entry %d",
+                            "entry %d is corrupt or missing, but the next segment starts at entry %d",
                             result.lastIndex() + 1, successor.firstIndex())));
         }
         if (successor.termBefore() != result.lastTerm()) {

@@ -159,7 +159,7 @@ public final class Expiry implements AutoCloseable {
     /** An election is no news, and a lasting failure is logged once. */
     private void failed(Throwable cause) {
         if (cause instanceof ApiException) {
-            log.debug("expiry waits reason=\"{}\"", cause.getMessage());
+            log.debug("expiry postponed reason=\"{}\"", cause.getMessage());
         } else if (!cause.toString().equals(lastFailure)) {
             lastFailure = cause.toString();
             log.warn("expiry failed, will retry error={}", lastFailure);

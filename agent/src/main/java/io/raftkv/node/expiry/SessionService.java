@@ -55,6 +55,7 @@ public interface SessionService {
         return new ApiException(
                 ErrorCode.SESSION_LOST,
                 "session " + id
-                        + " has ended, or is not yours: its keys and locks are not yours either. Open a new one");
+                        + " has ended or belongs to another client, so you do not hold its keys or locks. Open a"
+                        + " new session");
     }
 }

@@ -66,8 +66,9 @@ public final class Sessions implements SessionService {
                 ? Optional.empty()
                 : Optional.of(new ApiException(
                         ErrorCode.OVERLOADED,
-                        "there are " + SESSIONS_MAX + " sessions, and more are not possible: bind many keys to one"
-                                + " session, or give them a ttl"));
+                        "the limit of " + SESSIONS_MAX
+                                + " sessions has been reached: attach several keys to one session, or give them a"
+                                + " TTL"));
     }
 
     @Override

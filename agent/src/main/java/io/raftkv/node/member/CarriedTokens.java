@@ -29,7 +29,7 @@ public final class CarriedTokens {
                     : Optional.of(Json.mapper().readValue(content.get(), TokensResponse.class));
         } catch (IOException damaged) {
             throw new IOException(
-                    file.path() + " is damaged. Remedy: restore again, or delete it to have the tokens of the backup",
+                    file.path() + " is corrupt. Remedy: restore again, or delete it to use the tokens in the backup",
                     damaged);
         }
     }

@@ -46,7 +46,7 @@ final class CommonFormats {
                         nodeId + " runs raftkv-agent " + version + ", which reads the format '" + format
                                 + "' from version " + reads.oldest(format) + " to " + reads.newest(format)
                                 + ", but this cluster writes version " + common
-                                + ". Remedy: install the version there that the members run (raftkvctl node list)");
+                                + ". Remedy: install the members' version on that node (raftkvctl node list)");
             }
         }
     }

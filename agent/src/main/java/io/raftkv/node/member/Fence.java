@@ -141,7 +141,8 @@ public final class Fence {
                 new Problem(
                         Problem.OLD_COPY,
                         self.nodeId() + " runs on an old copy of its data directory: " + toldBy
-                                + " has seen it in a later state. So it may lack votes and entries that it confirmed",
+                                + " has seen it in a later state. It may be missing votes and entries that it"
+                                + " acknowledged",
                         Replacement.of(self.nodeId()));
             case OTHER_INSTANCE ->
                 new Problem(
@@ -149,7 +150,7 @@ public final class Fence {
                         "the member " + self.nodeId() + " has another data directory now, according to " + toldBy
                                 + ": this one, instance " + self.instanceId() + ", was replaced",
                         Replacement.of(self.nodeId()));
-            case SUPERSEDED, REMOVED -> throw new IllegalArgumentException("such a node starts, silent: " + kind);
+            case SUPERSEDED, REMOVED -> throw new IllegalArgumentException("this kind of fencing does not prevent startup: " + kind);
         };
     }
 
@@ -188,7 +189,7 @@ public final class Fence {
         if (!ahead.isEmpty()) {
             closeSuspended();
             log.warn(
-                    "node still suspended, from before its start text=\"{}\"",
+                    "node still suspended after restart text=\"{}\"",
                     suspended().text());
         }
     }
@@ -243,7 +244,7 @@ public final class Fence {
                         + ", which had no leader when it was last seen; this node is in epoch " + self.epoch()
                         + " and serves no clients until that is clear",
                 "start the other members of that epoch; or, if " + String.join(", ", ahead.keySet())
-                        + " is the wrong one, stop it and run raftkvctl remove " + ids);
+                        + " should not be in the cluster, stop it and run raftkvctl remove " + ids);
     }
 
     private void rememberAhead() {
@@ -283,7 +284,7 @@ public final class Fence {
         return new Problem(
                 Problem.REMOVED,
                 "removed: " + self.nodeId() + " was removed from the cluster (according to " + toldBy + ")",
-                "to let it in again, " + Replacement.of(self.nodeId()));
+                "to add it back, " + Replacement.of(self.nodeId()));
     }
 
     private void remember(boolean first, Fencing kind, PeerHello by) {
@@ -323,7 +324,7 @@ public final class Fence {
     private void warnOnce(PeerHello by) {
         if (foreigners.size() < 100 && foreigners.add(by.nodeId() + by.clusterId())) {
             log.warn(
-                    "agent of another cluster node_id={} address={} its_cluster={} ours={}",
+                    "agent belongs to another cluster node_id={} address={} its_cluster={} ours={}",
                     by.nodeId(),
                     by.address(),
                     by.clusterId(),

@@ -108,12 +108,12 @@ public final class HttpClusterContacts implements ClusterContacts {
         try {
             return Json.mapper().readValue(answer.content, type);
         } catch (IOException e) {
-            throw new IllegalStateException(answer.url + " sent an answer that cannot be read: " + e.getMessage(), e);
+            throw new IllegalStateException(answer.url + " sent a response that cannot be read: " + e.getMessage(), e);
         }
     }
 
     private static <T> T refuse(Answer answer) {
-        throw new IllegalStateException(answer.url + " answered " + answer.status + ": " + errorText(answer));
+        throw new IllegalStateException(answer.url + " returned " + answer.status + ": " + errorText(answer));
     }
 
     /** A proxy between this node and a member may have sent the answer. */
@@ -123,7 +123,7 @@ public final class HttpClusterContacts implements ClusterContacts {
                     Json.mapper().readValue(answer.content, ApiError.class).error();
             return error == null ? "no reason given" : error;
         } catch (IOException notOurs) {
-            return "this is not an answer from a RaftKV agent";
+            return "this is not a response from a RaftKV agent";
         }
     }
 }

@@ -98,7 +98,7 @@ public final class JoinProcedure {
         }
         if (!reason.equals(refusals.put(request.nodeId(), reason))) {
             log.warn(
-                    "member refused: it cannot join node_id={} address={} reason=\"{}\"",
+                    "join request rejected node_id={} address={} reason=\"{}\"",
                     request.nodeId(),
                     request.addr(),
                     reason);
@@ -166,8 +166,9 @@ public final class JoinProcedure {
             throw new ApiException(
                     ErrorCode.CONFLICT,
                     nodeId + " seems to be a member of another cluster: its Raft port " + address
-                            + " is open, but nobody answers for it at " + http + ". Remedy: name its HTTP address"
-                            + " (raftkvctl join --http URL, or \"http\" in the request), so that this can be checked");
+                            + " is open, but its HTTP API does not respond at " + http
+                            + ". Remedy: specify its HTTP address (raftkvctl join --http URL, or \"http\" in the"
+                            + " request), so that this can be checked");
         }
     }
 
@@ -176,17 +177,18 @@ public final class JoinProcedure {
         if (!theirs.equals(ours)) {
             throw new ApiException(
                     ErrorCode.CONFLICT,
-                    "wrong cluster: " + request.nodeId() + " has data of cluster " + theirs + ", but this is cluster "
-                            + ours + ". Remedy: point its raft.join_addr at its own cluster, or stop it, move its data"
-                            + " directory away, and start it again to join as new");
+                    "wrong cluster: " + request.nodeId() + " has data from cluster " + theirs
+                            + ", but this is cluster " + ours
+                            + ". Remedy: point its raft.join_addr at its own cluster, or stop it, move its data"
+                            + " directory away, and start it again to join as a new member");
         }
     }
 
     private static String unseen(String nodeId, String http) {
-        return "the request has no \"http\", and " + nodeId + " does not answer at " + http
-                + ". That is normal while it waits to join. But if it runs in another cluster, it will never get in"
-                + " here: then remove it from this cluster, stop it, move its data directory away, and start it again to"
-                + " join as new";
+        return "the request has no \"http\", and " + nodeId + " does not respond at " + http
+                + ". That is normal while it waits to join. But if it runs in another cluster, it can never join"
+                + " this one. In that case, remove it from this cluster, stop it, move its data directory away,"
+                + " and start it again to join as a new member";
     }
 
     private static PeerAddress validated(JoinRequest request) {
@@ -221,9 +223,9 @@ public final class JoinProcedure {
         if (!raftEnabled && !request.nodeId().equals(self.nodeId())) {
             throw new ApiException(
                     ErrorCode.CONFLICT,
-                    self.nodeId() + " runs alone and has no Raft port, so " + request.nodeId()
+                    self.nodeId() + " runs standalone and has no Raft port, so " + request.nodeId()
                             + " could not reach it. Set raft.enabled: true and raft.raft_addr on " + self.nodeId()
-                            + ", restart it (it keeps its data and opens a new epoch), then join again");
+                            + ", restart it (it keeps its data and starts a new epoch), then join again");
         }
     }
 
@@ -243,10 +245,10 @@ public final class JoinProcedure {
         if (lives) {
             throw new ApiException(
                     ErrorCode.CONFLICT,
-                    request.nodeId() + " is a member that is up, at "
-                            + known.value().http()
-                            + ", and another node asks in its name. If its configuration is a copy, set raft.node_id,"
-                            + " raft.raft_addr and raft.advertise_addr there to its own, then start it again");
+                    request.nodeId() + " is already a running member at " + known.value().http()
+                            + ", and another node is trying to join with the same ID. If that node's configuration"
+                            + " was copied, set raft.node_id, raft.raft_addr and raft.advertise_addr to unique"
+                            + " values, then start it again");
         }
     }
 
@@ -256,8 +258,8 @@ public final class JoinProcedure {
         if (auto && contents.tombstones().containsKey(id)) {
             throw new ApiException(
                     ErrorCode.CONFLICT,
-                    id + " was removed from this cluster and cannot rejoin by itself. An operator can let it in: "
-                            + "raftkvctl join " + id + " " + request.addr()
+                    id + " was removed from this cluster and cannot rejoin automatically. To add it back,"
+                            + " run: raftkvctl join " + id + " " + request.addr()
                             + ", or POST /cluster/join without \"auto\"");
         }
         contents.byAddress(request.addr())
@@ -278,7 +280,7 @@ public final class JoinProcedure {
             throw new ApiException(
                     ErrorCode.CONFLICT,
                     id + " is already a member, at " + member.address() + " and not at " + request.addr()
-                            + ". Choose another node id. If the node has moved, " + Replacement.of(id));
+                            + ". Choose another node ID. If the node has moved, " + Replacement.of(id));
         }
         if (member.intent() == Intent.LEAVING) {
             throw new ApiException(ErrorCode.CONFLICT, id + " is being removed; try again when that is done");

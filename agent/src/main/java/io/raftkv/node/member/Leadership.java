@@ -67,14 +67,16 @@ public final class Leadership {
             return rejected.reason() == ProposalRejectedException.Reason.NOT_LEADER
                     ? new ApiException(
                             ErrorCode.NO_LEADER,
-                            "no leader: the read could not be confirmed; use ?consistency=stale to read what this node has")
+                            "no leader: the read could not be confirmed; use ?consistency=stale to read"
+                                    + " this node's local state")
                     : rejection(rejected);
         }
         if (cause instanceof TimeoutException || cause instanceof OutcomeUnknownException) {
             return new ApiException(
                     ErrorCode.TIMEOUT,
-                    "this node could not confirm in time that it has every acknowledged write: it lags behind, or no "
-                            + "majority answers. Try another node, or use ?consistency=stale to read what this node has");
+                    "this node could not confirm in time that it has every acknowledged write: it lags"
+                            + " behind, or a quorum is unreachable. Try another node, or use ?consistency=stale to"
+                            + " read this node's local state");
         }
         return cause instanceof ApiException known
                 ? known

@@ -68,11 +68,11 @@ public final class LeadershipTransfer {
             return new TransferResponse(view.idOf(target), before.term(), 0);
         }
         requireInTouch(target);
-        log.info("leader transfer started to={} term={}", view.idOf(target), before.term());
+        log.info("leadership transfer started to={} term={}", view.idOf(target), before.term());
         begin(target);
         EngineStatus after = awaitCommit(target, before, begun, timeout);
         long durationMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
-        log.info("leader transferred to={} term={} duration_ms={}", view.idOf(target), after.term(), durationMillis);
+        log.info("leadership transferred to={} term={} duration_ms={}", view.idOf(target), after.term(), durationMillis);
         return new TransferResponse(view.idOf(target), after.term(), durationMillis);
     }
 
@@ -142,7 +142,7 @@ public final class LeadershipTransfer {
             return successor(status, any -> true)
                     .orElseThrow(() -> new ApiException(
                             ErrorCode.CONFLICT,
-                            "no other voter answers, so there is no node to transfer leadership to"));
+                            "no other voter is reachable, so there is no node to transfer leadership to"));
         }
         return status.membership().voters().stream()
                 .filter(peer ->
@@ -190,7 +190,7 @@ public final class LeadershipTransfer {
             });
             if (System.nanoTime() - gainedAtNanos >= contactWindow.toNanos()) {
                 throw new ApiException(
-                        ErrorCode.CONFLICT, view.idOf(target) + " does not answer: the leader has not changed");
+                        ErrorCode.CONFLICT, view.idOf(target) + " does not respond: the leader has not changed");
             }
             LeaderDuties.pause();
         }
@@ -239,7 +239,7 @@ public final class LeadershipTransfer {
             } else if (System.nanoTime() - heardNanos > silenceMax.toNanos()) {
                 throw new ApiException(
                         ErrorCode.OUTCOME_UNKNOWN,
-                        "leadership was offered to " + view.idOf(target) + ", which no longer answers");
+                        "leadership was offered to " + view.idOf(target) + ", which no longer responds");
             }
             LeaderDuties.pause();
         }
@@ -250,6 +250,6 @@ public final class LeadershipTransfer {
         return new ApiException(
                 ErrorCode.OUTCOME_UNKNOWN,
                 "leadership was offered to " + view.idOf(target) + ", which has not committed an entry within "
-                        + timeout.toMillis() + " ms; see /cluster/leader for who leads");
+                        + timeout.toMillis() + " ms; see /cluster/leader for the current leader");
     }
 }

@@ -56,7 +56,7 @@ public final class PromoteProcedure {
             throw new ApiException(
                     ErrorCode.CONFLICT,
                     member.nodeId()
-                            + (lag == Long.MAX_VALUE ? " has not answered yet" : " is " + lag + " entries behind")
+                            + (lag == Long.MAX_VALUE ? " has not responded yet" : " is " + lag + " entries behind")
                             + "; at most " + LAG_ENTRIES_MAX + " are allowed: wait until it has caught up");
         }
         carryOut(found);

@@ -36,7 +36,7 @@ final class QuorumGuard {
         List<Voter> left =
                 voters.stream().filter(voter -> !voter.id().equals(target)).toList();
         if (left.isEmpty()) {
-            return Optional.of(target + " is the last voter: without it there is no cluster");
+            return Optional.of(target + " is the last voter: a cluster needs at least one");
         }
         long answering = answering(left);
         Quorum quorum = new Quorum(left.size());
@@ -47,15 +47,15 @@ final class QuorumGuard {
                 .filter(voter -> !voter.alive())
                 .map(QuorumGuard::describe)
                 .collect(Collectors.joining("; "));
-        return Optional.of("without " + target + " the cluster would stop: " + quorum.majority() + " of the "
-                + left.size() + " voters left would have to answer the leader, and only " + answering
+        return Optional.of("without " + target + " the cluster would lose quorum: " + quorum.majority() + " of the "
+                + left.size() + " remaining voters must respond to the leader, and only " + answering
                 + (answering == 1 ? " does" : " do") + " (" + silent
-                + "). Bring back a voter that is silent, or remove it first");
+                + "). Bring back an unreachable voter, or remove it first");
     }
 
     private static String describe(Voter voter) {
         return voter.lastContactMillis() < 0
-                ? voter.id() + " was never heard by this leader"
-                : voter.id() + " was last heard " + voter.lastContactMillis() / 1000 + " s ago";
+                ? voter.id() + " has never responded to this leader"
+                : voter.id() + " last responded " + voter.lastContactMillis() / 1000 + " s ago";
     }
 }

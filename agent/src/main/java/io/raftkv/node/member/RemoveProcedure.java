@@ -75,7 +75,8 @@ public final class RemoveProcedure {
             throw new ApiException(
                     ErrorCode.QUORUM_AT_RISK,
                     member.nodeId()
-                            + " will be removed as soon as enough of the other voters answer, or when you ask for its removal again");
+                            + " will be removed as soon as enough of the other voters are reachable, or when you"
+                            + " request its removal again");
         }
         leave(member.nodeId());
     }

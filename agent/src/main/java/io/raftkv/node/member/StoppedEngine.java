@@ -85,6 +85,6 @@ public final class StoppedEngine implements RaftEngine {
 
     private static <T> CompletableFuture<T> refused() {
         return CompletableFuture.failedFuture(new ProposalRejectedException(
-                ProposalRejectedException.Reason.STOPPED, "this node's engine is not running"));
+                ProposalRejectedException.Reason.STOPPED, "this node's Raft engine is not running"));
     }
 }

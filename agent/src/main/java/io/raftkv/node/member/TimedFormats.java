@@ -50,8 +50,8 @@ public final class TimedFormats {
                 ? Optional.empty()
                 : Optional.of(new ApiException(
                         ErrorCode.NOT_SUPPORTED,
-                        "the agent on " + String.join(", ", earlier) + " is too old for ttl and sessions. Remedy:"
-                                + " upgrade it (raftkvctl runbook show upgrade)"));
+                        "the agent on " + String.join(", ", earlier) + " is too old for TTLs and sessions. Remedy: upgrade it (raftkvctl runbook show"
+                                + " upgrade)"));
     }
 
     /**
@@ -76,7 +76,7 @@ public final class TimedFormats {
             });
             requireNoOperation();
             changes.tick();
-            log.info("first use of ttl or sessions: version 1.1 can no longer read this cluster caller=\"{}\"", caller);
+            log.info("first use of TTLs or sessions: version 1.1 can no longer read this cluster caller=\"{}\"", caller);
             return true;
         });
         return raising;
@@ -92,8 +92,8 @@ public final class TimedFormats {
             }
             throw new ApiException(
                     ErrorCode.NOT_SUPPORTED,
-                    "ttl and sessions cannot be used for the first time while an operator changes the cluster. Try again"
-                            + " when that operation has ended");
+                    "TTLs and sessions cannot be used for the first time while an operation is changing"
+                            + " the cluster. Try again when that operation has finished");
         }
     }
 }

@@ -85,8 +85,9 @@ public final class TokenChanges implements TokenService {
                     return Optional.empty();
                 }
                 throw conflict(
-                        "there is already a token '" + name + "'. Remedy: choose another name, or give that one a"
-                                + " new secret: raftkvctl token rotate " + name);
+                        "there is already a token '" + name
+                                + "'. Remedy: choose another name, or rotate the existing token: raftkvctl token"
+                                + " rotate " + name);
             }
             requireUnused(secret);
             requireRoom();
@@ -170,7 +171,7 @@ public final class TokenChanges implements TokenService {
 
     private void requireUnused(SecretHash secret) {
         if (access.find(secret.sha256()).isPresent()) {
-            throw conflict("this secret belongs to a token already: make a new one");
+            throw conflict("another token already uses this secret: generate a new secret");
         }
     }
 
@@ -182,15 +183,15 @@ public final class TokenChanges implements TokenService {
                     + " (raftkvctl runbook show upgrade); JWTs work with all versions");
         }
         if (access.size() >= TokenApi.TOKENS_MAX) {
-            throw conflict("there are " + TokenApi.TOKENS_MAX + " tokens, and more are not possible: revoke some");
+            throw conflict("the limit of " + TokenApi.TOKENS_MAX + " tokens has been reached: revoke unused tokens");
         }
     }
 
     private static String name(String name) {
         if (name == null || !TokenApi.NAME.matcher(name).matches()) {
             throw bad(
-                    "the name of a token has at most 64 letters, digits, '.', '_', '@' and '-', and begins with a letter"
-                            + " or digit");
+                    "a token name must have at most 64 letters, digits, '.', '_', '@' and '-', and must"
+                            + " begin with a letter or digit");
         }
         return name;
     }
@@ -211,11 +212,11 @@ public final class TokenChanges implements TokenService {
                 throw bad("the role of a grant must be monitor, read, write, backup or admin");
             }
             if (!grant.prefix().isEmpty() && grant.role() != Role.READ && grant.role() != Role.WRITE) {
-                throw bad("the role " + grant.role().label() + " holds for all keys, and cannot have a prefix");
+                throw bad("the role " + grant.role().label() + " applies to all keys and cannot have a prefix");
             }
             if (!StandardCharsets.UTF_8.newEncoder().canEncode(grant.prefix())
                     || grant.prefix().getBytes(StandardCharsets.UTF_8).length > TokenApi.PREFIX_BYTES_MAX) {
-                throw bad("a prefix is text of at most " + TokenApi.PREFIX_BYTES_MAX + " bytes");
+                throw bad("a prefix must be text of at most " + TokenApi.PREFIX_BYTES_MAX + " bytes");
             }
         }
         return List.copyOf(grants);
@@ -223,7 +224,8 @@ public final class TokenChanges implements TokenService {
 
     private void requireFuture(Long expiresMillis) {
         if (expiresMillis != null && expiresMillis <= clock.millis()) {
-            throw bad("field 'expires_ms' is in the past of this node's clock; it counts milliseconds since 1970");
+            throw bad("field 'expires_ms' is in the past according to this node's clock; the value is in"
+                    + " milliseconds since 1970");
         }
     }
 

@@ -72,7 +72,7 @@ public final class VoterStorage {
         String before = shortage;
         shortage = shortage(voters).orElse(null);
         if (shortage != null && before == null) {
-            log.warn("too few voters have room, writes are refused text=\"{}\"", shortage);
+            log.warn("too few voters have disk space, rejecting writes text=\"{}\"", shortage);
         }
         if (!mine.get().hasRoom()) {
             handOver(voters);
@@ -92,7 +92,7 @@ public final class VoterStorage {
             return Optional.empty();
         }
         return Optional.of(lacking.stream().map(this::lack).collect(Collectors.joining(", "))
-                + ": too few voters can keep more data, so nothing was written; reads and deletes still work");
+                + ": too few voters can store more data, so nothing was written; reads and deletes still work");
     }
 
     private String lack(PeerAddress voter) {
@@ -116,7 +116,7 @@ public final class VoterStorage {
         nextTryNanos = nanoClock.getAsLong() + AFTER_FAILURE.toNanos();
         if (transfer.toOneOf(voter -> storage(voter).filter(Storage::hasPlenty).isPresent())) {
             nextTryNanos = nanoClock.getAsLong() + AFTER_SUCCESS.toNanos();
-            log.warn("leadership handed over, because this node cannot keep what clients write");
+            log.warn("leadership transferred because this node cannot store new writes");
         }
     }
 

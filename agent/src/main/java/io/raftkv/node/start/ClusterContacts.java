@@ -28,7 +28,7 @@ public interface ClusterContacts {
 
     /** Who answers there. Sends no credentials, so the URL may be anybody's. */
     default CompletableFuture<VersionResponse> version(String baseUrl) {
-        return CompletableFuture.failedFuture(new IllegalStateException("nobody is asked"));
+        return CompletableFuture.failedFuture(new IllegalStateException("no peers are contacted"));
     }
 
     /** Asks to join. A refusal is a normal answer; the future fails only for errors that may go away by themselves. */

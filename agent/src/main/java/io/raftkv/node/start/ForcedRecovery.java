@@ -65,7 +65,8 @@ public final class ForcedRecovery {
         if (last.index() == 0) {
             throw new StartRefusedException(
                     was.nodeId() + " has neither a snapshot nor log entries, so the recovered cluster would be empty",
-                    "recover the member with the newest data; raftkv-agent offline inspect shows how far each one reaches");
+                    "recover the member with the newest data; raftkv-agent offline inspect shows each"
+                            + " member's last index");
         }
         Refounding refounding = Refounding.of(found, was.nodeId(), was.address(), was.raftEnabled(), now);
         return new ForcedRecovery(disk, directory, reading, Optional.of(refounding), last, now);
@@ -106,15 +107,15 @@ public final class ForcedRecovery {
             throw new StartRefusedException(
                     "this node would not start, so the cluster cannot continue from it: "
                             + reading.refusal().get().reason(),
-                    "recover another member. If there is none, restore a backup, or found a new epoch from what is intact"
-                            + " here: move raft/ away and start with raft.bootstrap: true (rules 3 and 7 of"
-                            + " start-rules.md in the documentation of raftkv-agent)");
+                    "recover another member. If there is none, restore a backup, or bootstrap a new"
+                            + " epoch from the intact data here: move raft/ away and start with raft.bootstrap:"
+                            + " true (rules 3 and 7 of start-rules.md in the documentation of raftkv-agent)");
         }
         if (reading.identity().isEmpty()) {
             throw new StartRefusedException(
                     reading.path() + " does not belong to a member: " + reading.raftText(),
-                    "if there is a snapshot or a log here, start the agent with raft.bootstrap: true. It founds a new"
-                            + " epoch from them");
+                    "if there is a snapshot or a log here, start the agent with raft.bootstrap: true. It"
+                            + " bootstraps a new epoch from them");
         }
     }
 
@@ -127,13 +128,13 @@ public final class ForcedRecovery {
         String reason = switch (fence.kind()) {
             case REMOVED -> was.nodeId() + " was removed from the cluster" + told;
             case SUPERSEDED -> "the cluster continued without " + was.nodeId() + " in epoch " + fence.epoch() + told;
-            case OLD_COPY -> "this is an old copy of the data directory of " + was.nodeId() + told;
+            case OLD_COPY -> "this is a stale copy of the data directory of " + was.nodeId() + told;
             case OTHER_INSTANCE -> "this data directory of " + was.nodeId() + " was replaced by another" + told;
         };
         throw new StartRefusedException(
                 reason + ". Other members have newer data",
-                "recover one of them. If all of them are lost for good, move raft/ away and start with"
-                        + " raft.bootstrap: true; the node first checks whether any of them is still alive");
+                "recover one of them. If all of them are permanently lost, move raft/ away and start"
+                        + " with raft.bootstrap: true; the node first checks whether any of them is still alive");
     }
 
     private static LogPosition last(Inspection found) {

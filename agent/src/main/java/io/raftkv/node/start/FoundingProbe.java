@@ -82,7 +82,8 @@ final class FoundingProbe {
                 WINDOW_MILLIS,
                 config.raft().electionTimeout().multipliedBy(ELECTION_TIMEOUTS).toMillis()));
         log.info(
-                "before founding, checking whether a cluster still counts this node as a member asked={} raft_port={} millis={}",
+                "before bootstrapping, checking whether a cluster still counts this node as a member"
+                        + " asked={} raft_port={} millis={}",
                 targets,
                 listens ? config.raft().raftAddr().port() : "none",
                 window.toMillis());
@@ -152,7 +153,7 @@ final class FoundingProbe {
         if (stranger.isPresent()) {
             return alive(stranger.get(), Finding.STRANGER, " and does not know this node");
         }
-        return unsure.map(answer -> alive(answer, Finding.UNSURE, " and is still learning who its members are"))
+        return unsure.map(answer -> alive(answer, Finding.UNSURE, " and is still loading its member list"))
                 .orElseGet(PeerAnswers::nothing);
     }
 

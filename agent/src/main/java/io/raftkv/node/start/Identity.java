@@ -33,10 +33,10 @@ public record Identity(
         Fenced fence,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Ahead> ahead) {
     public Identity {
-        Objects.requireNonNull(nodeId, "node id");
+        Objects.requireNonNull(nodeId, "node ID");
         Objects.requireNonNull(address, "address");
-        Objects.requireNonNull(instanceId, "instance id");
-        Objects.requireNonNull(clusterId, "cluster id");
+        Objects.requireNonNull(instanceId, "instance ID");
+        Objects.requireNonNull(clusterId, "cluster ID");
         Check.argument(bootCounter >= 0, "boot counter is negative: %s", bootCounter);
         Check.argument(epoch >= 1, "epochs start at 1: %s", epoch);
         foundings = List.copyOf(foundings);

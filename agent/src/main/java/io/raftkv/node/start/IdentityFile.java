@@ -66,7 +66,7 @@ public final class IdentityFile implements FenceMemory {
             String expected = checksum(stored.identity());
             if (!expected.equals(stored.crc32c())) {
                 throw new DamagedIdentityException(
-                        file.path() + " is damaged: its checksum is " + stored.crc32c() + ", computed " + expected);
+                        file.path() + " is corrupt: its checksum is " + stored.crc32c() + ", computed " + expected);
             }
             return stored.identity();
         } catch (JsonProcessingException e) {

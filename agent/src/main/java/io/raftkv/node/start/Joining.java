@@ -32,7 +32,7 @@ final class Joining {
     private final Circumstances given;
     private final Optional<UUID> formerCluster;
     private final AtomicFile memory;
-    private String lastObstacle = "no member has answered yet";
+    private String lastObstacle = "no member has responded yet";
 
     /**
      * @param formerCluster the cluster whose data is in the directory; another cluster must not accept this node as a
@@ -66,7 +66,7 @@ final class Joining {
             given.waiting()
                     .on(
                             Waiting.State.JOINING,
-                            "asking " + urls + " to let this node join; last problem: " + lastObstacle);
+                            "trying to join through " + urls + "; last problem: " + lastObstacle);
             for (String url : List.copyOf(urls)) {
                 JoinAnswer answer = answer(url, request);
                 if (answer instanceof JoinAnswer.Accepted accepted) {
@@ -75,9 +75,9 @@ final class Joining {
                 if (answer instanceof JoinAnswer.Refused refused) {
                     String[] answered = refused.reason().split("\\. Remedy: ", 2);
                     throw new StartRefusedException(
-                            "the cluster at " + url + " refuses to let "
-                                    + config.raft().nodeId() + " join: " + answered[0],
-                            (answered.length > 1 ? answered[1] : "follow the advice in that answer")
+                            "the cluster at " + url + " rejected the join request from " + config.raft().nodeId()
+                                    + ": " + answered[0],
+                            (answered.length > 1 ? answered[1] : "follow the advice in that response")
                                     + "; then start this node again. Nothing was changed here");
                 }
             }
@@ -102,7 +102,7 @@ final class Joining {
                 return UUID.fromString(new String(remembered.get(), StandardCharsets.US_ASCII).strip())
                         .toString();
             } catch (IllegalArgumentException damaged) {
-                log.warn("cannot read the instance id of an earlier attempt to join path={}", memory.path());
+                log.warn("cannot read the instance ID of an earlier attempt to join path={}", memory.path());
             }
         }
         String instanceId = given.environment().newId().toString();
@@ -117,7 +117,7 @@ final class Joining {
         } catch (ExecutionException e) {
             obstacle(url, e.getCause().getMessage());
         } catch (TimeoutException e) {
-            obstacle(url, "no answer");
+            obstacle(url, "no response");
         }
         return null;
     }

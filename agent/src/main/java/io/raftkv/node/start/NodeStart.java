@@ -66,7 +66,7 @@ public final class NodeStart {
             throw new StartRefusedException(
                     "the log cannot be opened: " + e.getMessage(),
                     "in a cluster, " + Replacement.of(given.config().raft().nodeId())
-                            + ". If the node runs alone, restore a backup");
+                            + ". If the node runs standalone, restore a backup");
         } catch (StartRefusedException | IOException | InterruptedException | RuntimeException e) {
             lock.close();
             throw e;

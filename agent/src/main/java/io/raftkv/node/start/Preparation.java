@@ -86,7 +86,7 @@ final class Preparation implements StartDecision.Cases<PreparedNode> {
     public PreparedNode found(Found decision) throws IOException {
         Optional<PublishedSnapshot> snapshot = found.snapshot();
         Optional<LogFacts> log = decision.log() == Found.Log.REPLAYED ? found.log() : Optional.empty();
-        setAsideOthers("the cluster is founded from another snapshot");
+        setAsideOthers("the cluster is bootstrapped from another snapshot");
         if (decision.log() == Found.Log.SET_ASIDE) {
             setAside.take(directory.logFiles(disk), "the log does not continue the snapshot");
         }
@@ -132,8 +132,8 @@ final class Preparation implements StartDecision.Cases<PreparedNode> {
         Set<String> urls = new LinkedHashSet<>(config.raft().joinAddr());
         urls.addAll(FoundingProbe.targets(config, found));
         Joining.Admission admission = joining.ask(urls);
-        setAside.take(disk.list(directory.snapshots()), "this node joined as new");
-        setAside.take(directory.logFiles(disk), "this node joined as new");
+        setAside.take(disk.list(directory.snapshots()), "this node joined as a new member");
+        setAside.take(directory.logFiles(disk), "this node joined as a new member");
         Identity identity = born(
                 admission.instanceId(),
                 UUID.fromString(admission.response().clusterId()),

@@ -70,7 +70,8 @@ public record PreparedNode(
     private StartRefusedException refused(String reason) {
         return new StartRefusedException(
                 "the snapshot " + snapshot.orElseThrow().directory() + " cannot be used: " + reason,
-                "in a cluster, " + Replacement.of(identity.nodeId()) + ". If the node runs alone, restore a backup");
+                "in a cluster, " + Replacement.of(identity.nodeId())
+                        + ". If the node runs standalone, restore a backup");
     }
 
     /**

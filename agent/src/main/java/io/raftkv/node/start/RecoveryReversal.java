@@ -37,7 +37,7 @@ public final class RecoveryReversal {
         IdentityFile file = new IdentityFile(disk, directory.raft());
         Identity now = read(file)
                 .orElseThrow(() -> new StartRefusedException(
-                        dataDirectory + " does not belong to a member", "give the directory that was recovered"));
+                        dataDirectory + " does not belong to a member", "specify the directory that was recovered"));
         for (Identity kept : kept(disk, directory)) {
             if (kept.equals(now) || isRecovered(kept, now)) {
                 return new RecoveryReversal(file, now, kept);
@@ -46,7 +46,7 @@ public final class RecoveryReversal {
         throw new StartRefusedException(
                 now.nodeId()
                         + " was not recovered, or has been started since and may hold data that exists nowhere else",
-                "keep this node running. Members of the previous epoch are fenced and must join as new");
+                "keep this node running. Members of the previous epoch are fenced and must join as new" + " members");
     }
 
     /** Whether a recovery turned one into the other, with nothing in between, not even a start. */

@@ -86,8 +86,8 @@ final class SnapshotsForStart {
         }
         String damaged = beyond.get().directory().getFileName().toString();
         String reason = "is intact but older than " + damaged
-                + ", and the log does not cover the entries between them. To go back to it on purpose, move " + damaged
-                + " away";
+                + ", and the log does not cover the entries between them. To use the older snapshot anyway, move "
+                + damaged + " away";
         FoundSnapshot rejected =
                 new FoundSnapshot(chosen.directory(), Optional.of(chosen), "", choice.broughtIn()).rejected(reason);
         return new SnapshotChoice(
@@ -117,7 +117,7 @@ final class SnapshotsForStart {
             return "snapshot " + choice.chosen().get().directory().getFileName()
                     + (choice.broughtIn() ? " (copied in by an operator, verified)" : "")
                     + " of cluster " + manifest.clusterId() + " epoch " + manifest.epoch() + ", "
-                    + manifest.keyCount() + " keys, state of "
+                    + manifest.keyCount() + " keys, as of "
                     + Instant.ofEpochMilli(manifest.stampMillis());
         }
         String all = Stream.concat(

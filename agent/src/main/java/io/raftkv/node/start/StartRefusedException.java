@@ -31,7 +31,8 @@ public class StartRefusedException extends Exception {
         /** @param nodeId of the member */
         public static String of(String nodeId) {
             return "run raftkvctl replace " + nodeId
-                    + ": it receives the data anew, and its old data is kept (raftkvctl runbook show replace)";
+                    + ": the node receives a fresh copy of the data, and its old data is kept (raftkvctl runbook"
+                    + " show replace)";
         }
     }
 }

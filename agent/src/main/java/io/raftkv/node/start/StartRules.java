@@ -55,9 +55,9 @@ final class StartRules {
             case CONTIGUOUS -> asMemberWithItsLog();
             case ABSENT ->
                 refuseMember(
-                        "raft/ is here, but this member's log (*.wal) is missing, and with it entries that the node has"
-                                + " acknowledged; " + files.snapshotsText(),
-                        "what is not in the snapshot is lost");
+                        "raft/ exists, but this member's log (*.wal) is missing, including entries that"
+                                + " the node has acknowledged; " + files.snapshotsText(),
+                        "data that is not in the snapshot is lost");
             case FOREIGN, DAMAGED, NOT_CONTIGUOUS ->
                 refuseMember(
                         "the log of this member cannot be used: " + files.walText() + "; " + files.snapshotsText(),
@@ -67,14 +67,14 @@ final class StartRules {
 
     private StartDecision asMemberWithItsLog() {
         return switch (files.situation()) {
-            case UNCHANGED -> new Resume("rule 1: raft/ is whole, this node is a member; " + files.raftText());
+            case UNCHANGED -> new Resume("rule 1: raft/ is intact, this node is a member; " + files.raftText());
             case CHANGED_ALONE ->
-                new Refound("rule 9: " + files.raftText() + "; this node is the only voter and opens a new epoch");
+                new Refound("rule 9: " + files.raftText() + "; this node is the only voter and starts a new epoch");
             case CHANGED_AMONG_OTHERS ->
                 new Refuse(
                         1,
                         files.raftText() + ". The other voters know this node by its old settings",
-                        "change the configuration back. If the node is meant to move, " + Replacement.of(nodeId));
+                        "revert the configuration. To move the node, " + Replacement.of(nodeId));
         };
     }
 
@@ -83,14 +83,14 @@ final class StartRules {
             return asFounder();
         }
         if (settings.joinAddrSet()) {
-            return new Join("rule 4: no raft/, and join_addr is set: this node joins as new" + whatIsSetAside());
+            return new Join("rule 4: no raft/, and join_addr is set: this node joins as a new member" + whatIsSetAside());
         }
         return new Refuse(
                 5,
-                "raft is enabled, but this node is not a member yet (no raft/), and its configuration does not say whether to"
-                        + " found a cluster or join one",
-                "to found a cluster, set raft.bootstrap: true on exactly one node. To join one, set raft.join_addr. To run"
-                        + " this node alone, set raft.enabled: false");
+                "raft is enabled, but this node is not a member yet (no raft/), and its configuration"
+                        + " does not say whether to bootstrap a cluster or join one",
+                "to bootstrap a cluster, set raft.bootstrap: true on exactly one node. To join one, set"
+                        + " raft.join_addr. To run this node standalone, set raft.enabled: false");
     }
 
     private StartDecision asFounder() {
@@ -101,20 +101,22 @@ final class StartRules {
             case MEMBER, ADDRESSED ->
                 new Refuse(
                         3,
-                        answers.text() + ", so founding here would open a second cluster",
+                        answers.text() + ", so bootstrapping here would create a second cluster",
                         Replacement.of(nodeId)
-                                + ". To restore a backup beside that cluster: raftkvctl restore run --new-cluster-id. To"
-                                + " restore one in its place, raftkvctl restore run stops its nodes");
+                                + ". To restore a backup alongside that cluster: raftkvctl restore run"
+                                + " --new-cluster-id. To replace that cluster, use raftkvctl restore run, which"
+                                + " stops its nodes");
             case STRANGER ->
                 settings.raftEnabled()
-                        ? new Join("rule 3: " + answers.text() + ": this node joins instead of founding"
+                        ? new Join("rule 3: " + answers.text() + ": this node joins instead of bootstrapping"
                                 + whatIsSetAside())
                         : founding();
             case UNSURE ->
                 settings.raftEnabled()
                         ? new Join("rule 3: " + answers.text()
-                                + ": this node asks its leader instead of founding (to restore a backup"
-                                + " here, stop every node of that cluster and delete the file \"joining\")"
+                                + ": this node sends a join request to that cluster's leader instead of"
+                                + " bootstrapping (to restore a backup here, stop every node of that cluster and"
+                                + " delete the file \"joining\")"
                                 + whatIsSetAside())
                         : new Refuse(
                                 3,
@@ -135,15 +137,15 @@ final class StartRules {
             case NOTHING -> false;
         };
         if (settings.raftEnabled() && somebodyToAsk) {
-            return new Join("rule 4: this node had begun to join a cluster and continues; " + answers.text()
+            return new Join("rule 4: this node resumes an interrupted join; " + answers.text()
                     + whatIsSetAside());
         }
         return new Refuse(
                 4,
-                "this node has asked to join a cluster (the file \"joining\" in the data directory says so) and may already"
-                        + " be a member, so it does not found a second cluster",
-                "start it again when a member named in raft.join_addr can be reached. If that cluster is gone for good, or"
-                        + " never accepted this node, delete the file \"joining\" first");
+                "this node has asked to join a cluster (the file \"joining\" in the data directory says"
+                        + " so) and may already be a member, so it does not bootstrap a second cluster",
+                "start it again when a member named in raft.join_addr can be reached. If that cluster is"
+                        + " permanently lost, or never accepted this node, delete the file \"joining\" first");
     }
 
     private StartDecision founding() {
@@ -151,7 +153,7 @@ final class StartRules {
             return new Found(
                     Basis.SNAPSHOT,
                     log(),
-                    "rule 3: this node founds a new epoch from a snapshot; " + files.snapshotsText() + "; "
+                    "rule 3: this node bootstraps a new epoch from a snapshot; " + files.snapshotsText() + "; "
                             + logText());
         }
         return switch (files.wal()) {
@@ -159,14 +161,14 @@ final class StartRules {
                 files.movedAway()
                         .map(StartRules::emptyRestore)
                         .orElseGet(() ->
-                                new Found(Basis.EMPTY, Log.NONE_FOUND, "rule 3: this node founds an empty cluster"));
+                                new Found(Basis.EMPTY, Log.NONE_FOUND, "rule 3: this node bootstraps an empty cluster"));
             case CONTIGUOUS ->
-                new Found(Basis.EMPTY, Log.REPLAYED, "rule 7: this node founds a new epoch from its log; " + logText());
+                new Found(Basis.EMPTY, Log.REPLAYED, "rule 7: this node bootstraps a new epoch from its log; " + logText());
             case FOREIGN, DAMAGED, NOT_CONTIGUOUS ->
                 new Refuse(
                         6,
                         "there is no snapshot, and the log cannot be used without one: " + files.walText()
-                                + ". A node never founds an empty cluster next to data that it cannot read",
+                                + ". A node never bootstraps an empty cluster next to data that it cannot read",
                         "put a snapshot back into snapshots/, or restore a backup. To start empty anyway, move *.wal"
                                 + " away");
         };
@@ -177,8 +179,8 @@ final class StartRules {
         return new Refuse(
                 6,
                 "there is neither a snapshot nor a log here, but " + movedAway
-                        + " holds data of this node. A restore that found nothing to copy leaves a node like this. A node never"
-                        + " founds an empty cluster next to data that was moved away",
+                        + " holds data of this node. This can happen when a restore had no files to copy. A node"
+                        + " never bootstraps an empty cluster next to data that was moved away",
                 "restore the backup with raftkvctl restore run, or copy its snapshots/ here. To go back to the old data, move"
                         + " the content of " + movedAway.getFileName()
                         + " back here. To start empty anyway, rename that directory"
@@ -190,9 +192,9 @@ final class StartRules {
                 10,
                 "a restore was interrupted while it moved files of this directory: some are still here, the others are in"
                         + " set-aside/moving/",
-                "on the machine where the restore was started, run raftkvctl op list --unfinished, then op resume or op"
-                        + " abort. By hand: move everything in set-aside/moving/ back into the data directory, then remove"
-                        + " set-aside/moving/");
+                "on the machine where the restore was started, run raftkvctl op list --unfinished, then"
+                        + " op resume or op abort. To undo it manually: move everything in set-aside/moving/ back"
+                        + " into the data directory, then remove set-aside/moving/");
     }
 
     private Log log() {
@@ -227,10 +229,10 @@ final class StartRules {
     private StartDecision forgottenVote() {
         return new Refuse(
                 2,
-                "raft/ is damaged: " + files.raftText() + ". A node that has lost its vote must not vote again",
+                "raft/ is corrupt: " + files.raftText() + ". A node that has lost its vote must not vote again",
                 "in a cluster, " + Replacement.of(nodeId)
-                        + ". To found a new epoch from snapshots/ instead (raft.bootstrap: true or raft.enabled: false), move"
-                        + " raft/ away; see start-rules.md");
+                        + ". To bootstrap a new epoch from snapshots/ instead (raft.bootstrap: true or"
+                        + " raft.enabled: false), move raft/ away; see start-rules.md");
     }
 
     private StartDecision unreadableSnapshots() {
@@ -246,8 +248,8 @@ final class StartRules {
                 1,
                 reason,
                 "in a cluster, " + Replacement.of(nodeId)
-                        + ". If the node runs alone, move raft/ away too and start it: it"
-                        + " founds a new epoch from snapshots/ (" + consequence + ")");
+                        + ". If the node runs standalone, move raft/ away too and start it: it bootstraps a new"
+                        + " epoch from snapshots/ (" + consequence + ")");
     }
 
     /** The part of the configuration that the start rules use. */

@@ -340,7 +340,7 @@ final class Deliveries {
                 watcher,
                 new Ending(
                         ErrorCode.COMPACTED,
-                        "this node cannot tell what changed after revision " + watcher.position
+                        "this node cannot determine what changed after revision " + watcher.position
                                 + ": read the keys again, or watch with initial=true",
                         history.oldest(),
                         null));

@@ -29,8 +29,8 @@ final class Watchers {
 
     private static final Ending CUT_OFF = new Ending(
             ErrorCode.NO_LEADER,
-            "this node cannot confirm that it has every acknowledged write: it lags behind, or reaches no leader. Use"
-                    + " another node");
+            "this node cannot confirm that it has every acknowledged write: it lags behind, or cannot"
+                    + " reach the leader. Use another node");
     private static final Ending CROWDED =
             new Ending(ErrorCode.OVERLOADED, "too many watchers are waiting for their initial content");
 

@@ -101,7 +101,7 @@ final class DialingClient extends BoltRpcClient {
         if (silentUntil != null && begun - silentUntil < 0) {
             // Starts to connect but does not wait. The next call will find the connection.
             checkConnection(endpoint, true);
-            throw new RemotingException(endpoint + " did not answer a moment ago; reconnecting");
+            throw new RemotingException(endpoint + " was recently unreachable; reconnecting");
         }
         try {
             Object answer = dial(endpoint, () -> super.invokeSync(endpoint, request, context, timeoutMillis))
@@ -116,7 +116,7 @@ final class DialingClient extends BoltRpcClient {
             }
             throw e.getCause() instanceof RemotingException refused
                     ? refused
-                    : new RemotingException(endpoint + " does not answer: " + e);
+                    : new RemotingException(endpoint + " does not respond: " + e);
         }
     }
 

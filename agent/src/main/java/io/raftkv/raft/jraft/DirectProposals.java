@@ -43,7 +43,7 @@ final class DirectProposals {
             append = MethodHandles.privateLookupIn(NodeImpl.class, MethodHandles.lookup())
                     .findVirtual(NodeImpl.class, "executeApplyingTasks", MethodType.methodType(void.class, List.class));
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this version of the engine appends in another way", e);
+            throw new IllegalStateException("this Raft engine version has an incompatible append path", e);
         }
     }
 

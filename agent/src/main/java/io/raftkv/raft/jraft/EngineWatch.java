@@ -67,7 +67,7 @@ final class EngineWatch implements AutoCloseable {
         still.retainAll(deadlocked); // whoever waits with a time limit finds a way out
         deadlocked = now;
         if (!still.isEmpty()) {
-            fatal.accept(hang("threads wait for each other", thread -> still.contains(thread.getThreadId())));
+            fatal.accept(hang("threads are deadlocked", thread -> still.contains(thread.getThreadId())));
             return;
         }
         long index = applied.getAsLong();

@@ -80,7 +80,7 @@ final class FirstByte extends ByteToMessageDecoder {
         if (!takesPlain()) {
             refusals.warn(context.channel(), MemberTls.NO_TLS);
         } else if (RaftTraffic.beginsTls(first)) {
-            refusals.warn(context.channel(), "it speaks TLS, but raft.tls.enabled is false here");
+            refusals.warn(context.channel(), "the peer uses TLS, but raft.tls.enabled is false here");
         }
         context.close();
     }

@@ -184,7 +184,7 @@ public final class JraftEngine implements RaftEngine {
         try {
             node = (NodeImpl) service.start(false);
         } catch (IllegalStateException e) {
-            throw new IOException("the Raft engine refuses its files; see its log lines above for the reason", e);
+            throw new IOException("the Raft engine cannot load its files; see its log lines above for the reason", e);
         }
         lock = EngineInternals.field(node, "readLock", Lock.class);
         proposals = new DirectProposals(node);
@@ -219,8 +219,8 @@ public final class JraftEngine implements RaftEngine {
 
     List<Sign> signsOfLife() {
         return List.of(
-                new Sign("nobody gets the engine's lock", EngineThreads.LOCK, threads.lock(), node::getLeaderId),
-                new Sign("nothing more is taken from the leader", EngineThreads.ENTRIES, threads.entries(), () -> {}));
+                new Sign("the Raft engine's lock cannot be acquired", EngineThreads.LOCK, threads.lock(), node::getLeaderId),
+                new Sign("requests from the leader are no longer being processed", EngineThreads.ENTRIES, threads.entries(), () -> {}));
     }
 
     /** If the log is empty after a snapshot, it does not know the term of the snapshot's last entry. */
@@ -241,7 +241,7 @@ public final class JraftEngine implements RaftEngine {
         byte[] encoded = CommandCodec.encode(group);
         Proposal proposal = new Proposal(group, inFlight::ended);
         if (!inFlight.admit(proposal)) {
-            return rejected(Reason.NOT_LEADER, "this node is handing leadership over");
+            return rejected(Reason.NOT_LEADER, "this node is transferring leadership");
         }
         try {
             proposals.append(ByteBuffer.wrap(encoded), proposal);

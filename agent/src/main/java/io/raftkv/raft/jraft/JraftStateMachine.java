@@ -201,7 +201,7 @@ final class JraftStateMachine extends StateMachineAdapter {
     @Override
     public void onLeaderStart(long term) {
         leadingTerm = term;
-        LOG.info("leader elected: this node leads term={}", term);
+        LOG.info("leader elected: this node is the leader term={}", term);
         listener.leadershipGained(term);
     }
 

@@ -118,14 +118,14 @@ final class LeaderLoss implements AutoCloseable {
         try {
             step.run();
         } catch (RuntimeException e) {
-            LOG.warn("the loss of the leader is left to the election timeout", e);
+            LOG.warn("leader failure detection falls back to the election timeout", e);
             looking.set(false);
         }
     }
 
     private void ask(PeerId leader, int question) {
         if (refuses(leader)) {
-            LOG.info("the leader's process is gone leader={}", leader);
+            LOG.info("the leader's process has exited leader={}", leader);
             distrust();
             ElectionTimer.reset(node); // it would not wait for this one's turn
             Turns turns = turns(leader);

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * that are current then. On the wire both are the same, so members of versions 1.0 and 1.1 notice nothing.
  */
 final class MemberTls {
-    static final String NO_TLS = "it does not speak TLS";
+    static final String NO_TLS = "the peer does not use TLS";
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberTls.class);
 
@@ -88,7 +88,7 @@ final class MemberTls {
             caller.finishAndReleaseAll();
             accepted.finishAndReleaseAll();
         } catch (Exception e) { // the channel also throws checked ones, without declaring them
-            LOG.warn("this member would refuse its own certificate reason=\"{}\"", e.getMessage());
+            LOG.warn("this member would reject its own certificate reason=\"{}\"", e.getMessage());
         }
     }
 

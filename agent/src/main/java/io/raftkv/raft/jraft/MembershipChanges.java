@@ -100,7 +100,7 @@ final class MembershipChanges {
     private CompletableFuture<Void> onLeader(Supplier<CompletableFuture<Void>> change) {
         if (!node.isLeader(false)) {
             return CompletableFuture.failedFuture(
-                    new ProposalRejectedException(Reason.NOT_LEADER, "only the leader changes the configuration"));
+                    new ProposalRejectedException(Reason.NOT_LEADER, "only the leader can change the configuration"));
         }
         return change.get();
     }

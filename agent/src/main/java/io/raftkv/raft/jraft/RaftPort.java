@@ -52,7 +52,7 @@ final class RaftPort {
         String host = bind.host().isEmpty() ? ANY_INTERFACE : bind.host();
         RpcServer transport = new RpcServer(host, bind.port(), true);
         Strangers strangers = new Strangers();
-        RefusalLog refusals = new RefusalLog("caller of the raft port refused");
+        RefusalLog refusals = new RefusalLog("connection to the raft port rejected");
         transport.option(
                 BoltServerOption.EXTENDED_NETTY_CHANNEL_HANDLER,
                 MemberTls.inFront(() -> List.of(new FirstByte(tls, strangers, refusals))));
@@ -70,7 +70,8 @@ final class RaftPort {
                 return server;
             }
         } catch (RuntimeException e) {
-            throw new IOException("cannot listen for Raft on " + host + ":" + bind.port() + ": is the port taken?", e);
+            throw new IOException("cannot listen for Raft on " + host + ":" + bind.port()
+                    + ": is the port already in use?", e);
         }
         throw new IOException("cannot listen for Raft on " + host + ":" + bind.port());
     }

@@ -67,7 +67,7 @@ final class SnapshotLayout {
             buffer.get(message);
             return LocalSnapshotPbMeta.parseFrom(message).getMeta();
         } catch (RuntimeException e) {
-            throw new IOException("not a snapshot's meta data", e);
+            throw new IOException("invalid snapshot metadata", e);
         }
     }
 

@@ -78,9 +78,9 @@ final class VoteRequestProcessor extends RequestVoteRequestProcessor {
         }
         if (loggedReach.getAndSet(reached) != reached) {
             LOG.error(
-                    "vote refused: this node's log ends at {}, but the candidate's log says that it had reached {}. So this is"
-                            + " an old copy of its data directory. Remedy: remove this node, and let it join again"
-                            + " (raftkvctl runbook show join) candidate={}",
+                    "vote refused: this node's log ends at {}, but the candidate's log says that it had"
+                            + " reached {}. This node has a stale data directory. Remedy: remove this node, and"
+                            + " let it join again (raftkvctl runbook show join) candidate={}",
                     end,
                     reached,
                     request.getServerId());
