@@ -29,8 +29,7 @@ final class QuorumTest {
     @Test
     void shouldSayWhatIsWrongWithAnEvenNumberOfVoters() {
         assertThat(new Quorum(2).evenWarning())
-                .hasValue("2 voters tolerate no failure: with both needed, the cluster stops when either does; add a"
-                        + " third");
+                .hasValue("2 voters tolerate no failure: quorum requires both; add a third");
         assertThat(new Quorum(4).evenWarning())
                 .hasValue("4 voters tolerate 1 failure, no more than 3 would: add or remove one");
         assertThat(new Quorum(6).evenWarning())

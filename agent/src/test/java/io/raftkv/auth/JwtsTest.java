@@ -76,7 +76,7 @@ final class JwtsTest {
         if (taken) {
             assertThat(prod.verify(token).caller().name()).isEqualTo(ANN);
         } else {
-            assertThatThrownBy(() -> prod.verify(token)).hasMessageContaining("aud must be prod");
+            assertThatThrownBy(() -> prod.verify(token)).hasMessageContaining("aud claim must be prod");
         }
         assertThat(with(OLD).verify(token).caller().name())
                 .as("without an audience")

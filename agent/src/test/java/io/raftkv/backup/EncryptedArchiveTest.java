@@ -152,7 +152,7 @@ final class EncryptedArchiveTest {
             assertRefused(withoutFrame(stored, one), "without frame " + one);
         }
         byte[] swapped = withFrame(withFrame(stored, 1, stored, 2), 2, stored, 1);
-        assertRefused(swapped, "swapped", "frame 1 is damaged");
+        assertRefused(swapped, "swapped", "frame 1 is corrupt");
     }
 
     private static byte[] withFrame(byte[] stored, int at, byte[] from, int frame) {

@@ -133,7 +133,7 @@ class HostileArchiveTest {
         TarBytes.write(hostile, withManifest("{\n  \"format_version\"", beginning));
 
         assertThatThrownBy(() -> BackupFixture.verify(hostile))
-                .hasMessage("backup " + hostile + ": its MANIFEST.json is damaged");
+                .hasMessage("backup " + hostile + ": its MANIFEST.json is corrupt");
     }
 
     /** Nothing of it may be unpacked to memory or disk: the sizes are known before. */

@@ -34,7 +34,7 @@ public final class HostileArchives {
         /** A file of gigabytes, of which a small member of zeros after the other comes. */
         MANY_MEMBERS("incomplete"),
         MANY_ENTRIES("more than 200000 entries"),
-        CUT("incomplete|damaged"),
+        CUT("incomplete|corrupt"),
         FLIPPED("."),
         WRONG_DIGEST("SHA-256 differs from the manifest|different"),
         /** The archive's own manifest says so, that of its snapshot does not. */

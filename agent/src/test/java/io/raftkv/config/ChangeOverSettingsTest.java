@@ -41,7 +41,7 @@ final class ChangeOverSettingsTest {
         flags.putAll(Map.of("tls.plain", "accepted", "raft.tls.plain", "used", "auth.anonymous", "admin"));
 
         assertThat(load().warnings())
-                .allMatch(warning -> warning.endsWith("close it with: raftkvctl access close"))
+                .allMatch(warning -> warning.endsWith("secure the cluster with: raftkvctl access enable"))
                 .extracting(warning -> warning.substring(0, warning.indexOf(':')))
                 .containsExactlyInAnyOrder(
                         "tls.plain is accepted", "raft.tls.plain is used", "auth.anonymous is admin");

@@ -215,7 +215,7 @@ class ConfigLoaderTest {
     /** Containers of Docker Compose have such names, and agents cannot call each other by them. */
     @Test
     void shouldSayWhatToDoAboutAnUnderscoreInAHostName() throws Exception {
-        String remedy = "a host name in a URL has no underscore: use another name of that host";
+        String remedy = "a host name in a URL cannot contain an underscore: use another name for that host";
         assertProblem(remedy, "raft: {join_addr: 'raftkv_node1_1:8080'}");
         assertProblem(remedy, "server: {advertise_http: 'http://raftkv_node1_1:8080'}");
         assertThat(load("raft: {enabled: true, advertise_addr: 'raftkv_node1_1:7000'}")
@@ -334,8 +334,8 @@ class ConfigLoaderTest {
         "RAFTKV_AUTH_ENABLED, true, write RAFTKV_AUTH__ENABLED",
         "raftkv_auth__enabled, true, write RAFTKV_AUTH__ENABLED",
         "RAFTKV_STORAGE__DATA_DIR, ~/data, ~ is not the home directory here",
-        "RAFTKV_STORAGE__RESERVE, 1.000 MB, can mean two things: write 1000MB or 1MB",
-        "RAFTKV_JWT_SECRET_FILE, packaged, has comments or variables"
+        "RAFTKV_STORAGE__RESERVE, 1.000 MB, is ambiguous: write 1000MB or 1MB",
+        "RAFTKV_JWT_SECRET_FILE, packaged, contains comments or variables"
     })
     void shouldRefuseWhatWasMisreadUnlessTheNodeHasServedWithIt(String variable, String value, String problem)
             throws Exception {

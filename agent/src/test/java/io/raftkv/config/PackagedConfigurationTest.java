@@ -48,7 +48,7 @@ class PackagedConfigurationTest {
                 .singleElement()
                 .asString()
                 .startsWith("auth.enabled is false")
-                .endsWith("close it with: raftkvctl access close");
+                .endsWith("secure the cluster with: raftkvctl access enable");
     }
 
     @SuppressWarnings("unchecked")

@@ -125,7 +125,7 @@ class RefusedStartTest {
     void shouldRefuseOnePortForTwoPurposes() throws Exception {
         flags.put("raft.enabled", "true");
         flags.put("raft.raft_addr", "127.0.0.1:8080");
-        assertProblem("raft.raft_addr: is also server.http_addr");
+        assertProblem("raft.raft_addr: conflicts with server.http_addr");
         flags.put("server.http_addr", "127.0.0.2:8080");
         load();
     }

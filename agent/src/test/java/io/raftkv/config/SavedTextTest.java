@@ -59,7 +59,7 @@ class SavedTextTest {
         Files.createDirectory(Path.of(written));
 
         assertThatThrownBy(() -> load(environment))
-                .hasMessageContaining("in " + directory.resolve("data") + "\\r, because it took the quotes")
+                .hasMessageContaining("in " + directory.resolve("data") + "\\r, because it treated quotes")
                 .hasMessageEndingWith("move that directory to " + directory.resolve("data"));
     }
 

@@ -122,7 +122,7 @@ class DamageBeforeFoundingTest {
     @Test
     void shouldRefuseToGuessWhichSnapshotWasRestored() throws Exception {
         Damage.rot(data.resolve("published"), content -> Arrays.copyOf(content, content.length / 2));
-        assertRefused("published is damaged", "delete that file to use the newest one");
+        assertRefused("published is corrupt", "delete that file to use the newest one");
         Files.delete(data.resolve("published"));
         assertThat(found().content()).isEqualTo(compacted.contentAt(compacted.lastIndex()));
     }

@@ -250,7 +250,7 @@ final class AuditRouteTest {
         assertThat(send(server, "POST", "/cluster/remove", REMOVE)).isEqualTo(200);
 
         assertThat(text(server, "/metrics")).contains("raftkv_audit_errors_total 1.0");
-        assertThat(text(server, "/health")).contains("degraded", "cannot write to the audit trail");
+        assertThat(text(server, "/health")).contains("degraded", "cannot write to the audit log");
         Files.delete(file(server));
         assertThat(send(server, "POST", "/cluster/remove", REMOVE)).isEqualTo(200);
         assertThat(text(server, "/health")).doesNotContain("audit");

@@ -67,7 +67,7 @@ final class BatchRouteTest {
         RawClient.Answer refused = batch(conditions.replace("%s", "bob"));
 
         assertThat(refused.json().path("error").asText())
-                .isEqualTo("conditions[2] is not met: key 'owner' has another value");
+                .isEqualTo("conditions[2] is not met: key 'owner' has a different value");
         assertThat(refused.json().path("current"))
                 .hasToString("{\"key\":\"owner\",\"value\":\"ada\",\"encoding\":\"utf8\",\"revision\":1}");
         assertThat(batch(conditions.replace("%s", "ada")).status()).isEqualTo(200);

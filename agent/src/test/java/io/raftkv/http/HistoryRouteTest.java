@@ -108,7 +108,7 @@ final class HistoryRouteTest {
                 RawClient client = server.client()) {
             assertThat(client.put("/keys/a", "1").status()).isEqualTo(201);
             assertThat(client.get("/admin/history").text())
-                    .contains("this node keeps no history", directory.toString());
+                    .contains("node history is unavailable", directory.toString());
         }
     }
 

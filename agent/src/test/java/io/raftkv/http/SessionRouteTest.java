@@ -82,12 +82,12 @@ final class SessionRouteTest {
         for (String ttl : List.of("30", "0", "999ms", "367d", "-1s", "", "99999999999999999999d")) {
             assertThat(refusal(client.put("/keys/a?ttl=" + ttl, "v")))
                     .as(ttl)
-                    .isEqualTo("query parameter 'ttl' must be a time from 1s to 366d, such as 30s or 5m");
+                    .isEqualTo("query parameter 'ttl' must be a duration from 1s to 366d, such as 30s or 5m");
         }
-        assertThat(refusal(client.put("/keys/a?ttl=1m&session=1", "v"))).contains("does not go with a session");
-        assertThat(refusal(client.put("/keys/a?session=null", "v"))).contains("the number that POST /sessions gave");
+        assertThat(refusal(client.put("/keys/a?ttl=1m&session=1", "v"))).contains("cannot be combined with a session");
+        assertThat(refusal(client.put("/keys/a?session=null", "v"))).contains("a session ID returned by POST /sessions");
         assertThat(refusal(client.post("/sessions?ttl=11m", ""))).contains("from 1s to 10m");
-        assertThat(refusal(client.post("/sessions", "{\"TTL\":\"10s\"}"))).contains("takes no body");
+        assertThat(refusal(client.post("/sessions", "{\"TTL\":\"10s\"}"))).contains("accepts no body");
         assertThat(refusal(client.post("/sessions?name=a%0Ab", ""))).contains("one line");
         assertThat(refusal(client.put("/sessions", ""))).contains("'session' is missing");
         assertThat(refusal(

@@ -192,10 +192,10 @@ final class WatchRouteTest {
             quoteCharacter = '"',
             value = {
                 "/watch?prefx=a | did you mean 'prefix'?",
-                "/watch?key=a&prefix=a | 'key' does not go with",
+                "/watch?key=a&prefix=a | 'key' cannot be combined with",
                 "/watch?start=b&end=a | no key to watch",
                 "/watch?wait=30 | such as 500ms or 30s",
-                "/keys/a?wait=1s&consistency=stale | does not go with consistency=stale",
+                "/keys/a?wait=1s&consistency=stale | cannot be combined with consistency=stale",
                 "/keys/a?type=html | must be json"
             })
     void shouldSayWhatIsWrongWithAQuery(String target, String words) throws IOException {

@@ -94,6 +94,6 @@ final class ContinuedBackupIT {
     private void requireRefused(String query, String reason) throws IOException {
         HttpAnswer answer = node.get("/admin/backup" + query);
         assertThat(answer.status()).isEqualTo(409);
-        assertThat(answer.text()).contains("NO_CONTINUATION").contains(reason).contains("Make a full backup");
+        assertThat(answer.text()).contains("NO_CONTINUATION").contains(reason).contains("Create a full backup");
     }
 }

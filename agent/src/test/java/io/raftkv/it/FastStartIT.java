@@ -26,10 +26,10 @@ class FastStartIT {
         member.await(
                 "it has practised",
                 Duration.ofMinutes(1),
-                () -> member.logText().contains("serving clients"));
+                () -> member.logText().contains("request warm-up"));
 
         assertThat(member.logText())
-                .contains("practised serving clients requests=384")
+                .contains("request warm-up finished requests=384")
                 .doesNotContain("/keys/{key}");
         assertThat(member.get("/metrics").text().lines())
                 .filteredOn(line -> line.startsWith("kvstore_http_requests_total") && line.contains("/keys/{key}"))

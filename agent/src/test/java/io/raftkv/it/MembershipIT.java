@@ -57,7 +57,7 @@ class MembershipIT {
             Await.that("node4 reports that it was removed", SOON, () -> saysRemoved(fourth));
             Await.that("node5 still reports that it was removed", SOON, () -> saysRemoved(fifth));
             Await.that(
-                    "node5 logs it", SOON, () -> fifth.logText().contains("this node serves nobody reason=\"removed:"));
+                    "node5 logs it", SOON, () -> fifth.logText().contains("this node is not serving clients reason=\"removed:"));
             assertThat(fifth.logText().substring(restart)).doesNotContain("node is serving");
             assertThat(idsAt(contact)).containsExactly("node1", "node2", "node3");
 
@@ -98,7 +98,7 @@ class MembershipIT {
         assertThat(refused.status()).isEqualTo(409);
         assertThat(refused.code()).isEqualTo("QUORUM_AT_RISK");
         assertThat(refused.text())
-                .contains("2 of the 2 voters left would have to answer the leader, and only 1 does")
+                .contains("2 of the 2 remaining voters must respond to the leader, and only 1 does")
                 .contains(silent.id());
         assertThat(idsAt(leader)).hasSize(3);
 

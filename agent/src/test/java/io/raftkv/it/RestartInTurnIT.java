@@ -123,7 +123,7 @@ final class RestartInTurnIT {
         Waiting refused = inTurn(needed, "2s");
 
         assertThat(refused.words())
-                .contains("its old process runs on", down.id() + " is down or behind")
+                .contains("its old process is still running", down.id() + " is down or behind")
                 .contains("raftkvctl node restart " + needed.id());
         assertThat(refused.process().waitFor()).isEqualTo(6);
 

@@ -69,7 +69,7 @@ class SingleNodeIT {
             assertThat(lastLine(node)).as(moment).contains("SIGTERM");
         }
 
-        assertThat(node.logText()).doesNotContain("is the port taken");
+        assertThat(node.logText()).doesNotContain("is the port already in use");
 
         node.start();
         cluster.awaitReady(node);
@@ -87,7 +87,7 @@ class SingleNodeIT {
                 () -> node.logText().contains("start decision=Join"));
 
         assertThat(node.terminate()).isZero();
-        assertThat(lastLine(node)).contains("stopped before the start was complete, because it received SIGTERM");
+        assertThat(lastLine(node)).contains("stopped during startup because it received SIGTERM");
     }
 
     private static String lastLine(TestNode node) {

@@ -33,7 +33,7 @@ class StopIT {
 
         assertThat(leader.awaitExit()).isEqualTo(EXIT_FORCED);
         assertThat(leader.logText())
-                .contains("stopping at once after a second signal")
+                .contains("stopping immediately after a second signal")
                 .doesNotContain("agent stopped");
     }
 }

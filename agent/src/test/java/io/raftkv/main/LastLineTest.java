@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** However the process ends, its last line says why. {@code SingleNodeIT} shows it of real processes. */
 final class LastLineTest {
-    private static final String ASKED = "stopped before the start was complete, because it received SIGTERM";
+    private static final String ASKED = "stopped during startup because it received SIGTERM";
 
     private final List<String> events = new CopyOnWriteArrayList<>();
 
@@ -24,17 +24,17 @@ final class LastLineTest {
     @Test
     void shouldNotBlameThePortForAStartThatWasStopped() {
         Exception port = new IOException(
-                "cannot listen for Raft on 10.0.0.1:7000: is the port taken?",
+                "cannot listen for Raft on 10.0.0.1:7000: is the port already in use?",
                 new IllegalStateException("Failed to start the Server!", new InterruptedException()));
 
-        assertThat(StopSignal.TERM.endOfStart(port)).contains(ASKED).doesNotContain("port taken");
-        assertThat(StopSignal.TERM.endOfStart(new ClosedByInterruptException())).endsWith("kill send");
+        assertThat(StopSignal.TERM.endOfStart(port)).contains(ASKED).doesNotContain("port already in use");
+        assertThat(StopSignal.TERM.endOfStart(new ClosedByInterruptException())).endsWith("kill)");
     }
 
     @Test
     void shouldTellOfADiskThatFailedMeanwhile() {
         assertThat(StopSignal.TERM.endOfStart(new IOException("No space left on device")))
-                .contains(ASKED, "the start had also failed", "No space left on device");
+                .contains(ASKED, "startup had also failed", "No space left on device");
     }
 
     @Test

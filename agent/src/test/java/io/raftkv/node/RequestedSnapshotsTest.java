@@ -57,11 +57,11 @@ final class RequestedSnapshotsTest {
                 .isNull();
         assertThat(engine.shortened).isEqualTo(1);
 
-        assertThat(new RequestedSnapshots(engine, Duration.ofMinutes(1), () -> Optional.of("kept for node3"))
+        assertThat(new RequestedSnapshots(engine, Duration.ofMinutes(1), () -> Optional.of("retained for node3"))
                         .make()
                         .join()
                         .warning())
-                .isEqualTo("kept for node3");
+                .isEqualTo("retained for node3");
         assertThat(engine.shortened).isEqualTo(1);
     }
 }

@@ -95,12 +95,12 @@ class DirectoryCheckTest {
                 new Damage(
                         "a key in the newest snapshot, before which the log leads on from the older one",
                         10,
-                        List.of("WARNING", ".sst is damaged"),
+                        List.of("WARNING", ".sst is corrupt"),
                         data -> flip(node.newestTableOf(data, node.secondSnapshotIndex), 300)),
                 new Damage(
                         "a table of the older snapshot",
                         10,
-                        List.of("WARNING", ".sst is damaged"),
+                        List.of("WARNING", ".sst is corrupt"),
                         data -> flip(unlinked(node.newestTableOf(data, node.firstSnapshotIndex)), 300)),
                 new Damage(
                         "a file of the older snapshot is gone",
@@ -134,7 +134,7 @@ class DirectoryCheckTest {
                 new Damage(
                         "the mark of what was published",
                         10,
-                        List.of("WARNING", "published is damaged"),
+                        List.of("WARNING", "published is corrupt"),
                         data -> flip(data.resolve("published"), 3)));
     }
 

@@ -95,7 +95,7 @@ class OfflineBackupTest {
         Ended ended = run("backup", "--whole-log", copy, temporary.resolve("backup.tar.gz"));
 
         assertThat(ended.exitCode()).isEqualTo(11);
-        assertThat(ended.err()).contains("the log is damaged", "raftkv-agent offline repair --to DIR");
+        assertThat(ended.err()).contains("the log is corrupt", "raftkv-agent offline repair --to DIR");
         assertThat(temporary.resolve("backup.tar.gz")).doesNotExist();
     }
 
@@ -109,7 +109,7 @@ class OfflineBackupTest {
         VerifiedBackup backup = backUp("--work-dir", work, "--whole-log", copy);
 
         assertThat(refused.exitCode()).isEqualTo(6);
-        assertThat(refused.err()).contains("never made a snapshot", "--whole-log");
+        assertThat(refused.err()).contains("never created a snapshot", "--whole-log");
         assertThat(backup.snapshot().orElseThrow().index()).isEqualTo(node.lastIndex);
         assertThat(backup.snapshot().orElseThrow().members()).hasSize(3);
         assertThat(restored(backup).path("state_hash").asText()).isEqualTo(node.stateHash);

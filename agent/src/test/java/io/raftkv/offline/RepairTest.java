@@ -96,7 +96,7 @@ class RepairTest {
 
         assertThat(ended.exitCode()).isZero();
         assertThat(ended.out())
-                .contains("Not saved", segments.get(segments.size() - 2).getFileName() + " at byte ");
+                .contains("Not salvaged", segments.get(segments.size() - 2).getFileName() + " at byte ");
         assertThat(ended.err()).contains("A newer backup or another member may have more data");
     }
 
@@ -167,7 +167,7 @@ class RepairTest {
         Ended ended = run("repair", "--to", temporary.resolve("saved"), damaged);
 
         assertThat(ended.exitCode()).isEqualTo(11);
-        assertThat(ended.err()).contains("nothing can be saved", "try: restore a backup");
+        assertThat(ended.err()).contains("nothing can be salvaged", "try: restore a backup");
         assertThat(temporary.resolve("saved")).doesNotExist();
     }
 

@@ -41,7 +41,7 @@ final class WatchedFilesTest {
         assertRefused(files, next.pem().substring(0, next.pem().length() / 2), "is not complete");
         assertRefused(files, "", "contains no PEM certificate");
         assertRefused(files, authority.member(-2, -1).pem(), "expired at");
-        assertRefused(files, authority.member(1, 2).pem(), "is valid only from");
+        assertRefused(files, authority.member(1, 2).pem(), "is not valid until");
         assertRefused(files, TestAuthority.named("theirs").member().pem(), "is not signed by any CA");
         assertRefused(files, authority.server("127.0.0.1").pem(), "lacks the name member.raftkv");
         assertRefused(files, authority.server(MEMBER).pem(), "lacks the name 127.0.0.1");

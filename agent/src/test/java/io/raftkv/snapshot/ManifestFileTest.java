@@ -81,8 +81,8 @@ class ManifestFileTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "\"format_version\" : 1 | \"format_version\" : 3 | format version 3, known are 1 to 2",
-                "\"index\" : 12345,     |                        | is damaged",
+                "\"format_version\" : 1 | \"format_version\" : 3 | format version 3, supported versions are 1 to 2",
+                "\"index\" : 12345,     |                        | is corrupt",
                 "\"000008.sst\"         | \"../000008.sst\"      | not the name of a snapshot's file: ../000008.sst",
                 "\"000008.sst\"         | \"/etc/passwd\"        | not the name of a snapshot's file",
                 "\"000008.sst\"         | \"..\"                 | not the name of a snapshot's file",
@@ -92,7 +92,7 @@ class ManifestFileTest {
                 "\"e3b0c44              | \"zzzzzzz              | not a SHA-256",
                 "20ff2e648eae           | 20ff                   | not a state hash",
                 "\"Nonvoter\"           | \"Learner\"            | not a suffrage",
-                "7f3a1c52-              | 7f3a-                  | is damaged",
+                "7f3a1c52-              | 7f3a-                  | is corrupt",
             })
     void shouldRefuseWhatNoWriterMakes(String from, String to, String reason) throws Exception {
         assertThat(golden()).contains(from);

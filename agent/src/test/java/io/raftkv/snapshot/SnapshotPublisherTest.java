@@ -113,7 +113,7 @@ class SnapshotPublisherTest {
             assertThatThrownBy(() -> other.publisher.adopt(other.state, received))
                     .isInstanceOf(SnapshotInvalidException.class)
                     .hasMessageContaining(damaged.getFileName().toString())
-                    .hasMessageContaining("is damaged");
+                    .hasMessageContaining("is corrupt");
             assertThat(other.store.found()).isEmpty();
             assertThat(disk.list(other.store.directory())).isEmpty();
         }

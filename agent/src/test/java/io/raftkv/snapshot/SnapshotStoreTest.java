@@ -124,7 +124,7 @@ class SnapshotStoreTest {
         assertThat(choice.chosen()).isEmpty();
         assertThat(choice.broughtIn()).isTrue();
         assertThat(choice.others())
-                .anySatisfy(other -> assertThat(other.problem()).contains("is damaged"));
+                .anySatisfy(other -> assertThat(other.problem()).contains("is corrupt"));
     }
 
     @ParameterizedTest

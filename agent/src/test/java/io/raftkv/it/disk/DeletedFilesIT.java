@@ -98,7 +98,7 @@ final class DeletedFilesIT {
         assertThat(node.get("/keys/key-7").text()).isEqualTo("value-7");
         assertThat(node.get("/health").text()).contains("do not restart it");
 
-        assertThat(node.post("/admin/snapshot", "").text()).contains("no snapshot was made");
+        assertThat(node.post("/admin/snapshot", "").text()).contains("no snapshot was created");
         assertThat(node.get("/keys/key-7").text()).isEqualTo("value-7");
 
         // Without its directory the log cannot begin a segment, and deletes fill the last one.

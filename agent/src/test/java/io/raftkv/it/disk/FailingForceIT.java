@@ -53,8 +53,8 @@ class FailingForceIT {
             if (forGood) {
                 assertThat(node.launch().awaitExit()).isEqualTo(EXIT_NOT_STARTED);
                 assertThat(node.logTail())
-                        .contains("cannot start: could not force")
-                        .contains(".wal to disk");
+                        .contains("cannot start: could not fsync")
+                        .contains(".wal: ");
                 probe.repair();
             }
             node.start();

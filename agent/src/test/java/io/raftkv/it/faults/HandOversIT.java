@@ -41,7 +41,7 @@ class HandOversIT {
     private void leadWithoutRoom(TestNode full) {
         full.await("hands over", SOON, () -> {
             full.post("/cluster/transfer", "{\"node_id\":\"" + full.id() + "\"}");
-            return full.logText().contains("leadership handed over, because");
+            return full.logText().contains("leadership transferred because");
         });
     }
 

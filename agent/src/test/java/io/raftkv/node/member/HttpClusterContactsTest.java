@@ -61,7 +61,7 @@ final class HttpClusterContactsTest {
         body = "{\"error\":\"later\",\"code\":\"X\"}";
         assertThat(Await.failure(join())).hasMessageContaining(answer + ": later");
         body = "<html>a proxy</html>";
-        assertThat(Await.failure(join())).hasMessageContaining(answer + ": this is not an answer from a RaftKV agent");
+        assertThat(Await.failure(join())).hasMessageContaining(answer + ": this is not a response from a RaftKV agent");
     }
 
     @ParameterizedTest
@@ -72,7 +72,7 @@ final class HttpClusterContactsTest {
         assertThat(Await.result(join())).isEqualTo(new JoinAnswer.Refused(answer + ": never, because"));
         body = "<html>a proxy</html>";
         assertThat(Await.result(join()))
-                .isEqualTo(new JoinAnswer.Refused(answer + ": this is not an answer from a RaftKV agent"));
+                .isEqualTo(new JoinAnswer.Refused(answer + ": this is not a response from a RaftKV agent"));
     }
 
     private java.util.concurrent.CompletableFuture<JoinAnswer> join() {

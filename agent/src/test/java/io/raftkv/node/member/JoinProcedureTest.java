@@ -37,7 +37,7 @@ class JoinProcedureTest {
                 .satisfies(refused -> assertThat(refused.code()).isEqualTo(ErrorCode.CONFLICT))
                 .extracting(ApiException::getMessage)
                 .asString()
-                .contains("node1 runs alone", "raft.enabled: true");
+                .contains("node1 runs standalone", "raft.enabled: true");
     }
 
     @ParameterizedTest
@@ -62,7 +62,7 @@ class JoinProcedureTest {
         PeerAddress address = PeerAddress.parse("node4:7000");
 
         assertThat(joining.refuseForeigner(request("node4"), address))
-                .contains("node4 does not answer at http://node4:8080", "runs in another cluster");
+                .contains("node4 does not respond at http://node4:8080", "runs in another cluster");
         JoinRequest itself = new JoinRequest("node4", "node4:7000", null, true, null, null, null, null, null);
         assertThat(joining.refuseForeigner(itself, address)).isNull();
     }

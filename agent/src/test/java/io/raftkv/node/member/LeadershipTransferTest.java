@@ -153,7 +153,7 @@ final class LeadershipTransferTest {
         };
 
         assertThatThrownBy(transfer(stopping, Duration.ofMinutes(1))::awayFromHere)
-                .hasMessageContaining("node2, which no longer answers");
+                .hasMessageContaining("node2, which no longer responds");
     }
 
     private void says(String node, boolean drained) {

@@ -39,9 +39,9 @@ final class QuorumGuardTest {
         assertThat(QuorumGuard.refusal("n1", voters))
                 .hasValueSatisfying(text -> assertThat(text)
                         .contains(
-                                "without n1 the cluster would stop: 2 of the 3 voters left would have to answer the leader, and only 1 does")
-                        .contains("n2 was last heard 65 s ago")
-                        .contains("n3 was never heard by this leader"));
+                                "without n1 the cluster would lose quorum: 2 of the 3 remaining voters must respond to the leader, and only 1 does")
+                        .contains("n2 last responded 65 s ago")
+                        .contains("n3 has never responded to this leader"));
     }
 
     private static List<Voter> voters(int size, int alive) {

@@ -41,7 +41,7 @@ class RemoveProcedureTest {
 
         assertThatThrownBy(this::carryOn)
                 .isInstanceOf(ApiException.class)
-                .hasMessageStartingWith("node3 will be removed as soon as enough of the other voters answer");
+                .hasMessageStartingWith("node3 will be removed as soon as enough of the other voters are reachable");
         assertThat(engine.removed).isNull();
     }
 
@@ -54,7 +54,7 @@ class RemoveProcedureTest {
 
         assertThatThrownBy(this::carryOn)
                 .isInstanceOf(ApiException.class)
-                .hasMessageStartingWith("node3 will be removed as soon as enough of the other voters answer");
+                .hasMessageStartingWith("node3 will be removed as soon as enough of the other voters are reachable");
         assertThat(engine.removed).isNull();
     }
 

@@ -90,7 +90,7 @@ class NodeStartTest {
     void shouldNotFoundWhereItHadBegunToJoin() throws Exception {
         String cluster = "7f3a1c52-0d5b-4c1e-9a55-2f6d1f0e8b11";
         node.with("raft.join_addr", "node2:8080").answers("http://node2:8080", "node2", cluster, false);
-        assertRefused(node::start, "refuses to let node1 join");
+        assertRefused(node::start, "rejected the join request from node1");
 
         node.hellos.clear();
         assertRefused(node::start, "the file \"joining\"");
@@ -160,7 +160,7 @@ class NodeStartTest {
     @Test
     void shouldAskUnderTheSameInstanceIdAgainUntilItHasAnIdentityAndNeverAfterwards() throws Exception {
         node.with("raft.bootstrap", "false").with("raft.join_addr", "node2:8080");
-        assertRefused(node::start, "refuses to let node1 join");
+        assertRefused(node::start, "rejected the join request from node1");
         node.admits("7f3a1c52-0d5b-4c1e-9a55-2f6d1f0e8b11", 1);
         node.start().close();
         node.removeRaft();
@@ -176,7 +176,7 @@ class NodeStartTest {
         node.start().close();
         Path identity = node.data.resolve("raft/identity");
         Files.writeString(identity, Files.readString(identity).replace("node1:7000", "node9:7000"));
-        assertRefused(node::start, "raft/ is damaged", "checksum", "raftkvctl replace node1");
+        assertRefused(node::start, "raft/ is corrupt", "checksum", "raftkvctl replace node1");
     }
 
     @Test
@@ -228,7 +228,7 @@ class NodeStartTest {
         }
         node.removeRaft();
         damageLog();
-        assertRefused(node::start, "A node never founds an empty cluster next to data that it cannot read");
+        assertRefused(node::start, "A node never bootstraps an empty cluster next to data that it cannot read");
     }
 
     @Test
