@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code raftkv-agent offline move}: for {@code raftkvctl}, which knows what has to come before and after. */
-@Command(name = "move", hidden = true, description = "Move a data directory as part of a raftkvctl operation.")
+@Command(name = "move", hidden = true, description = "Move a data directory on behalf of raftkvctl.")
 final class MoveCommand implements Callable<Integer> {
     @Spec
     private CommandSpec command;
