@@ -47,7 +47,8 @@ public final class BackupVerifier {
     public static void requireEncrypted(Path archive) throws IOException {
         if (keyIdOf(archive).isEmpty()) {
             throw new BackupInvalidException(
-                    archive, "it is not encrypted, but all backups here are: it is corrupt, or was added from"
+                    archive,
+                    "it is not encrypted, but all backups here are: it is corrupt, or was added from"
                             + " another source");
         }
     }

@@ -69,15 +69,21 @@ final class ConfigKeys {
             duration(Duration.ZERO, DAY),
             "minimum time between automatic snapshots");
     static final ConfigKey<Integer> SNAPSHOTS_KEEP = key(
-            "storage.snapshots_keep", "3", number(1, 1000), "number of snapshots to retain; older snapshots are deleted");
+            "storage.snapshots_keep",
+            "3",
+            number(1, 1000),
+            "number of snapshots to retain; older snapshots are deleted");
     static final ConfigKey<Long> RESERVE = key(
             "storage.reserve",
             "512MiB",
             size(0, TIB),
             "free disk space below which writes are rejected with 507; reads and deletes still work");
 
-    static final ConfigKey<Boolean> BATCH_ENABLED =
-            key("wal.batch_enabled", "true", Values::bool, "combine concurrent operations into one disk write (group commit)");
+    static final ConfigKey<Boolean> BATCH_ENABLED = key(
+            "wal.batch_enabled",
+            "true",
+            Values::bool,
+            "combine concurrent operations into one disk write (group commit)");
     static final ConfigKey<Integer> BATCH_SIZE =
             key("wal.batch_size", "100", number(1, 100_000), "maximum number of operations in one batch");
     static final ConfigKey<Duration> BATCH_WAIT_TIME = key(
@@ -115,10 +121,16 @@ final class ConfigKeys {
     static final ConfigKey<Long> CACHE_MAX_BYTES =
             key("cache.max_bytes", "64MiB", size(0, TIB), "maximum size of all keys and values in the cache");
 
-    static final ConfigKey<Boolean> RAFT_ENABLED =
-            key("raft.enabled", "false", Values::bool, "enable replication; if false, the node runs standalone and opens no Raft port");
+    static final ConfigKey<Boolean> RAFT_ENABLED = key(
+            "raft.enabled",
+            "false",
+            Values::bool,
+            "enable replication; if false, the node runs standalone and opens no Raft port");
     static final ConfigKey<String> NODE_ID = derived(
-            "raft.node_id", "host name", Values::nodeId, "this node's ID; must be unique in the cluster and must never change");
+            "raft.node_id",
+            "host name",
+            Values::nodeId,
+            "this node's ID; must be unique in the cluster and must never change");
     static final ConfigKey<ListenAddress> RAFT_ADDR =
             key("raft.raft_addr", ":7000", Values::listenAddress, "listen address for Raft traffic");
     static final ConfigKey<ListenAddress> ADVERTISE_ADDR = derived(
@@ -172,8 +184,8 @@ final class ConfigKeys {
             Values::dnsName,
             "DNS name that every member certificate must contain, such as `member.raftkv` or"
                     + " `*.db.corp`; if set, each certificate must also contain its member's host name");
-    static final ConfigKey<Boolean> RAFT_TLS_CLIENT_AUTH = key(
-            "raft.tls.client_auth", "true", Values::bool, "members must present a certificate; cannot be disabled");
+    static final ConfigKey<Boolean> RAFT_TLS_CLIENT_AUTH =
+            key("raft.tls.client_auth", "true", Values::bool, "members must present a certificate; cannot be disabled");
     static final ConfigKey<String> RAFT_TLS_PLAIN = key(
             "raft.tls.plain",
             "refused",
@@ -247,8 +259,11 @@ final class ConfigKeys {
             "1MiB",
             size(KIB, 64 * MIB),
             "maximum size of a request body; larger bodies are rejected with 413");
-    static final ConfigKey<Long> MAX_KEY_SIZE =
-            key("limits.max_key_size", "4KiB", size(1, 64 * KIB), "maximum size of a key; larger keys are rejected with 413");
+    static final ConfigKey<Long> MAX_KEY_SIZE = key(
+            "limits.max_key_size",
+            "4KiB",
+            size(1, 64 * KIB),
+            "maximum size of a key; larger keys are rejected with 413");
     static final ConfigKey<Integer> MAX_CONNECTIONS = key(
             "limits.max_connections",
             "1024",
@@ -300,8 +315,8 @@ final class ConfigKeys {
     static final ConfigKey<Boolean> LOG_ACCESS =
             key("log.access", "false", Values::bool, "log one JSON line per request, without keys, values or secrets");
 
-    static final ConfigKey<Boolean> AUDIT_ENABLED =
-            key("audit.enabled", "true", Values::bool, "write an audit log, with one JSON line per administrative action");
+    static final ConfigKey<Boolean> AUDIT_ENABLED = key(
+            "audit.enabled", "true", Values::bool, "write an audit log, with one JSON line per administrative action");
     static final ConfigKey<Path> AUDIT_DIR = derived(
             "audit.dir",
             "`audit` in `storage.data_dir`",

@@ -85,7 +85,8 @@ public final class ConfigLoader {
         if (strict || !host.hasServed(config.storage().dataDir())) {
             problems.addAll(doubts);
         }
-        doubts.forEach(doubt -> warnings.add(doubt + ". Until you correct it, the value is interpreted as in versions 1.0 and 1.1"));
+        doubts.forEach(doubt ->
+                warnings.add(doubt + ". Until you correct it, the value is interpreted as in versions 1.0 and 1.1"));
         refuseProblems();
         warnings.addAll(AuthSettings.gaps(config));
         if (config.limits().rateLimitPerSecond() > 0
@@ -181,8 +182,7 @@ public final class ConfigLoader {
         names.stream()
                 .filter(name -> !name.matches("[a-z0-9._-]+|\\[[0-9a-f:]+]"))
                 .forEach(name -> settings.problem(
-                        ConfigKeys.NAMES,
-                        "'" + name + "' is not a host name: omit the scheme, port and wildcards"));
+                        ConfigKeys.NAMES, "'" + name + "' is not a host name: omit the scheme, port and wildcards"));
         return names;
     }
 

@@ -135,8 +135,8 @@ public final class Values {
         String fraction = number.endsWith("0")
                 ? new BigDecimal(number).stripTrailingZeros().toPlainString()
                 : number + "0";
-        return Optional.of("'" + size + "' is ambiguous: write " + number.replace(".", "") + matcher.group(2)
-                + " or " + fraction + matcher.group(2));
+        return Optional.of("'" + size + "' is ambiguous: write " + number.replace(".", "") + matcher.group(2) + " or "
+                + fraction + matcher.group(2));
     }
 
     static String shownSize(long bytes) {

@@ -43,8 +43,7 @@ final class AuditEndpoint {
             throw new ApiException(ErrorCode.UNKNOWN_PATH, "this node has no audit log: audit.enabled is false");
         }
         if (!readers.tryAcquire()) {
-            throw new ApiException(
-                    ErrorCode.OVERLOADED, "another request is already reading the audit log; try again");
+            throw new ApiException(ErrorCode.OVERLOADED, "another request is already reading the audit log; try again");
         }
         try {
             AuditReader.newestFirst(trail.files(), found::take);

@@ -36,8 +36,8 @@ final class BatchConditions {
             all.add(wanted(condition, "conditions[" + all.size() + "]", keySizeBytesMax));
         }
         if (all.stream().filter(wanted -> wanted.value() != null).count() > VALUES_MAX) {
-            throw QueryParameters.bad("more than " + VALUES_MAX
-                    + " conditions compare a value: compare revisions instead");
+            throw QueryParameters.bad(
+                    "more than " + VALUES_MAX + " conditions compare a value: compare revisions instead");
         }
     }
 

@@ -60,7 +60,8 @@ final class JettyErrors implements Request.Handler {
         return switch (code) {
             case TOO_LARGE -> "the request line or a header is too long";
             case INTERNAL -> "the request failed on this node; see the agent's log for the cause";
-            case BAD_REQUEST -> status == 505 ? "this server supports only HTTP/1.1" : "the request is not valid HTTP/1.1";
+            case BAD_REQUEST ->
+                status == 505 ? "this server supports only HTTP/1.1" : "the request is not valid HTTP/1.1";
             default -> "the request cannot be served";
         };
     }

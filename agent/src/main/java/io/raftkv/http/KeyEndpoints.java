@@ -52,9 +52,8 @@ final class KeyEndpoints {
         if (patience.isEmpty()) {
             exchange.answerWhen(kv.get(exchange.caller(), key, consistency, exchange.trace()), answer);
         } else if (consistency == Consistency.STALE) {
-            throw QueryParameters.bad(
-                    "query parameter 'wait' cannot be combined with consistency=stale: a partitioned"
-                            + " node would report that nothing has changed");
+            throw QueryParameters.bad("query parameter 'wait' cannot be combined with consistency=stale: a partitioned"
+                    + " node would report that nothing has changed");
         } else {
             new KeyWait(exchange, kv, turns, key, preconditions::isNothingNew, answer).begin(patience.get());
         }
@@ -111,8 +110,9 @@ final class KeyEndpoints {
         }
         List<Condition> absent = List.of(new Condition.RevisionIs(key, 0));
         if (!Preconditions.of(exchange.request().getHeaders()).asConditions(key).equals(Optional.of(absent))) {
-            throw QueryParameters.bad("query parameter 'wait' needs the header If-None-Match: * and no other condition: a PUT can"
-                    + " wait only until its key is deleted");
+            throw QueryParameters.bad(
+                    "query parameter 'wait' needs the header If-None-Match: * and no other condition: a PUT can"
+                            + " wait only until its key is deleted");
         }
         kv.requireWritable(exchange.caller(), absent, List.of(put));
         waitingPuts.add(exchange, key, patience.get(), write);

@@ -139,7 +139,8 @@ final class LeaderClient implements AutoCloseable {
                     if (exchange.handOver()) {
                         begun.set(true);
                     } else {
-                        beginning.abort(new CancellationException("the request completed before it could be forwarded"));
+                        beginning.abort(
+                                new CancellationException("the request completed before it could be forwarded"));
                     }
                 })
                 .onRequestCommit(head -> written.set(true));
@@ -282,8 +283,8 @@ final class LeaderClient implements AutoCloseable {
         }
         exchange.error(
                 exchange.route().effect() == Route.Effect.WRITES ? ErrorCode.OUTCOME_UNKNOWN : ErrorCode.TIMEOUT,
-                "the leader did not respond to the forwarded request (" + failure.getClass().getSimpleName()
-                        + "); it may still take effect",
+                "the leader did not respond to the forwarded request ("
+                        + failure.getClass().getSimpleName() + "); it may still take effect",
                 null);
     }
 

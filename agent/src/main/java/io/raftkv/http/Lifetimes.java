@@ -21,7 +21,8 @@ final class Lifetimes {
     /** @param place how a message names one of the two, which stands for {@code %s} */
     static Lifetime of(Optional<String> ttl, Optional<String> session, String place) {
         if (ttl.isPresent() && session.isPresent()) {
-            throw QueryParameters.bad(place.replace("%s", TTL) + " cannot be combined with a session: a key expires either by its own TTL or with its session");
+            throw QueryParameters.bad(place.replace("%s", TTL)
+                    + " cannot be combined with a session: a key expires either by its own TTL or with its session");
         }
         if (ttl.isPresent()) {
             return new Lifetime.Ttl(
@@ -42,14 +43,15 @@ final class Lifetimes {
 
     private static long session(String id, String place) {
         if (!id.matches("[1-9][0-9]{0,17}")) {
-            throw QueryParameters.bad(place.replace("%s", SESSION) + " must be a session ID returned by POST /sessions");
+            throw QueryParameters.bad(
+                    place.replace("%s", SESSION) + " must be a session ID returned by POST /sessions");
         }
         return Long.parseLong(id);
     }
 
     private static Duration ttl(String text, Duration max, String maxInWords, String place) {
-        String wanted = place.replace("%s", TTL) + " must be a duration from 1s to " + maxInWords
-                + ", such as 30s or 5m";
+        String wanted =
+                place.replace("%s", TTL) + " must be a duration from 1s to " + maxInWords + ", such as 30s or 5m";
         try {
             Duration ttl = Values.duration(text);
             if (ttl.compareTo(SessionApi.TTL_MIN) < 0 || ttl.compareTo(max) > 0) {

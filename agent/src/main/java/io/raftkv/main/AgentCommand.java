@@ -53,9 +53,7 @@ final class AgentCommand implements Callable<Integer> {
     @Option(names = "--validate", description = "Check the configuration, report every problem, and exit.")
     private boolean validate;
 
-    @Option(
-            names = "--settings",
-            description = "Print the effective settings as JSON, without secrets, and exit.")
+    @Option(names = "--settings", description = "Print the effective settings as JSON, without secrets, and exit.")
     private boolean printSettings;
 
     @Option(
@@ -84,7 +82,10 @@ final class AgentCommand implements Callable<Integer> {
     @Option(names = "--log-level", paramLabel = "LEVEL", description = "log.level")
     private String logLevel;
 
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Set any configuration key, for example raft.enabled=true.")
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            description = "Set any configuration key, for example raft.enabled=true.")
     private Map<String, String> settings = new HashMap<>();
 
     @Option(

@@ -39,9 +39,7 @@ import picocli.CommandLine.Spec;
                     + " with code 6 without running the command."
         },
         footerHeading = "%nExamples:%n",
-        footer = {
-            "  raftkv-agent in-turn --pid \"$(systemctl show -P MainPID raftkv)\" -- systemctl restart raftkv"
-        })
+        footer = {"  raftkv-agent in-turn --pid \"$(systemctl show -P MainPID raftkv)\" -- systemctl restart raftkv"})
 final class InTurnCommand implements Callable<Integer> {
     /** Signed anew for each request; long enough for clocks that differ. */
     private static final Duration TOKEN_LIFE = Duration.ofMinutes(10);

@@ -55,8 +55,9 @@ public final class Main {
                         InputWatch.start(
                                 System.in,
                                 () -> LastLine.thenHalt(
-                                        () -> System.err.println("raftkv-agent: stopped, because the process that started it with"
-                                                + " --throwaway has exited"),
+                                        () -> System.err.println(
+                                                "raftkv-agent: stopped, because the process that started it with"
+                                                        + " --throwaway has exited"),
                                         AgentExitCode.ABANDONED));
                     }
                     return new CommandLine.RunLast().execute(parsed);

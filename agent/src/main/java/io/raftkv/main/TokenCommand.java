@@ -29,9 +29,7 @@ import picocli.CommandLine.Spec;
                     + " revoked, or the secret is changed."
         },
         footerHeading = "%nExamples:%n",
-        footer = {
-            "  raftkv-agent token alice --role admin --expires 1h"
-        })
+        footer = {"  raftkv-agent token alice --role admin --expires 1h"})
 final class TokenCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;

@@ -15,8 +15,7 @@ public enum MetricsCatalogue {
     HTTP_REQUESTS(
             "kvstore_http_requests_total",
             COUNTER,
-            "Completed requests. The status label is the class (2xx); route is the route template, never"
-                    + " the key.",
+            "Completed requests. The status label is the class (2xx); route is the route template, never" + " the key.",
             "method",
             "route",
             "status"),
@@ -64,7 +63,8 @@ public enum MetricsCatalogue {
             "raftkv_watch_delay_seconds",
             HISTOGRAM,
             "Time from applying a change on this node until it is written to a watcher's socket."),
-    WATCH_HISTORY_REVISIONS("raftkv_watch_history_revisions", GAUGE, "Number of past revisions from which a watch can resume."),
+    WATCH_HISTORY_REVISIONS(
+            "raftkv_watch_history_revisions", GAUGE, "Number of past revisions from which a watch can resume."),
 
     SESSIONS("raftkv_sessions", GAUGE, "Open sessions in the cluster."),
     SESSION_RENEWALS(
@@ -87,10 +87,7 @@ public enum MetricsCatalogue {
             "How long the oldest expired key has been waiting for deletion; 0 on a follower."),
 
     AUDIT_ENTRIES("raftkv_audit_entries_total", COUNTER, "Lines written to the audit log."),
-    AUDIT_ERRORS(
-            "raftkv_audit_errors_total",
-            COUNTER,
-            "Lines that could not be written to the audit log or fsynced."),
+    AUDIT_ERRORS("raftkv_audit_errors_total", COUNTER, "Lines that could not be written to the audit log or fsynced."),
 
     STORAGE_KEYS("kvstore_storage_keys_total", GAUGE, "Live keys."),
     STORAGE_VALUE_BYTES("kvstore_storage_value_bytes", GAUGE, "Size of live keys and values."),
@@ -198,7 +195,10 @@ public enum MetricsCatalogue {
     RAFT_FAILURE_TOLERANCE(
             "raftkv_raft_failure_tolerance", GAUGE, "How many of the voters can fail without losing quorum."),
     RAFT_FOLLOWER_LAG(
-            "raftkv_raft_follower_lag_entries", GAUGE, "Leader only: a member's replication lag in log entries.", "peer"),
+            "raftkv_raft_follower_lag_entries",
+            GAUGE,
+            "Leader only: a member's replication lag in log entries.",
+            "peer"),
     RAFT_FOLLOWER_LAST_CONTACT(
             "raftkv_raft_follower_last_contact_seconds",
             GAUGE,
@@ -210,7 +210,10 @@ public enum MetricsCatalogue {
             "Size of the requests that this node sent to a member.",
             "peer"),
     RAFT_PEER_RECEIVED(
-            "raftkv_raft_peer_received_bytes_total", COUNTER, "Size of the responses that this node received from a member.", "peer"),
+            "raftkv_raft_peer_received_bytes_total",
+            COUNTER,
+            "Size of the responses that this node received from a member.",
+            "peer"),
     RAFT_PEER_ERRORS(
             "raftkv_raft_rpc_errors_total",
             COUNTER,
@@ -239,7 +242,13 @@ public enum MetricsCatalogue {
             "direction",
             "result"),
 
-    BUILD_INFO("raftkv_build_info", GAUGE, "Build information in labels; the value is always 1.", "version", "revision", "java"),
+    BUILD_INFO(
+            "raftkv_build_info",
+            GAUGE,
+            "Build information in labels; the value is always 1.",
+            "version",
+            "revision",
+            "java"),
     CONFIG_LOADED(
             "raftkv_config_last_reload_success_timestamp_seconds",
             GAUGE,

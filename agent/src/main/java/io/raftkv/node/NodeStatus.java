@@ -110,8 +110,7 @@ final class NodeStatus implements NodeService {
         }
         if (problems.isEmpty() && view.awaitsVote()) {
             problems.add(new Problem(
-                    Problem.AWAITING_VOTE,
-                    "not a voter yet: this node adds no fault tolerance until it is promoted"));
+                    Problem.AWAITING_VOTE, "not a voter yet: this node adds no fault tolerance until it is promoted"));
         }
         return HealthResponse.of(problems.isEmpty() ? "ready" : "not ready", self.nodeId(), problems, null);
     }

@@ -436,7 +436,9 @@ public final class RunningNode implements AutoCloseable {
         try {
             engine.snapshot().get(left.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            log.warn("could not create a final snapshot, the next start replays the log instead reason={}", e.toString());
+            log.warn(
+                    "could not create a final snapshot, the next start replays the log instead reason={}",
+                    e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -68,9 +68,7 @@ import picocli.CommandLine.Parameters;
             "11:the log is corrupt, or there is neither an intact snapshot nor a log that starts at" + " entry 1"
         },
         footerHeading = "%nExamples:%n",
-        footer = {
-            "  raftkv-agent offline backup /var/lib/raftkv /var/backups/node1.tar.gz"
-        })
+        footer = {"  raftkv-agent offline backup /var/lib/raftkv /var/backups/node1.tar.gz"})
 final class BackupCommand extends OfflineSubcommand {
     private static final Path STANDARD_OUTPUT = Path.of("-");
     private static final int BUFFER_BYTES = 256 << 10;
@@ -292,8 +290,7 @@ final class BackupCommand extends OfflineSubcommand {
                     DisposableState.empty(disk, directory.path().resolve("state"), RebuiltState.OPTIONS)) {
                 StateHeader header =
                         Replay.run(disk, choice.reading().path(), choice.lastIndex(), new KvStateMachine(state));
-                Check.invariant(
-                        StateTotals.of(state).matches(header), "the rebuilt state does not match its header");
+                Check.invariant(StateTotals.of(state).matches(header), "the rebuilt state does not match its header");
                 SnapshotPublisher publisher = new SnapshotPublisher(disk, new SnapshotStore(disk, directory.path()));
                 PublishedSnapshot snapshot = publisher.create(state, origin(disk, choice.reading(), header));
                 return new BackupMaterial(source(choice, snapshot.directory(), header), Optional.of(directory));

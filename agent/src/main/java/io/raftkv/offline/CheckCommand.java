@@ -27,9 +27,7 @@ import picocli.CommandLine.Parameters;
             "11:data that the node needs is corrupt"
         },
         footerHeading = "%nExamples:%n",
-        footer = {
-            "  raftkv-agent offline check /var/lib/raftkv"
-        })
+        footer = {"  raftkv-agent offline check /var/lib/raftkv"})
 final class CheckCommand extends OfflineSubcommand {
     @Parameters(paramLabel = "DATA_DIR", description = "Data directory of a stopped node.")
     private Path directory;

@@ -26,9 +26,7 @@ import picocli.CommandLine.Parameters;
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:no difference", "14:the members differ"},
         footerHeading = "%nExamples:%n",
-        footer = {
-            "  raftkv-agent offline diff /mnt/node1/raftkv /mnt/node2/raftkv"
-        })
+        footer = {"  raftkv-agent offline diff /mnt/node1/raftkv /mnt/node2/raftkv"})
 final class DiffCommand extends OfflineSubcommand {
     @Mixin
     private WorkDirectory workDirectory;

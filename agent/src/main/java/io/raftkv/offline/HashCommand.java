@@ -60,9 +60,8 @@ final class HashCommand extends OfflineSubcommand {
 
     @Option(
             names = "--when-told",
-            description =
-                    "Wait for a line on standard input before starting. Use this when another process is"
-                            + " still writing DATA_DIR.")
+            description = "Wait for a line on standard input before starting. Use this when another process is"
+                    + " still writing DATA_DIR.")
     private boolean whenTold;
 
     @Parameters(paramLabel = "DATA_DIR", description = "Data directory of a stopped node.")

@@ -59,7 +59,10 @@ final class HistoryCommand extends OfflineSubcommand {
     @Option(names = "--base64", description = "KEY and PREFIX are base64, for keys that are not text.")
     private boolean base64;
 
-    @Option(names = "--since", paramLabel = "TIME", description = "Show changes since this time, for example 2026-01-09T12:30:45Z.")
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            description = "Show changes since this time, for example 2026-01-09T12:30:45Z.")
     private Instant since;
 
     @Option(names = "--until", paramLabel = "TIME", description = "Show changes up to this time.")
@@ -81,9 +84,8 @@ final class HistoryCommand extends OfflineSubcommand {
     @Option(
             names = "--after-state",
             paramLabel = "DIR",
-            description =
-                    "Continue from a state saved by --keep-state. If the WAL does not continue from that"
-                            + " state, first show the keys that differ.")
+            description = "Continue from a state saved by --keep-state. If the WAL does not continue from that"
+                    + " state, first show the keys that differ.")
     private Path earlierState;
 
     @Parameters(paramLabel = "DATA_DIR", description = "Data directory of a stopped node, or an unpacked backup.")

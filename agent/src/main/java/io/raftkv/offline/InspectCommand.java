@@ -23,14 +23,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code raftkv-agent offline inspect}. */
-@Command(name = "inspect", description = {
+@Command(
+        name = "inspect",
+        description = {
             "Show a stopped node's identity and a summary of its data.",
             "The data directory is not modified."
         },
         footerHeading = "%nExamples:%n",
-        footer = {
-            "  raftkv-agent offline inspect /var/lib/raftkv"
-        })
+        footer = {"  raftkv-agent offline inspect /var/lib/raftkv"})
 final class InspectCommand extends OfflineSubcommand {
     @Parameters(paramLabel = "DATA_DIR", description = "Data directory of a stopped node.")
     private Path directory;

@@ -7,8 +7,7 @@ import picocli.CommandLine.Command;
 /** The group {@code raftkv-agent offline}; by itself, without its commands, enough to be listed in a help. */
 @Command(
         name = OfflineCommand.NAME,
-        description =
-                "Inspect, back up, repair or recover a stopped node's data directory.",
+        description = "Inspect, back up, repair or recover a stopped node's data directory.",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND")
 public final class OfflineCommand {

@@ -95,10 +95,9 @@ abstract class OfflineSubcommand implements Callable<Integer> {
         reading.log()
                 .map(WalReport::verdict)
                 .filter(verdict -> !verdict.usable())
-                .ifPresent(
-                        verdict -> say("raftkv-agent: warning: the log is corrupt and is only used up to the"
-                                + " corruption: "
-                                + verdict.describe()));
+                .ifPresent(verdict -> say("raftkv-agent: warning: the log is corrupt and is only used up to the"
+                        + " corruption: "
+                        + verdict.describe()));
     }
 
     /** Details about a refusal, for people. Programs get them from {@code --dry-run}. */
@@ -191,9 +190,8 @@ abstract class OfflineSubcommand implements Callable<Integer> {
         @Option(
                 names = "--work-dir",
                 paramLabel = "DIR",
-                description =
-                        "Where to rebuild the state (default: the system's temporary directory). If it"
-                                + " is on the same file system as the data, no files are copied.")
+                description = "Where to rebuild the state (default: the system's temporary directory). If it"
+                        + " is on the same file system as the data, no files are copied.")
         private Path path;
 
         Path path() {

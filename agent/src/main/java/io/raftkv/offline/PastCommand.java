@@ -44,7 +44,11 @@ final class PastCommand extends OfflineSubcommand {
             Measure.KEYS,
             Measure.FREE_BYTES);
 
-    @Option(names = "--step", paramLabel = "STEP", defaultValue = "minute", description = "Sample interval: minute (default) or hour.")
+    @Option(
+            names = "--step",
+            paramLabel = "STEP",
+            defaultValue = "minute",
+            description = "Sample interval: minute (default) or hour.")
     private Step step;
 
     @Option(
@@ -53,16 +57,18 @@ final class PastCommand extends OfflineSubcommand {
             description = "Start time, such as 2026-01-02T03:04:05Z (default: one hour before the node's last record).")
     private String since;
 
-    @Option(names = "--until", paramLabel = "TIME", description = "End time, in the same format as --since (default: no limit).")
+    @Option(
+            names = "--until",
+            paramLabel = "TIME",
+            description = "End time, in the same format as --since (default: no limit).")
     private String until;
 
     @Option(
             names = "--cache-dir",
             paramLabel = "DIR",
             defaultValue = "/var/cache/raftkv",
-            description =
-                    "Directory in which the service stores the node history (default: ${DEFAULT-VALUE})."
-                            + " If the data directory has a newer history, that history is used instead.")
+            description = "Directory in which the service stores the node history (default: ${DEFAULT-VALUE})."
+                    + " If the data directory has a newer history, that history is used instead.")
     private Path cacheDirectory;
 
     @Parameters(paramLabel = "DATA_DIR", description = "Data directory of the node.")

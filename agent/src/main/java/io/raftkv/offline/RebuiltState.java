@@ -132,8 +132,9 @@ final class RebuiltState implements AutoCloseable {
     /** With the way to all that is damaged there. */
     static OfflineException damaged(DirectoryReading reading, String reason) {
         return new OfflineException(
-                AgentExitCode.DAMAGED, reason, "raftkv-agent offline check " + reading.path()
-                        + " to list the corruption");
+                AgentExitCode.DAMAGED,
+                reason,
+                "raftkv-agent offline check " + reading.path() + " to list the corruption");
     }
 
     private void build(DirectoryReading reading, Reach.Base base, long index) throws IOException {

@@ -45,9 +45,7 @@ import picocli.CommandLine.Parameters;
             "11:nothing can be salvaged"
         },
         footerHeading = "%nExamples:%n",
-        footer = {
-            "  raftkv-agent offline repair --to /var/lib/raftkv-repaired /var/lib/raftkv"
-        })
+        footer = {"  raftkv-agent offline repair --to /var/lib/raftkv-repaired /var/lib/raftkv"})
 final class RepairCommand extends OfflineSubcommand {
     @Mixin
     private WorkDirectory workDirectory;

@@ -29,9 +29,7 @@ import picocli.CommandLine.Parameters;
             "Values are never shown. Snapshots are immutable, so the agent can keep running."
         },
         footerHeading = "%nExamples:%n",
-        footer = {
-            "  raftkv-agent offline snapshot-diff --keys 20 /var/tmp/restored /var/lib/raftkv"
-        })
+        footer = {"  raftkv-agent offline snapshot-diff --keys 20 /var/tmp/restored /var/lib/raftkv"})
 final class SnapshotDiffCommand extends OfflineSubcommand {
     @Option(names = "--keys", paramLabel = "N", defaultValue = "0", description = "List the first N keys that differ.")
     private int keys;

@@ -59,7 +59,9 @@ record StoppedDirectory(Path path, DirectoryLock lock) implements AutoCloseable 
         }
         if (!Files.isDirectory(path)) {
             throw new OfflineException(
-                    AgentExitCode.NOT_FOUND, path + " is not a directory", "specify the data directory, not a file in it");
+                    AgentExitCode.NOT_FOUND,
+                    path + " is not a directory",
+                    "specify the data directory, not a file in it");
         }
         boolean ours = disk.exists(path.resolve("raft"))
                 || disk.exists(path.resolve("snapshots"))

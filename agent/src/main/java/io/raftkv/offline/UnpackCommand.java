@@ -57,9 +57,8 @@ final class UnpackCommand extends OfflineSubcommand {
     @Option(
             names = "--new-cluster-id",
             paramLabel = "UUID",
-            description =
-                    "Assign a new cluster ID, so that the restored cluster can run alongside the"
-                            + " original. Specify an ID or 'random'.")
+            description = "Assign a new cluster ID, so that the restored cluster can run alongside the"
+                    + " original. Specify an ID or 'random'.")
     private String newClusterId;
 
     @Option(names = "--key-file", paramLabel = "FILE", description = "Key file for encrypted archives.")
@@ -67,9 +66,8 @@ final class UnpackCommand extends OfflineSubcommand {
 
     @Option(
             names = "--to-start-on",
-            description =
-                    "Let the agent skip verifying the data again at startup. Use this only if the"
-                            + " directory will be used unchanged and never copied over another data directory.")
+            description = "Let the agent skip verifying the data again at startup. Use this only if the"
+                    + " directory will be used unchanged and never copied over another data directory.")
     private boolean toStartOn;
 
     @Option(names = "--dry-run", description = "Verify the archives, show what would be unpacked, and write nothing.")

@@ -25,9 +25,7 @@ import picocli.CommandLine.Parameters;
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:the log is intact (a torn tail is normal after a crash)", "11:the log is corrupt"},
         footerHeading = "%nExamples:%n",
-        footer = {
-            "  raftkv-agent offline wal-dump --from 1200 --to 1250 /var/lib/raftkv"
-        })
+        footer = {"  raftkv-agent offline wal-dump --from 1200 --to 1250 /var/lib/raftkv"})
 final class WalDumpCommand extends OfflineSubcommand {
     @Option(names = "--from", paramLabel = "N", defaultValue = "1", description = "Start at entry N.")
     private long from;

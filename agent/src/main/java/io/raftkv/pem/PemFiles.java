@@ -182,8 +182,8 @@ public final class PemFiles {
                 continue;
             }
         }
-        throw new IOException(
-                file + " contains a key of an unsupported type; supported types are " + String.join(", ", KEY_ALGORITHMS));
+        throw new IOException(file + " contains a key of an unsupported type; supported types are "
+                + String.join(", ", KEY_ALGORITHMS));
     }
 
     private static List<Block> blocks(Path file, byte[] content) throws IOException {

@@ -94,7 +94,10 @@ public final class WatchedFiles {
 
     private void refuse(String reason) {
         if (!problem.equals(Optional.of(reason))) {
-            LOG.warn("certificate files cannot be used, the previous files remain active port={} reason=\"{}\"", port, reason);
+            LOG.warn(
+                    "certificate files cannot be used, the previous files remain active port={} reason=\"{}\"",
+                    port,
+                    reason);
         }
         problem = Optional.of(reason);
     }

@@ -62,8 +62,8 @@ public final class RestartInTurn {
                 turn = votes(own) ? take() : Optional.empty();
             } catch (IOException notNow) {
                 if (System.nanoTime() - end >= 0) {
-                    say.accept(node + " was not restarted, and its old process is still running: "
-                            + notNow.getMessage() + ". Later, run: raftkvctl node restart " + node);
+                    say.accept(node + " was not restarted, and its old process is still running: " + notNow.getMessage()
+                            + ". Later, run: raftkvctl node restart " + node);
                     return AgentExitCode.REFUSED;
                 }
                 if (!waits) {

@@ -153,7 +153,8 @@ public final class WalRecovery {
         while (at < to) {
             ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(COPIED_BYTES, to - at));
             while (bytes.hasRemaining()) {
-                Check.invariant(file.read(bytes, at + bytes.position()) > 0, "the log became shorter after it was verified");
+                Check.invariant(
+                        file.read(bytes, at + bytes.position()) > 0, "the log became shorter after it was verified");
             }
             file.write(bytes.flip(), at);
             at += bytes.limit();

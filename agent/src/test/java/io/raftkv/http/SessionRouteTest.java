@@ -85,7 +85,8 @@ final class SessionRouteTest {
                     .isEqualTo("query parameter 'ttl' must be a duration from 1s to 366d, such as 30s or 5m");
         }
         assertThat(refusal(client.put("/keys/a?ttl=1m&session=1", "v"))).contains("cannot be combined with a session");
-        assertThat(refusal(client.put("/keys/a?session=null", "v"))).contains("a session ID returned by POST /sessions");
+        assertThat(refusal(client.put("/keys/a?session=null", "v")))
+                .contains("a session ID returned by POST /sessions");
         assertThat(refusal(client.post("/sessions?ttl=11m", ""))).contains("from 1s to 10m");
         assertThat(refusal(client.post("/sessions", "{\"TTL\":\"10s\"}"))).contains("accepts no body");
         assertThat(refusal(client.post("/sessions?name=a%0Ab", ""))).contains("one line");

@@ -57,7 +57,9 @@ class MembershipIT {
             Await.that("node4 reports that it was removed", SOON, () -> saysRemoved(fourth));
             Await.that("node5 still reports that it was removed", SOON, () -> saysRemoved(fifth));
             Await.that(
-                    "node5 logs it", SOON, () -> fifth.logText().contains("this node is not serving clients reason=\"removed:"));
+                    "node5 logs it",
+                    SOON,
+                    () -> fifth.logText().contains("this node is not serving clients reason=\"removed:"));
             assertThat(fifth.logText().substring(restart)).doesNotContain("node is serving");
             assertThat(idsAt(contact)).containsExactly("node1", "node2", "node3");
 

@@ -150,7 +150,8 @@ public final class Fence {
                         "the member " + self.nodeId() + " has another data directory now, according to " + toldBy
                                 + ": this one, instance " + self.instanceId() + ", was replaced",
                         Replacement.of(self.nodeId()));
-            case SUPERSEDED, REMOVED -> throw new IllegalArgumentException("this kind of fencing does not prevent startup: " + kind);
+            case SUPERSEDED, REMOVED ->
+                throw new IllegalArgumentException("this kind of fencing does not prevent startup: " + kind);
         };
     }
 

@@ -245,7 +245,8 @@ public final class JoinProcedure {
         if (lives) {
             throw new ApiException(
                     ErrorCode.CONFLICT,
-                    request.nodeId() + " is already a running member at " + known.value().http()
+                    request.nodeId() + " is already a running member at "
+                            + known.value().http()
                             + ", and another node is trying to join with the same ID. If that node's configuration"
                             + " was copied, set raft.node_id, raft.raft_addr and raft.advertise_addr to unique"
                             + " values, then start it again");

@@ -72,7 +72,8 @@ public final class LeadershipTransfer {
         begin(target);
         EngineStatus after = awaitCommit(target, before, begun, timeout);
         long durationMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
-        log.info("leadership transferred to={} term={} duration_ms={}", view.idOf(target), after.term(), durationMillis);
+        log.info(
+                "leadership transferred to={} term={} duration_ms={}", view.idOf(target), after.term(), durationMillis);
         return new TransferResponse(view.idOf(target), after.term(), durationMillis);
     }
 

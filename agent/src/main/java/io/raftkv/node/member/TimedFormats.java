@@ -50,7 +50,8 @@ public final class TimedFormats {
                 ? Optional.empty()
                 : Optional.of(new ApiException(
                         ErrorCode.NOT_SUPPORTED,
-                        "the agent on " + String.join(", ", earlier) + " is too old for TTLs and sessions. Remedy: upgrade it (raftkvctl runbook show"
+                        "the agent on " + String.join(", ", earlier)
+                                + " is too old for TTLs and sessions. Remedy: upgrade it (raftkvctl runbook show"
                                 + " upgrade)"));
     }
 
@@ -76,7 +77,8 @@ public final class TimedFormats {
             });
             requireNoOperation();
             changes.tick();
-            log.info("first use of TTLs or sessions: version 1.1 can no longer read this cluster caller=\"{}\"", caller);
+            log.info(
+                    "first use of TTLs or sessions: version 1.1 can no longer read this cluster caller=\"{}\"", caller);
             return true;
         });
         return raising;

@@ -84,10 +84,9 @@ public final class TokenChanges implements TokenService {
                         && Objects.equals(there.get().expiresMs(), request.expiresMs())) {
                     return Optional.empty();
                 }
-                throw conflict(
-                        "there is already a token '" + name
-                                + "'. Remedy: choose another name, or rotate the existing token: raftkvctl token"
-                                + " rotate " + name);
+                throw conflict("there is already a token '" + name
+                        + "'. Remedy: choose another name, or rotate the existing token: raftkvctl token"
+                        + " rotate " + name);
             }
             requireUnused(secret);
             requireRoom();
@@ -189,9 +188,8 @@ public final class TokenChanges implements TokenService {
 
     private static String name(String name) {
         if (name == null || !TokenApi.NAME.matcher(name).matches()) {
-            throw bad(
-                    "a token name must have at most 64 letters, digits, '.', '_', '@' and '-', and must"
-                            + " begin with a letter or digit");
+            throw bad("a token name must have at most 64 letters, digits, '.', '_', '@' and '-', and must"
+                    + " begin with a letter or digit");
         }
         return name;
     }

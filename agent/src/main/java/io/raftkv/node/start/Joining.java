@@ -64,9 +64,7 @@ final class Joining {
         Duration pause = PAUSE;
         while (true) {
             given.waiting()
-                    .on(
-                            Waiting.State.JOINING,
-                            "trying to join through " + urls + "; last problem: " + lastObstacle);
+                    .on(Waiting.State.JOINING, "trying to join through " + urls + "; last problem: " + lastObstacle);
             for (String url : List.copyOf(urls)) {
                 JoinAnswer answer = answer(url, request);
                 if (answer instanceof JoinAnswer.Accepted accepted) {
@@ -75,8 +73,8 @@ final class Joining {
                 if (answer instanceof JoinAnswer.Refused refused) {
                     String[] answered = refused.reason().split("\\. Remedy: ", 2);
                     throw new StartRefusedException(
-                            "the cluster at " + url + " rejected the join request from " + config.raft().nodeId()
-                                    + ": " + answered[0],
+                            "the cluster at " + url + " rejected the join request from "
+                                    + config.raft().nodeId() + ": " + answered[0],
                             (answered.length > 1 ? answered[1] : "follow the advice in that response")
                                     + "; then start this node again. Nothing was changed here");
                 }

@@ -83,7 +83,8 @@ final class StartRules {
             return asFounder();
         }
         if (settings.joinAddrSet()) {
-            return new Join("rule 4: no raft/, and join_addr is set: this node joins as a new member" + whatIsSetAside());
+            return new Join(
+                    "rule 4: no raft/, and join_addr is set: this node joins as a new member" + whatIsSetAside());
         }
         return new Refuse(
                 5,
@@ -137,8 +138,7 @@ final class StartRules {
             case NOTHING -> false;
         };
         if (settings.raftEnabled() && somebodyToAsk) {
-            return new Join("rule 4: this node resumes an interrupted join; " + answers.text()
-                    + whatIsSetAside());
+            return new Join("rule 4: this node resumes an interrupted join; " + answers.text() + whatIsSetAside());
         }
         return new Refuse(
                 4,
@@ -160,10 +160,13 @@ final class StartRules {
             case ABSENT ->
                 files.movedAway()
                         .map(StartRules::emptyRestore)
-                        .orElseGet(() ->
-                                new Found(Basis.EMPTY, Log.NONE_FOUND, "rule 3: this node bootstraps an empty cluster"));
+                        .orElseGet(() -> new Found(
+                                Basis.EMPTY, Log.NONE_FOUND, "rule 3: this node bootstraps an empty cluster"));
             case CONTIGUOUS ->
-                new Found(Basis.EMPTY, Log.REPLAYED, "rule 7: this node bootstraps a new epoch from its log; " + logText());
+                new Found(
+                        Basis.EMPTY,
+                        Log.REPLAYED,
+                        "rule 7: this node bootstraps a new epoch from its log; " + logText());
             case FOREIGN, DAMAGED, NOT_CONTIGUOUS ->
                 new Refuse(
                         6,

@@ -219,8 +219,16 @@ public final class JraftEngine implements RaftEngine {
 
     List<Sign> signsOfLife() {
         return List.of(
-                new Sign("the Raft engine's lock cannot be acquired", EngineThreads.LOCK, threads.lock(), node::getLeaderId),
-                new Sign("requests from the leader are no longer being processed", EngineThreads.ENTRIES, threads.entries(), () -> {}));
+                new Sign(
+                        "the Raft engine's lock cannot be acquired",
+                        EngineThreads.LOCK,
+                        threads.lock(),
+                        node::getLeaderId),
+                new Sign(
+                        "requests from the leader are no longer being processed",
+                        EngineThreads.ENTRIES,
+                        threads.entries(),
+                        () -> {}));
     }
 
     /** If the log is empty after a snapshot, it does not know the term of the snapshot's last entry. */

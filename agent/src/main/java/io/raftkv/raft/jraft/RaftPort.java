@@ -70,8 +70,8 @@ final class RaftPort {
                 return server;
             }
         } catch (RuntimeException e) {
-            throw new IOException("cannot listen for Raft on " + host + ":" + bind.port()
-                    + ": is the port already in use?", e);
+            throw new IOException(
+                    "cannot listen for Raft on " + host + ":" + bind.port() + ": is the port already in use?", e);
         }
         throw new IOException("cannot listen for Raft on " + host + ":" + bind.port());
     }

@@ -259,7 +259,9 @@ class StartRulesTest {
                 boolean answered = c.heard == Finding.MEMBER || c.aliveElsewhere();
                 boolean joins = c.enabled && (answered || c.heard == Finding.ADDRESSED && c.joinAddr);
                 assertThat(kind(decision)).as("%s", c).isEqualTo(joins ? JOIN : REFUSE);
-                assertThat(decision.text()).as("%s", c).contains(joins ? "resumes an interrupted join" : "the file \"joining\"");
+                assertThat(decision.text())
+                        .as("%s", c)
+                        .contains(joins ? "resumes an interrupted join" : "the file \"joining\"");
             }
         }
     }

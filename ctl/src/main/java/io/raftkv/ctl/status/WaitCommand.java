@@ -23,7 +23,8 @@ import picocli.CommandLine.Option;
         name = "wait",
         description = {
             "Wait until the cluster meets a condition.",
-            "Exits with code 0 once the condition is met, and with 8 if it is not met within --timeout" + " (default: 1m)."
+            "Exits with code 0 once the condition is met, and with 8 if it is not met within --timeout"
+                    + " (default: 1m)."
         },
         footer = {"raftkvctl wait --for=leader", "raftkvctl wait --for=caught-up --max-lag 10 --timeout 10m"})
 public final class WaitCommand extends CtlCommand {

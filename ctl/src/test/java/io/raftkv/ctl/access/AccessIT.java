@@ -45,7 +45,7 @@ final class AccessIT {
         program.succeed("playground", "start");
         program.succeed("context", "use", "playground");
         assertThat(program.ctl("token", "create", "early", "--role", "admin").err())
-                .contains("access control is off");
+                .contains("authentication is disabled");
         close();
         assertThat(program.ctl("kv", "put", "billing/a", "1").code()).isEqualTo(ExitCode.ACCESS_DENIED);
 

@@ -58,7 +58,7 @@ final class MembershipCommandTest {
         assertThat(run.out())
                 .startsWith("PLAN  Remove node3 from endpoints\n")
                 .contains(
-                        "voters 3 → 2, quorum 2 → 2, tolerated failures 1 → 0 (2 voters tolerate no failure: with both");
+                        "voters 3 → 2, quorum 2 → 2, tolerated failures 1 → 0 (2 voters tolerate no failure: quorum requires both");
         assertThat(run.err()).isEqualTo("DRY RUN: nothing changed\n");
         assertThat(removedByAnybody()).isFalse();
     }

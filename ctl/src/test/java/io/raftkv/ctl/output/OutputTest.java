@@ -179,7 +179,7 @@ final class OutputTest {
     @Test
     void shouldRefuseASizeThatCanMeanTwoThings() {
         for (String size : List.of("1.000 MB", "1,000MB", "20.480KiB")) {
-            assertThatThrownBy(() -> HumanSize.parse(size)).hasMessageContaining("can mean two things");
+            assertThatThrownBy(() -> HumanSize.parse(size)).hasMessageContaining("is ambiguous");
         }
         assertThat(HumanSize.parse("1.5MB")).isEqualTo(1_500_000);
         assertThat(HumanSize.parse("0.125MB")).isEqualTo(125_000);

@@ -57,7 +57,7 @@ final class DataIT {
         assertThat(data("verify").code()).isEqualTo(ExitCode.DAMAGED);
         Path rest = home.resolve("rest");
         CtlRun repaired = data("repair", "--to", rest.toString());
-        assertThat(repaired.out()).contains("Not saved", ".wal at byte ");
+        assertThat(repaired.out()).contains("Not salvaged", ".wal at byte ");
         assertThat(ctl("data", "wal-dump", rest.toString()).out())
                 .contains("put key2")
                 .doesNotContain("put key3");
