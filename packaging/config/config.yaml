@@ -42,19 +42,19 @@ raft:
     enabled: false             # mutual TLS between members
     client_auth: true
     # certificate, key, ca: PEM files
-    # plain: refused           # accepted or used while raftkvctl access close is at work
+    # plain: refused           # accepted or used while raftkvctl access enable is running
 
 auth:
   enabled: false               # on: needs RAFTKV_JWT_SECRET in /etc/raftkv/raftkv.env
   public_stats: true           # /stats needs no token
   public_metrics: true         # /metrics needs no token
-  # anonymous: none            # admin while raftkvctl access close is at work
+  # anonymous: none            # admin while raftkvctl access enable is running
 
 tls:
   enabled: false               # HTTPS instead of HTTP
   client_auth: false
   # certificate, key, ca: PEM files
-  # plain: refused             # accepted or used while raftkvctl access close is at work
+  # plain: refused             # accepted or used while raftkvctl access enable is running
 
 limits:
   max_request_size: 1MiB

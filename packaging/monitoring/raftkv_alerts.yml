@@ -37,7 +37,7 @@ groups:
           severity: critical
         annotations:
           summary: "Write-ahead log is very large ({{ $value | humanize1024 }}B)"
-          description: "The write-ahead log of {{ $labels.instance }} has more than 10 GiB. Trigger a snapshot."
+          description: "The write-ahead log of {{ $labels.instance }} exceeds 10 GiB. Trigger a snapshot."
           runbook: "DiskSpaceCritical"
 
       - alert: ServiceDown
@@ -63,7 +63,7 @@ groups:
           severity: warning
         annotations:
           summary: "High write latency ({{ $value | humanizeDuration }})"
-          description: "1 in 100 writes on {{ $labels.instance }} takes more than 100 ms."
+          description: "P99 write latency on {{ $labels.instance }} is above 100 ms."
           runbook: "HighWriteLatency"
 
       - alert: LowCacheHitRate
@@ -75,7 +75,7 @@ groups:
           severity: warning
         annotations:
           summary: "Low cache hit rate ({{ $value | humanizePercentage }})"
-          description: "Fewer than 20% of the reads on {{ $labels.instance }} are answered from the cache."
+          description: "Fewer than 20% of the reads on {{ $labels.instance }} are served from the cache."
           runbook: "LowCacheHitRate"
 
       - alert: HighWALSegmentCount
@@ -95,5 +95,5 @@ groups:
           severity: warning
         annotations:
           summary: "Raft log is growing ({{ $value }} entries)"
-          description: "More than 50,000 entries on {{ $labels.instance }} are in no snapshot. Check snapshots."
+          description: "More than 50,000 entries on {{ $labels.instance }} are not covered by a snapshot. Check snapshots."
           runbook: "RaftLogGrowing"

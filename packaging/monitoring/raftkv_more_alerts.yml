@@ -41,7 +41,7 @@ groups:
           severity: critical
         annotations:
           summary: "The disk of {{ $labels.instance }} has lost data"
-          description: "Its newest snapshot is not as it was written. Other members, if there are any, still have the data."
+          description: "Its newest snapshot is corrupt. Other members, if there are any, still have the data."
           runbook: "SnapshotDamaged"
 
       - alert: DataDiskFillsIn4Hours
@@ -53,7 +53,7 @@ groups:
           severity: critical
         annotations:
           summary: "The disk of {{ $labels.instance }} will be full within 4 hours"
-          description: "At the pace of the last hour. Writes are refused before that, once storage.reserve is reached."
+          description: "Based on growth over the last hour. Writes are rejected before that, once storage.reserve is reached."
           runbook: "DataDiskFillsIn4Hours"
 
       # The median of what a day has taken ignores one large file, and whatever comes and goes every night.
@@ -67,7 +67,7 @@ groups:
           severity: warning
         annotations:
           summary: "The disk of {{ $labels.instance }} will be full within 14 days"
-          description: "At the pace of the last week. Writes are refused before that, once storage.reserve is reached."
+          description: "Based on growth over the last week. Writes are rejected before that, once storage.reserve is reached."
           runbook: "DataDiskFillsIn14Days"
 
       - alert: SnapshotFailing
@@ -102,7 +102,7 @@ groups:
           severity: warning
         annotations:
           summary: "Slow disk on {{ $labels.instance }} ({{ $value | humanizeDuration }})"
-          description: "1 in 100 writes to the disk takes more than 100 ms. Every write of a client waits for that."
+          description: "1 in 100 writes to the disk is above 100 ms. Every write of a client waits for that."
           runbook: "WalFsyncSlow"
 
   - name: raftkv_cluster
@@ -115,7 +115,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.cluster }} tolerates no more failures"
-          description: "If one more voter fails, nothing can be written any more."
+          description: "If one more voter fails, the cluster loses quorum."
           runbook: "RaftQuorumAtRisk"
 
       - alert: RaftMembersDown
@@ -146,7 +146,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.peer }} is {{ $value }} entries behind"
-          description: "It does not count for the majority until it has caught up."
+          description: "The member cannot help commit writes until it has caught up."
           runbook: "FollowerLag"
 
       # A follower counts each write that it hands on to the leader as refused with "not_leader".
@@ -166,8 +166,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} starts again and again"
-          description: "{{ $value }} starts within 30 minutes. The last lines of its log say why it ended."
+          summary: "{{ $labels.instance }} is restarting repeatedly"
+          description: "{{ $value }} starts within 30 minutes. The last lines of its log show why it exited."
           runbook: "InstanceRestarting"
 
   - name: raftkv_access
@@ -194,7 +194,7 @@ groups:
           severity: warning
         annotations:
           summary: "A token of {{ $labels.cluster }} expires soon"
-          description: "A token that is in use expires within 14 days. After that, its user is refused."
+          description: "A token that is in use expires within 14 days. After that, requests that use it are rejected."
           runbook: "TokenExpiresSoon"
 
       - alert: AuthFailures
@@ -203,8 +203,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Many requests to {{ $labels.instance }} are not allowed"
-          description: "{{ $value | humanize }} a second are rejected: {{ $labels.reason }}."
+          summary: "Many requests to {{ $labels.instance }} fail authentication or authorization"
+          description: "{{ $value | humanize }} requests per second are rejected: {{ $labels.reason }}."
           runbook: "AuthFailures"
 
   # Written by raftkvctl for node_exporter; the thresholds are for a backup each day and a drill each month.
@@ -218,7 +218,7 @@ groups:
           severity: critical
         annotations:
           summary: "The newest backup of {{ $labels.cluster }} is {{ $value | humanizeDuration }} old"
-          description: "{{ $labels.repo }} has got no verified backup for more than 26 hours."
+          description: "{{ $labels.repo }} has received no verified backup for more than 26 hours."
           runbook: "BackupTooOld"
 
       - alert: DrillTooOld
@@ -227,8 +227,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "No backup of {{ $labels.cluster }} was restored as a test for {{ $value | humanizeDuration }}"
-          description: "Nobody knows whether a restore from {{ $labels.repo }} works."
+          summary: "No backup of {{ $labels.cluster }} has passed a drill for {{ $value | humanizeDuration }}"
+          description: "Run a drill to verify that a restore from {{ $labels.repo }} works."
           runbook: "DrillTooOld"
 
       - alert: DrillFailed
@@ -237,7 +237,7 @@ groups:
           severity: warning
         annotations:
           summary: "The last test restore of {{ $labels.cluster }} failed"
-          description: "A backup in {{ $labels.repo }} may be damaged: the test ended with exit code {{ $value }}."
+          description: "A backup in {{ $labels.repo }} may be corrupt: the drill failed with exit code {{ $value }}."
           runbook: "DrillFailed"
 
       # Also when a machine is down that had backups to report.
@@ -252,5 +252,5 @@ groups:
           severity: warning
         annotations:
           summary: "The age of backups on {{ $labels.instance }} is not known"
-          description: "node_exporter does not answer, or cannot read a file in its textfile directory."
+          description: "node_exporter is unreachable or cannot read a file in its textfile directory."
           runbook: "TextfileStale"

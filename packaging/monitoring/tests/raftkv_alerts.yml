@@ -148,7 +148,7 @@ tests:
       - expr: count(ALERTS{alertname="HighWriteLatency",alertstate="firing"}) or vector(0)
         eval_time: 95m
         exp_samples: [{labels: '{}', value: 0}]
-  # One read in ten is answered from the cache, then nine.
+  # One read in ten is served from the cache, then nine.
   - name: LowCacheHitRate
     interval: 1m
     input_series:
