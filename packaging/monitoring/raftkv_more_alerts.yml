@@ -9,7 +9,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $value }} leaders in {{ $labels.cluster }}"
-          description: "Several nodes lead at the same time: there are two clusters under one name."
+          description: "Several nodes claim leadership: two clusters share one name."
           runbook: "RaftSplitBrain"
 
       - alert: RaftReplicaDivergence
@@ -19,7 +19,7 @@ groups:
           severity: critical
         annotations:
           summary: "The data of {{ $labels.instance }} differs"
-          description: "{{ $labels.instance }} has other data than other members at the same point of the log."
+          description: "{{ $labels.instance }} has diverged from other members at the same log index."
           runbook: "RaftReplicaDivergence"
 
       # A disk that fails ends the node, and only its next start can say so. A torn tail is what a power cut leaves.
@@ -102,7 +102,7 @@ groups:
           severity: warning
         annotations:
           summary: "Slow disk on {{ $labels.instance }} ({{ $value | humanizeDuration }})"
-          description: "1 in 100 writes to the disk is above 100 ms. Every write of a client waits for that."
+          description: "P99 WAL fsync latency is above 100 ms, which delays client writes."
           runbook: "WalFsyncSlow"
 
   - name: raftkv_cluster
@@ -126,7 +126,7 @@ groups:
           severity: warning
         annotations:
           summary: "Members of {{ $labels.cluster }} are missing"
-          description: "The cluster has {{ $value }} members, and fewer answer Prometheus. Is each one a target?"
+          description: "The cluster has {{ $value }} members, but Prometheus is scraping fewer. Check its targets."
           runbook: "RaftMembersDown"
 
       - alert: FrequentLeaderChanges
@@ -158,7 +158,7 @@ groups:
           severity: warning
         annotations:
           summary: "Writes fail on {{ $labels.instance }}"
-          description: "{{ $value | humanize }} writes a second are not confirmed in time, or are refused."
+          description: "{{ $value | humanize }} writes per second time out or are rejected."
           runbook: "ProposalsFailing"
 
       - alert: InstanceRestarting
