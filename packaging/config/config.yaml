@@ -10,10 +10,10 @@ storage:
   snapshot_every: 10000        # operations between automatic snapshots
   snapshot_min_interval: 30s   # minimum time between automatic snapshots
   snapshots_keep: 3
-  reserve: 512MiB              # with less free space, writes are refused; reads and deletes still work
+  reserve: 512MiB              # with less free space, writes are rejected; reads and deletes still work
 
 wal:
-  batch_enabled: true          # save operations that arrive together with one disk write
+  batch_enabled: true          # group commit: concurrent writes share one fsync
   batch_size: 100
   batch_wait_time: 10ms        # the longest wait for a batch, reached only under load
   batch_bytes: 1048576
@@ -27,7 +27,7 @@ cache:
   max_bytes: 64MiB
   ttl: 0                       # 0: entries do not expire
 
-# A cluster: raft.enabled on every node; on exactly one, for the very first start, bootstrap: true; on the others
+# For a cluster, set raft.enabled on every node. For the first start, set bootstrap: true on exactly one. On the others, set
 # join_addr with one or more members, for example ["http://node1:8080", "http://node2:8080"].
 raft:
   enabled: false
@@ -67,7 +67,7 @@ limits:
 # Version 1.1 does not start with these keys.
 # watch:
 #   max_streams: 10000         # watches and waiting requests; default: fewer with little memory or few open files
-#   history: 16MiB             # memory for the latest changes; 0: no watches and no waiting
+#   history: 16MiB             # watch buffer size; 0 disables watches and blocking requests
 
 log:
   level: info
