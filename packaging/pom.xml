@@ -20,8 +20,8 @@
     <raftkv.trees>agent-amd64,agent-arm64,ctl,single</raftkv.trees>
     <!-- Lines as the package tools show them. -->
     <agent.description>Keeps a replicated key space and serves it over HTTP. A write is
-acknowledged once a majority of the nodes has forced it to disk.</agent.description>
-    <ctl.description>Carries out the operator's procedures for RaftKV clusters: backup,
+acknowledged once a majority of the nodes has synced it to disk.</agent.description>
+    <ctl.description>Runs operational procedures for RaftKV clusters: backup,
 restore, join, remove, restart, health and recovery.</ctl.description>
   </properties>
 
