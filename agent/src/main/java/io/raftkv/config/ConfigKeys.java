@@ -292,7 +292,7 @@ final class ConfigKeys {
             "watch.max_streams",
             "10000; fewer with little memory or few open files",
             number(1, 1_000_000),
-            "maximum number of watches and waiting requests; they do not count toward" + " `limits.max_connections`");
+            "maximum number of watches and waiting requests; they do not count toward `limits.max_connections`");
     static final ConfigKey<Long> WATCH_HISTORY = key(
             "watch.history",
             "16MiB",

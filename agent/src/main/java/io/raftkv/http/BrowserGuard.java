@@ -44,7 +44,7 @@ final class BrowserGuard {
         if (method.equals("POST") && isForeign(headers) && !isJson(headers)) {
             throw new ApiException(
                     ErrorCode.FORBIDDEN,
-                    "cross-site request rejected. If the web page is yours, send Content-Type:" + " application/json");
+                    "cross-site request rejected. If the web page is yours, send Content-Type: application/json");
         }
         if (method.equals("POST") && isForeign(headers) && mayNotHaveAsked(headers)) {
             throw new ApiException(

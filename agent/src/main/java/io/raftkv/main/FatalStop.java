@@ -34,7 +34,7 @@ final class FatalStop implements Consumer<Throwable> {
                         + " logs the reason"),
         HANG(
                 AgentExitCode.HUNG,
-                "start the node again, and keep this log: the thread dump at its end shows why the agent" + " hung"),
+                "start the node again, and keep this log: the thread dump at its end shows why the agent hung"),
         BUG(AgentExitCode.FATAL, "start the node again, and keep this log: it shows a bug in raftkv-agent");
 
         private final AgentExitCode exitCode;

@@ -15,7 +15,7 @@ public enum MetricsCatalogue {
     HTTP_REQUESTS(
             "kvstore_http_requests_total",
             COUNTER,
-            "Completed requests. The status label is the class (2xx); route is the route template, never" + " the key.",
+            "Completed requests. The status label is the class (2xx); route is the route template, never the key.",
             "method",
             "route",
             "status"),
@@ -224,7 +224,7 @@ public enum MetricsCatalogue {
     RAFT_PEER_HEARTBEAT_SECONDS(
             "raftkv_raft_peer_heartbeat_seconds_total",
             COUNTER,
-            "Total round-trip time of acknowledged heartbeats. Divide by the heartbeat count for the" + " average.",
+            "Total round-trip time of acknowledged heartbeats. Divide by the heartbeat count for the average.",
             "peer"),
     RAFT_PROPOSALS_PENDING("raftkv_raft_proposals_pending", GAUGE, "Proposed writes that have not completed yet."),
     RAFT_PROPOSALS("raftkv_raft_proposals_total", COUNTER, "Writes by result.", "result"),

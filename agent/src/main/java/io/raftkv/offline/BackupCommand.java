@@ -65,7 +65,7 @@ import picocli.CommandLine.Parameters;
             "0:backup written; with --dry-run: it can be written",
             "6:no entry is known to be committed, or the archive already exists",
             "9:an agent is using the directory",
-            "11:the log is corrupt, or there is neither an intact snapshot nor a log that starts at" + " entry 1"
+            "11:the log is corrupt, or there is neither an intact snapshot nor a log that starts at entry 1"
         },
         footerHeading = "%nExamples:%n",
         footer = {"  raftkv-agent offline backup /var/lib/raftkv /var/backups/node1.tar.gz"})

@@ -13,9 +13,6 @@ import picocli.CommandLine.Command;
 public final class OfflineCommand {
     public static final String NAME = "offline";
 
-    /** raftkvctl still calls this name, which older agents also accept. */
-    private static final String FORMER_METRICS_NAME = "past";
-
     private static final List<Class<?>> COMMANDS = List.of(
             InspectCommand.class,
             CheckCommand.class,
@@ -24,7 +21,7 @@ public final class OfflineCommand {
             SnapshotDiffCommand.class,
             WalDumpCommand.class,
             HistoryCommand.class,
-            PastCommand.class,
+            PastCommand.class, PastCommand.EarlierName.class,
             BackupCommand.class,
             RepairCommand.class,
             UnpackCommand.class,
@@ -41,15 +38,7 @@ public final class OfflineCommand {
                 .filter(command ->
                         arguments.contains(command.getAnnotation(Command.class).name()))
                 .toList();
-        called.forEach(group::addSubcommand);
-        if (arguments.contains(FORMER_METRICS_NAME)) {
-            // Registered separately because picocli lists aliases in the help.
-            CommandLine former = new CommandLine(new PastCommand()).setCommandName(FORMER_METRICS_NAME);
-            former.getCommandSpec().usageMessage().hidden(true);
-            group.addSubcommand(former);
-        } else if (called.isEmpty()) {
-            COMMANDS.forEach(group::addSubcommand);
-        }
+        (called.isEmpty() ? COMMANDS : called).forEach(group::addSubcommand);
         return group;
     }
 }

@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
             "  raftkv-agent offline metrics /var/lib/raftkv",
             "  raftkv-agent offline metrics --step hour --since 2026-01-09T00:00:00Z /var/lib/raftkv"
         })
-final class PastCommand extends OfflineSubcommand {
+class PastCommand extends OfflineSubcommand {
     private static final Duration UNASKED = Duration.ofHours(1);
     private static final List<Measure> SHOWN = List.of(
             Measure.GETS,
@@ -154,4 +154,8 @@ final class PastCommand extends OfflineSubcommand {
                 .entrySet().stream().map(Object::toString).collect(Collectors.joining(" "));
         return List.of(event.time().toString(), event.code(), details);
     }
+
+    /** Keeps the name that earlier releases used. raftkvctl calls this name, because older agents accept it too. */
+    @Command(name = "past", hidden = true)
+    static final class EarlierName extends PastCommand {}
 }

@@ -55,7 +55,7 @@ record StoppedDirectory(Path path, DirectoryLock lock) implements AutoCloseable 
             throw new OfflineException(
                     AgentExitCode.NOT_FOUND,
                     "directory " + path + " does not exist",
-                    "specify the data directory of this node: storage.data_dir, by default" + " /var/lib/raftkv");
+                    "specify the data directory of this node: storage.data_dir, by default /var/lib/raftkv");
         }
         if (!Files.isDirectory(path)) {
             throw new OfflineException(
@@ -93,7 +93,7 @@ record StoppedDirectory(Path path, DirectoryLock lock) implements AutoCloseable 
         return new OfflineException(
                 AgentExitCode.IN_USE,
                 e.reason(),
-                "stop that agent first: systemctl stop raftkv. To inspect a running node, use raftkvctl" + " status");
+                "stop that agent first: systemctl stop raftkv. To inspect a running node, use raftkvctl status");
     }
 
     @Override

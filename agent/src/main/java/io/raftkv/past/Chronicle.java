@@ -286,7 +286,7 @@ public final class Chronicle {
             if (!complained) {
                 complained = true;
                 log.warn(
-                        "history cannot be written, the node continues without it error=\"{}\"" + " remedy=\"{}\"",
+                        "history cannot be written, the node continues without it error=\"{}\" remedy=\"{}\"",
                         e.toString(),
                         "free disk space, or make the agent's user the owner of "
                                 + directory().resolve(Past.FILE_NAME) + " and restart the node");

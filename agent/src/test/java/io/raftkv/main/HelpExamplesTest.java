@@ -10,7 +10,7 @@ import picocli.CommandLine.Help.Ansi;
 
 class HelpExamplesTest {
     @Test
-    void everyCommandShowsExamplesThatParse() {
+    void shouldShowExamplesThatParseForEveryCommand() {
         List<CommandLine> commands = visible(Main.commandLine(List.of("offline")))
                 .filter(command -> !command.getCommandName().equals("offline"))
                 .toList();
@@ -26,10 +26,10 @@ class HelpExamplesTest {
     }
 
     @Test
-    void pastIsAHiddenNameForMetrics() {
+    void shouldKeepPastAsAHiddenNameForMetrics() {
         Object metrics = parse("raftkv-agent offline metrics data").getCommand();
         Object past = parse("raftkv-agent offline past data").getCommand();
-        assertThat(past).hasSameClassAs(metrics);
+        assertThat(past).isInstanceOf(metrics.getClass());
         assertThat(parse("raftkv-agent offline past metrics").getCommandName()).isEqualTo("past");
         assertThat(parse("raftkv-agent offline --help").getUsageMessage(Ansi.OFF))
                 .contains("  metrics ")

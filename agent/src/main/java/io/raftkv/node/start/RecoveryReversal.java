@@ -46,7 +46,7 @@ public final class RecoveryReversal {
         throw new StartRefusedException(
                 now.nodeId()
                         + " was not recovered, or has been started since and may hold data that exists nowhere else",
-                "keep this node running. Members of the previous epoch are fenced and must join as new" + " members");
+                "keep this node running. Members of the previous epoch are fenced and must join as new members");
     }
 
     /** Whether a recovery turned one into the other, with nothing in between, not even a start. */

@@ -209,7 +209,7 @@ public final class SecretChange implements OperationKind {
             if (parameters.turn() != Turn.ACCEPT) {
                 throw new CtlException(
                         ExitCode.REFUSED,
-                        "the new secret is no longer on any host: raftkv.env was modified outside this" + " operation",
+                        "the new secret is no longer on any host: raftkv.env was modified outside this operation",
                         "raftkvctl op abort ID, then raftkvctl access rotate");
             }
             return ClusterSecret.random(parameters.number());

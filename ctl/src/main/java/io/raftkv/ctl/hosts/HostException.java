@@ -92,7 +92,7 @@ public final class HostException extends CtlException {
                 return problem(
                         HostProblem.SUDO_REFUSED,
                         node + ": sudo requires a terminal on the host: " + lastLine(errors),
-                        "allow sudo without a terminal, in /etc/sudoers.d on the host: Defaults:USER" + " !requiretty");
+                        "allow sudo without a terminal, in /etc/sudoers.d on the host: Defaults:USER !requiretty");
             }
             if (command.asRoot() && SUDO_REFUSED.matcher(errors).find()) {
                 return problem(

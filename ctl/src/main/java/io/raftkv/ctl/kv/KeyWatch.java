@@ -123,7 +123,7 @@ final class KeyWatch implements Closeable {
     private static CtlException withoutWatches(CtlException answer) {
         return new CtlException(
                 answer.exitCode(),
-                "no reachable node supports watches: the nodes run version 1.1 or older, or have" + " watch.history: 0",
+                "no reachable node supports watches: the nodes run version 1.1 or older, or have watch.history: 0",
                 "raftkvctl version; raftkvctl runbook show upgrade",
                 answer);
     }

@@ -119,7 +119,7 @@ final class KvWatchCommand extends CtlCommand {
             throw new CtlException(
                     ExitCode.REFUSED,
                     gap.getMessage(),
-                    "add --initial to start from the current keys; for older changes: raftkvctl kv" + " history KEY",
+                    "add --initial to start from the current keys; for older changes: raftkvctl kv history KEY",
                     gap);
         }
     }

@@ -95,13 +95,13 @@ interface RecordSource extends Closeable {
                         ExitCode.USAGE,
                         file + " is " + HumanSize.of(bytes) + ", but the maximum value size is "
                                 + HumanSize.of(SizeLimits.VALUE_BYTES_MAX),
-                        "nothing was written; move the file elsewhere, or select other files with" + " --include");
+                        "nothing was written; move the file elsewhere, or select other files with --include");
             }
             if (!Files.isReadable(file)) {
                 throw new CtlException(
                         ExitCode.USAGE,
                         "cannot read " + file + ": permission denied",
-                        "nothing was written; make the file readable, or select other files with" + " --include");
+                        "nothing was written; make the file readable, or select other files with --include");
             }
         }
 

@@ -297,7 +297,7 @@ record Restore(
                         first.getMessage() + "; nothing was changed",
                         lost.size() == chosen.size()
                                 ? first.remedy().orElse(null)
-                                : "make the host reachable first, or restore only the other" + " nodes: --without "
+                                : "make the host reachable first, or restore only the other nodes: --without "
                                         + String.join(",", lost),
                         first);
             }

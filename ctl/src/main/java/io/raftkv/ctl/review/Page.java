@@ -70,7 +70,7 @@ final class Page {
         links("Not fully checked", Verdict.UNKNOWN);
         links("Notes", Verdict.NOTE);
         add(
-                "<p class=\"faint\">%s of %s checks passed. <a href=\"#history\">View" + " charts</a></p></div>",
+                "<p class=\"faint\">%s of %s checks passed. <a href=\"#history\">View charts</a></p></div>",
                 review.with(Verdict.GOOD).size(), review.items().size());
     }
 

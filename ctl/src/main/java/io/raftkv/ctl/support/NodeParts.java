@@ -212,7 +212,7 @@ final class NodeParts {
                         .context()
                         .node(node.id())
                         .orElseThrow(() -> missing(
-                                "the node is not in the context's inventory; see raftkvctl runbook show" + " hosts")));
+                                "the node is not in the context's inventory; see raftkvctl runbook show hosts")));
     }
 
     private static CtlException missing(String why) {

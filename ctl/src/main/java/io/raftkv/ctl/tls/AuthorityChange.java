@@ -83,7 +83,7 @@ public final class AuthorityChange implements OperationKind {
             rolling.ids().forEach(id -> steps.add(parts.certificate(id)));
             consequences.add(
                     change.crossSigned()
-                            ? "clients that trust only the old CA keep working, because it cross-signs" + " the new CA"
+                            ? "clients that trust only the old CA keep working, because it cross-signs the new CA"
                             : "clients without the new " + caFile() + " will reject the nodes' certificates");
         }
         if (change.reach() == Reach.END) {
@@ -135,7 +135,7 @@ public final class AuthorityChange implements OperationKind {
         if (ends && operation.steps().get(operation.steps().size() - 1).mayHaveActed()) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    "the old CA was already removed from all nodes; only this machine still needs to" + " be updated",
+                    "the old CA was already removed from all nodes; only this machine still needs to be updated",
                     "raftkvctl op resume " + operation.id());
         }
     }

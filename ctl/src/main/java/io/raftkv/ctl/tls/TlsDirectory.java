@@ -196,7 +196,7 @@ final class TlsDirectory {
             throw new CtlException(
                     ExitCode.REFUSED,
                     node.id() + ": the raftkv-agent package is not installed on the host",
-                    "install it first, or write the certificate to a file and copy it yourself:" + " raftkvctl tls add "
+                    "install it first, or write the certificate to a file and copy it yourself: raftkvctl tls add "
                             + node.id() + " --out " + node.id() + ".pem");
         }
         return Rights.OF_SETTINGS;
