@@ -21,13 +21,14 @@ final class RunbookCommandTest {
 
     @Test
     void shouldAlignATableThatFitsAndKeepTheRowsOfOneThatDoesNot() {
-        assertThat(show("damaged-disk")).contains("\nexit  meaning\n0     everything is intact\n10    something");
-        assertThat(show("support")).contains("\n| file | what it has | also of a node that is down |\n");
+        assertThat(show("damaged-disk"))
+                .contains("\nExit code  Meaning\n0          All data is intact.\n10         Some");
+        assertThat(show("support")).contains("\n| File | Contents | Available if the node is down |\n");
     }
 
     @Test
     void shouldDropStarsOfEmphasisAndKeepThoseInCode() {
-        assertThat(show("tuning")).contains("\nBatches (`wal.batch_*`).");
+        assertThat(show("tuning")).contains("\nConcurrent puts are grouped into batches (`wal.batch_*`).");
     }
 
     @ParameterizedTest
