@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
                     + " and tokens optional, lists the clients that do not use them yet, and exits with code 3."
                     + " After you have migrated those clients, run the command again to make TLS and tokens"
                     + " mandatory.",
-            "If the command is interrupted, run raftkvctl op resume and then repeat the command."
+            "If the command is interrupted, run 'raftkvctl op resume' and then repeat the command."
         },
         footer = {
             "raftkvctl access enable --dry-run",
@@ -44,8 +44,8 @@ class AccessCloseCommand extends CtlCommand {
     @Option(
             names = "--quiet-for",
             paramLabel = "TIME",
-            description = "Finish only if no client has connected without TLS or a token for this long"
-                    + " (default: 25h, to include nightly jobs).")
+            description = "Make TLS and tokens mandatory only if no client has connected without TLS or a token for"
+                    + " this long (default: 25h, to include nightly jobs).")
     private String quietFor = "25h";
 
     @Option(
@@ -57,8 +57,8 @@ class AccessCloseCommand extends CtlCommand {
     @Option(
             names = "--peer-name",
             paramLabel = "NAME",
-            description = "DNS name that appears only in the members' certificates. Required if your"
-                    + " organization's CA issued them.")
+            description = "DNS name that appears only in the members' certificates. Required if your organization's"
+                    + " CA issued the certificates.")
     private String peerName;
 
     @Mixin

@@ -106,7 +106,8 @@ public final class AccessCommand extends GroupCommand {
             name = "show",
             description = {
                 "Show each node's TLS and authentication settings.",
-                "During an access migration, also lists the clients that still connect without TLS or a token."
+                "While TLS and authentication are being enabled or disabled, also lists the clients that still"
+                        + " connect without TLS or a token."
             },
             footer = {"raftkvctl access show"})
     static final class AccessShowCommand extends CtlCommand {

@@ -18,9 +18,8 @@ import picocli.CommandLine.Option;
         name = "disable",
         description = {
             "Disable TLS and authentication on a running cluster.",
-            "The certificates, the JWT secret and the tokens are kept so that you can secure the"
-                    + " cluster again. If the command is interrupted, run raftkvctl op resume and then repeat"
-                    + " the command."
+            "The certificates, the JWT secret and the tokens are kept so that you can secure the cluster again. If"
+                    + " the command is interrupted, run 'raftkvctl op resume' and then repeat the command."
         },
         footer = {"raftkvctl access disable --halfway", "raftkvctl access disable"})
 class AccessOpenCommand extends CtlCommand {

@@ -27,10 +27,10 @@ import picocli.CommandLine.Option;
         name = "rotate",
         description = {
             "Rotate the JWT secret on a running cluster.",
-            "The secret signs JWTs, and the cluster token is derived from it. Until you run the"
-                    + " command with --finish, JWTs signed with the old secret stay valid and the exit code is"
-                    + " 3. Tokens from raftkvctl token create are not affected.",
-            "If the command is interrupted, run raftkvctl op resume and then repeat the command."
+            "The secret signs JWTs, and by default the cluster token, which nodes use to authenticate to each other,"
+                    + " is derived from it. Until you run the command with --finish, JWTs signed with the old secret"
+                    + " stay valid and the exit code is 3. Tokens from 'raftkvctl token create' are not affected.",
+            "If the command is interrupted, run 'raftkvctl op resume' and then repeat the command."
         },
         footer = {"raftkvctl access rotate", "# After all JWTs have been reissued", "raftkvctl access rotate --finish"})
 final class AccessRotateCommand extends CtlCommand {
@@ -38,8 +38,8 @@ final class AccessRotateCommand extends CtlCommand {
 
     @Option(
             names = "--finish",
-            description = "Revoke the old secret and its JWTs. If no rotation is in progress, perform a complete"
-                    + " rotation.")
+            description = "Revoke the old secret and its JWTs. If no rotation is in progress, create a new secret"
+                    + " and revoke the old one in a single run.")
     private boolean finish;
 
     @Mixin

@@ -21,7 +21,7 @@ final class Lifetime {
     @Option(
             names = "--expires",
             paramLabel = "TIME",
-            description = "Time until the token expires, such as 12h, 90d, 2y or never (default: 1y).")
+            description = "Time until the token expires, such as 12h, 90d, 2y or 'never' (default: 1y).")
     private String text = "1y";
 
     /** @return {@code null} for never */

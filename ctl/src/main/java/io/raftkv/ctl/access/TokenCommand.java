@@ -122,8 +122,10 @@ public final class TokenCommand extends GroupCommand {
             name = "create",
             description = {
                 "Create a token for a user or application.",
-                "Grant either a role, which applies to all keys, or access to specific key prefixes."
-                        + " The token's secret is shown only once, because the cluster stores only its hash."
+                "Grant a cluster-wide role with --role, or access to key prefixes with --read and --write. You can"
+                        + " repeat and combine these options. The permissions add up, so a prefix does not restrict"
+                        + " a role.",
+                "The token's secret is shown only once, because the cluster stores only its hash."
             },
             footer = {
                 "raftkvctl token create alice --role admin --expires 90d",
@@ -136,8 +138,8 @@ public final class TokenCommand extends GroupCommand {
         @Option(
                 names = "--role",
                 paramLabel = "ROLE",
-                description = "Role to grant: monitor (status and metrics only), read, write, backup (read keys"
-                        + " and create backups) or admin.")
+                description = "Role to grant: 'monitor' (status and metrics only), 'read', 'write', 'backup' (read"
+                        + " keys and create backups) or 'admin'.")
         private List<String> roles = List.of();
 
         @Option(names = "--read", paramLabel = "PREFIX", description = "Allow reading keys with this prefix.")
@@ -222,7 +224,8 @@ public final class TokenCommand extends GroupCommand {
                 "Replace a token's secret and renew its expiration time.",
                 "The token keeps its permissions. The previous secret stays valid for the --overlap"
                         + " period so that clients have time to switch.",
-                "Exits with code 3 if the previous secret was revoked but a node has not confirmed the change."
+                "With '--overlap 0', exits with code 3 if a node has not confirmed the change, because that node may"
+                        + " still accept the previous secret."
             },
             footer = {
                 "raftkvctl token rotate billing --out billing.token",
@@ -273,7 +276,7 @@ public final class TokenCommand extends GroupCommand {
         @Parameters(paramLabel = "NAME", description = "Name of the token.")
         private String name;
 
-        @Option(names = "--jwt", description = "Revoke all JWTs issued so far whose subject (sub) is NAME.")
+        @Option(names = "--jwt", description = "Revoke all JWTs issued so far whose subject ('sub') is NAME.")
         private boolean jwt;
 
         @Mixin

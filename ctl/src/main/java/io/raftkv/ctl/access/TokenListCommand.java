@@ -27,7 +27,7 @@ import picocli.CommandLine.Command;
         name = "list",
         description = {
             "List tokens with their permissions, expiration time and last use.",
-            "Each node tracks token use in memory, so a restart clears its record."
+            "Each node tracks token use in memory, so a restarted node no longer reports earlier uses."
         },
         footer = {"raftkvctl token list"})
 final class TokenListCommand extends CtlCommand {

@@ -57,7 +57,7 @@ import picocli.CommandLine.Parameters;
             "Use this command to keep a copy at another site. Each copy is verified before it is added"
                     + " to the destination. Backups that already exist there are skipped, so you can resume an"
                     + " interrupted copy by running the command again.",
-            "Encrypted backups stay encrypted. Both repositories must use the same key.",
+            "Encrypted backups stay encrypted. Both repositories must use the same encryption key.",
             "If several clusters share the repository, the newest backup of each cluster is copied. If"
                     + " the context has a cluster ID, only that cluster's backup is copied."
         },
@@ -72,7 +72,7 @@ final class BackupCopyCommand extends CtlCommand {
             arity = "0..1",
             paramLabel = "ID",
             completionCandidates = BackupIds.class,
-            description = "A backup ID, or latest (the default).")
+            description = "A backup ID, or 'latest' (the default).")
     private String id = Repository.LATEST;
 
     @Option(names = "--all", description = "Copy every backup that is missing from the destination.")

@@ -94,8 +94,8 @@ final class BackupCreateCommand extends CtlCommand {
 
     @Option(
             names = "--stale",
-            description = "Back up the node's local data, even without a leader. Recently acknowledged writes"
-                    + " may be missing.")
+            description = "Back up one node's local data, even without a leader. Recently acknowledged writes may be"
+                    + " missing.")
     private boolean stale;
 
     @Option(
@@ -468,9 +468,8 @@ final class BackupCreateCommand extends CtlCommand {
         @Option(
                 names = "--full-at",
                 paramLabel = "HH:MM",
-                description = "With --incremental: create a full backup on the first run after this local time"
-                        + " each day, even if the machine was off at that time. Cannot be combined with"
-                        + " --full-every.")
+                description = "With --incremental: create a full backup on the first run after this local time each"
+                        + " day, however late that run is. Cannot be combined with --full-every.")
         private String fullAt;
 
         boolean isGiven() {

@@ -48,9 +48,9 @@ import picocli.CommandLine.Parameters;
         name = "drill",
         description = {
             "Test a backup by restoring it to a temporary agent on this machine.",
-            "The drill verifies the archive, hashes every key, and starts an agent on the restored data."
-                    + " If the live cluster is reachable, the drill compares a sample of values with it. The drill"
-                    + " also measures the restore time and records the result in the catalog.",
+            "The drill verifies the archive, hashes every key, and starts an agent on the restored data. If the live"
+                    + " cluster is reachable, the drill compares a sample of the restored values with the live"
+                    + " values. The drill also measures the restore time and records the result in the catalog.",
             "The restored data is removed afterward. Exits with code 11 if the restored data does not"
                     + " match the backup's expected contents."
         },
@@ -66,7 +66,8 @@ final class BackupDrillCommand extends CtlCommand {
             arity = "0..1",
             paramLabel = "ID|FILE",
             completionCandidates = BackupIds.class,
-            description = "A backup ID from a repository, latest (the default: the newest usable backup), or a file.")
+            description = "A backup ID from a repository, 'latest' (the default: the newest usable backup), or a"
+                    + " file.")
     private String what;
 
     @Option(

@@ -181,8 +181,8 @@ public final class BackupListCommand extends CtlCommand {
             name = "show",
             description = {
                 "Show a backup's catalog entry and its backup chain.",
-                "The chain consists of all backups that are required to restore this one. To restore any"
-                        + " point within the chain, use raftkvctl restore run ID with --to-time or --to-index."
+                "The chain consists of all backups that are required to restore this one. To restore any point"
+                        + " within the chain, use 'raftkvctl restore run ID' with --to-time or --to-index."
             },
             footer = {"raftkvctl backup show --repo main", "raftkvctl backup show b-20261217T020001Z --repo main"})
     static final class BackupShowCommand extends CtlCommand {
@@ -191,7 +191,7 @@ public final class BackupListCommand extends CtlCommand {
                 paramLabel = "ID",
                 completionCandidates = BackupIds.class,
                 defaultValue = Repository.LATEST,
-                description = "Backup ID (default: latest).")
+                description = "Backup ID (default: 'latest').")
         private String id;
 
         @Mixin

@@ -41,7 +41,9 @@ import picocli.CommandLine.Option;
             "If the context has a cluster ID, only that cluster's backups are pruned. If several"
                     + " clusters share the repository, --yes requires a cluster ID, either in the context or from"
                     + " --cluster-id.",
-            "Exits with code 9 if the repository is in use, or 6 if an archive is missing from its catalog."
+            "Exits with code 9 if the repository is in use, or 6 if it contains an archive without a valid catalog"
+                    + " entry. Such an archive might depend on other backups, so nothing is deleted. To repair the"
+                    + " catalog, run 'raftkvctl repo check --rebuild'."
         },
         footer = {
             "raftkvctl backup prune --repo main --keep-daily 7 --dry-run",

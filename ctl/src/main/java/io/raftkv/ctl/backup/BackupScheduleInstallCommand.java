@@ -41,12 +41,12 @@ import picocli.CommandLine.Option;
             "With any --keep-* option, the repository is also pruned after each backup.",
             "With --copy-to, each backup is also copied to a second repository. A failed copy does not"
                     + " affect the first repository.",
-            "With --drill, a separate schedule tests the newest backup with raftkvctl backup drill.",
+            "With --drill, a separate schedule tests the newest backup with 'raftkvctl backup drill'.",
             "If the machine was off at the scheduled time, systemd runs the backup after the next boot; cron does not.",
             "Installing a schedule again replaces the old one.",
-            "If authentication is enabled, the schedule gets a dedicated token with the backup role,"
-                    + " unless you specify --token-file.",
-            "For frequent, small backups, use --incremental --full-every 1d --at \"hourly\"."
+            "If authentication is enabled, the schedule gets a dedicated token with the 'backup' role, unless you"
+                    + " specify --token-file.",
+            "For frequent, small backups, use '--incremental --full-every 1d --at hourly'."
         },
         footer = {
             "raftkvctl backup schedule install --repo main --keep-last 3 --keep-daily 7 --drill monthly",
@@ -62,8 +62,8 @@ final class BackupScheduleInstallCommand extends CtlCommand {
     @Option(
             names = "--at",
             paramLabel = "WHEN",
-            description = "When to run, in systemd OnCalendar= format, e.g. \"*-*-* 04:00\". With --cron, use"
-                    + " a five-field cron expression (default: every day at 04:00).")
+            description = "When to run, in systemd OnCalendar= format, e.g. '*-*-* 04:00'. With --cron, use a"
+                    + " five-field cron expression (default: every day at 04:00).")
     private String at;
 
     @Option(
@@ -402,8 +402,8 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         @Option(
                 names = "--drill",
                 paramLabel = "WHEN",
-                description = "Also schedule a test restore of the newest backup: monthly, weekly, or a time in the"
-                        + " same format as --at.")
+                description = "Also schedule a test restore of the newest backup: 'monthly', 'weekly', or a time in"
+                        + " the same format as --at.")
         private String when;
 
         @Option(

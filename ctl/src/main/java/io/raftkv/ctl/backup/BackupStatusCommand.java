@@ -35,17 +35,17 @@ import picocli.CommandLine.Option;
 @Command(
         name = "status",
         description = {
-            "Show the age of the last backup, verified backup and drill.",
+            "Show the age of the last backup, last verified backup and last drill.",
             "The output includes the result of the last run and the processes that are using the repository.",
             "Exits with code 10 if the newest backup cannot be restored, for example because its parent"
                     + " backup is missing.",
-            "Use --max-age for monitoring: the command exits with code 10 if the last verified backup is"
-                    + " too old or does not exist. The check covers every cluster in the repository, unless the"
-                    + " context has a cluster ID.",
+            "Use --max-age for monitoring: the command exits with code 10 if the last verified backup is too old or"
+                    + " does not exist. The check covers every cluster in the repository. If the context has a"
+                    + " cluster ID, only that cluster is checked.",
             "If a schedule on this machine copies the backups into a second repository, that repository"
                     + " is shown and checked too.",
-            "With --max-drill-age, the command exits with code 10 if the last successful drill is too"
-                    + " old, if no drill has succeeded, or if a later drill failed."
+            "With --max-drill-age, the command exits with code 10 if the last successful drill is too old, if no"
+                    + " drill has succeeded, or if a drill has failed since the last successful one."
         },
         footer = {
             "raftkvctl backup status --repo main",

@@ -34,11 +34,11 @@ import picocli.CommandLine.Parameters;
         name = "verify",
         description = {
             "Verify a backup and show what it would restore.",
-            "For a backup in a repository, specify its ID or latest. The archive's checksum is compared"
-                    + " with the catalog, which does not require the encryption key. With --read-data, the archive"
-                    + " is also unpacked. The result is recorded in the catalog.",
-            "A FILE is always unpacked. It can also be a plain tar archive of snapshots/ or of a data"
-                    + " directory. No running cluster is required.",
+            "For a backup in a repository, specify its ID or 'latest'. The archive's checksum is compared with the"
+                    + " catalog, which does not require the encryption key. With --read-data, the archive is also"
+                    + " unpacked. The result is recorded in the catalog.",
+            "A FILE is always unpacked. It can also be a plain tar archive of 'snapshots/' or of a data directory."
+                    + " No running cluster is required.",
             "Exits with code 11 if the archive is not safe to restore."
         },
         footer = {
@@ -50,7 +50,7 @@ final class BackupVerifyCommand extends CtlCommand {
             arity = "0..1",
             paramLabel = "ID|FILE",
             completionCandidates = BackupIds.class,
-            description = "A backup ID from a repository, latest (the default), or a file.")
+            description = "A backup ID from a repository, 'latest' (the default), or a file.")
     private String what;
 
     @Option(names = "--read-data", description = "Also unpack the archive and compare its contents with its manifest.")

@@ -24,7 +24,7 @@ public final class KeyFileOption {
             names = "--key-file",
             paramLabel = "FILE",
             description = "Encryption key file for the archives (also: RAFTKVCTL_KEY_FILE, or the repository's"
-                    + " key_file in the context file).")
+                    + " 'key_file' in the context file).")
     private Path keyFile;
 
     /** @param configured of the repository in the context file */

@@ -54,7 +54,7 @@ final class RepoCheckCommand extends CtlCommand {
 
     @Option(
             names = "--read-data",
-            description = "Also unpack and verify every archive, as backup verify --read-data does.")
+            description = "Also unpack and verify every archive, as 'raftkvctl backup verify --read-data' does.")
     private boolean readData;
 
     @Option(

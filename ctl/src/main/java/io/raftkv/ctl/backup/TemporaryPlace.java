@@ -141,8 +141,8 @@ public final class TemporaryPlace implements AutoCloseable {
         @Option(
                 names = "--work-dir",
                 paramLabel = "DIR",
-                description = "Directory to restore into. It needs enough disk space for all the data"
-                        + " (default: TMPDIR, or /var/tmp if unset).")
+                description = "Directory for a temporary restore of the backup. It needs enough disk space for all"
+                        + " the data (default: TMPDIR, or /var/tmp if unset).")
         private Path directory;
 
         public Path choose(Invocation invocation) {

@@ -64,8 +64,8 @@ public final class BenchCommand extends GroupCommand {
             name = "run",
             description = {
                 "Measure the throughput and latency of puts and gets.",
-                "Requests are sent from this machine to the leader. To use the result with bench compare"
-                        + " later, save it with -o json > FILE."
+                "Requests are sent from this machine to the leader. To use the result with 'raftkvctl bench compare'"
+                        + " later, save it with '-o json > FILE'."
             },
             footer = {"raftkvctl bench run", "raftkvctl bench run --clients 1,16,64 --duration 30s --value-size 1KiB"})
     static final class BenchRunCommand extends CtlCommand {
@@ -82,7 +82,7 @@ public final class BenchCommand extends GroupCommand {
                 names = "--duration",
                 paramLabel = "TIME",
                 defaultValue = "10s",
-                description = "Duration of the measurement for each operation and client count (default:"
+                description = "Duration of the measurement for each request type and client count (default:"
                         + " ${DEFAULT-VALUE}).")
         private String duration;
 

@@ -67,7 +67,7 @@ public final class GlobalOptions {
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
             scope = ScopeType.INHERIT,
-            description = "Output format: table, wide, json, yaml, name or markdown.")
+            description = "Output format: 'table', 'wide', 'json', 'yaml', 'name' or 'markdown'.")
     private OutputFormat format;
 
     @Option(

@@ -62,8 +62,8 @@ public final class NodeArgument {
         @Option(
                 names = "--node",
                 paramLabel = "ID",
-                description = "Use this node's data directory, on its host, instead of DATA_DIR. The node must be in"
-                        + " the inventory.")
+                description = "Use this node's data directory, on its host, instead of DATA_DIR. The node must be"
+                        + " listed in the context.")
         private String id;
 
         /** Where it lies, and the program that reads it there. */

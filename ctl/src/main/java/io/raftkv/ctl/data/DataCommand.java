@@ -65,8 +65,8 @@ public final class DataCommand extends GroupCommand {
                 "Salvage intact data from a corrupt data directory into a new directory.",
                 "The command copies an intact snapshot and the subsequent log entries, up to the first"
                         + " corrupt entry. The original directory is not modified.",
-                "In a multi-node cluster, the other members have more complete data, so run raftkvctl"
-                        + " remove and then raftkvctl join instead.",
+                "If the cluster still has quorum, run 'raftkvctl replace' instead. It rebuilds the node from the"
+                        + " other members, which have all the data.",
                 "Exits with code 11 if nothing can be salvaged."
             },
             footer = {
@@ -118,9 +118,9 @@ public final class DataCommand extends GroupCommand {
             name = "wal-dump",
             description = {
                 "Print a stopped node's WAL entries, with their files and offsets.",
-                "If the WAL is corrupt, the command prints the entries before the corruption and exits"
-                        + " with code 11. With -o json, each line is a JSON object, and the last line reports the"
-                        + " overall result."
+                "If the WAL is corrupt, the command prints the entries before the corruption and exits with code 11."
+                        + " With '-o json', each line is a JSON object, and the last line reports the overall"
+                        + " result."
             },
             footer = {
                 "raftkvctl data wal-dump --node node2 --from 9000",

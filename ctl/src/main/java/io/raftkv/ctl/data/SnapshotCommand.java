@@ -147,8 +147,8 @@ public final class SnapshotCommand extends GroupCommand {
         @Parameters(
                 index = "0",
                 paramLabel = "A",
-                description = "First snapshot: a snapshot-<index> directory, or a data directory to use its"
-                        + " newest snapshot.")
+                description = "First snapshot: a 'snapshot-<index>' directory, or a data directory to use its newest"
+                        + " snapshot.")
         private Path a;
 
         @Parameters(
@@ -181,7 +181,7 @@ public final class SnapshotCommand extends GroupCommand {
     static final class SnapshotInspectCommand extends CtlCommand {
         @Parameters(
                 paramLabel = "DIR",
-                description = "A snapshot-<index> directory, or a data directory to use its newest snapshot.")
+                description = "A 'snapshot-<index>' directory, or a data directory to use its newest snapshot.")
         private Path directory;
 
         @Override

@@ -39,10 +39,10 @@ import picocli.CommandLine.Option;
         name = "doctor",
         description = {
             "Diagnose problems in the cluster and its hosts, and suggest remedies.",
-            "The command uses node history to show when a problem began, detect anomalies and forecast"
-                    + " when a disk will be full.",
-            "It works even if nodes are down. With SSH access, it also checks the hosts (see raftkvctl"
-                    + " runbook show hosts).",
+            "Each node records metrics and events. The command uses them to show when a problem began, detect"
+                    + " anomalies and forecast when a disk will be full.",
+            "It works even if nodes are down. With SSH access, it also checks the hosts (see 'raftkvctl runbook show"
+                    + " hosts').",
             "Exits with code 10 if a problem is found."
         },
         footer = {"raftkvctl doctor", "raftkvctl doctor --node node2", "raftkvctl doctor --fix"})

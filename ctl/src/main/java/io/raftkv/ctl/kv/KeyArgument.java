@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 
 /** The key that a command is about. Keys are bytes; most are text. */
 final class KeyArgument {
-    @Parameters(index = "0", paramLabel = "KEY", description = "The key. If it begins with -, put -- before it.")
+    @Parameters(index = "0", paramLabel = "KEY", description = "The key. If it begins with '-', put '--' before it.")
     private String key;
 
     @Option(names = "--key-base64", description = "Decode KEY from base64, for binary keys.")

@@ -61,8 +61,8 @@ public final class KvCommand extends GroupCommand {
             name = "get",
             description = {
                 "Print a key's value to stdout, byte for byte.",
-                "With -o wide, the command shows the key's revision, size, and remaining TTL or session"
-                        + " instead. With -o json or -o yaml, the value is base64-encoded.",
+                "With '-o wide', the command shows the key's revision, size, and remaining TTL or session instead."
+                        + " With '-o json' or '-o yaml', the value is base64-encoded.",
                 "Exits with code 4 if the key does not exist."
             },
             footer = {
@@ -135,8 +135,8 @@ public final class KvCommand extends GroupCommand {
             description = {
                 "Set a key's value from an argument, a file or stdin.",
                 "Without --ttl, the key does not expire, even if it previously had a TTL or a session.",
-                "Exits with code 6 if a condition is not met or an agent is too old for --ttl, and with 8 if"
-                        + " the outcome of the write is unknown."
+                "Exits with code 6 if the --if-revision or --if-absent condition is not met or an agent is too old"
+                        + " for --ttl, and with 8 if the outcome of the write is unknown."
             },
             footer = {
                 "raftkvctl kv put config/color blue",
@@ -152,7 +152,7 @@ public final class KvCommand extends GroupCommand {
                 index = "1",
                 arity = "0..1",
                 paramLabel = "VALUE",
-                description = "The value (default: -, to read it from stdin).")
+                description = "The value (default: '-', to read it from stdin).")
         private String value;
 
         @Option(names = "--file", paramLabel = "FILE", description = "Read the value from this file.")

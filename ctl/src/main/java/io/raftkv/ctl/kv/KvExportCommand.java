@@ -42,10 +42,10 @@ import picocli.CommandLine.Parameters;
         name = "export",
         description = {
             "Export keys as NDJSON, or as files in a directory tree.",
-            "NDJSON records include a key's remaining TTL as ttl_ms; a directory export does not"
-                    + " preserve TTLs. Keys that are attached to sessions, such as locks, are skipped.",
-            "Keys are read in pages. Each page is consistent, but the export as a whole is not. For a"
-                    + " point-in-time copy, use raftkvctl backup.",
+            "NDJSON records include a key's remaining TTL as 'ttl_ms'; a directory export does not preserve TTLs."
+                    + " Keys that are attached to sessions, such as locks, are skipped.",
+            "Keys are read in pages. Each page is consistent, but the export as a whole is not. For a point-in-time"
+                    + " copy, use 'raftkvctl backup create'.",
             "Exits with code 3 if a key cannot be written as a file."
         },
         footer = {"raftkvctl kv export keys.ndjson", "raftkvctl kv export --prefix config/ --dir exported-config"})
@@ -53,8 +53,8 @@ final class KvExportCommand extends CtlCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "FILE",
-            description = "NDJSON file to write (default: -, for stdout). An argument that ends with / is treated as a"
-                    + " key prefix.")
+            description = "NDJSON file to write (default: '-', for stdout). An argument that ends with '/' is"
+                    + " treated as a key prefix.")
     private String file;
 
     @Option(

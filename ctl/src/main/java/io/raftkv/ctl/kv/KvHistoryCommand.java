@@ -44,7 +44,7 @@ import picocli.CommandLine.Parameters;
         name = "history",
         description = {
             "Show when keys were written and deleted, oldest change first.",
-            "Use this command to find the point in time to pass to raftkvctl restore keys.",
+            "Use this command to find the point in time to pass to 'raftkvctl restore keys'.",
             "The history is read from the repository's backups and the nodes' WALs. Periods that neither"
                     + " source covers are shown as gaps. This machine needs raftkv-agent and enough disk space for"
                     + " all of the cluster's data.",
@@ -79,8 +79,8 @@ final class KvHistoryCommand extends CtlCommand {
             names = "--since",
             paramLabel = "TIME",
             defaultValue = "1d",
-            description = "Show changes since this time: an age such as 12h or 30d, or \"2026-01-02 03:04\""
-                    + " (default: 1d). A longer period requires reading more backups.")
+            description = "Show changes since this time: an age such as 12h or 30d, or '2026-01-02 03:04' (default:"
+                    + " 1d). A longer period requires reading more backups.")
     private String since;
 
     @Option(names = "--until", paramLabel = "TIME", description = "Show changes up to this time (default: now).")

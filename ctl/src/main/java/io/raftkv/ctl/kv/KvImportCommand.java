@@ -36,12 +36,12 @@ import picocli.CommandLine.Parameters;
         name = "import",
         description = {
             "Import keys from JSON, CSV, a directory tree, or an etcd or Consul export.",
-            "JSON input consists of objects with the fields key, value and, optionally, encoding. CSV"
-                    + " input needs the header key,value. For etcd, import the output of etcdctl get \"\" --prefix"
-                    + " --write-out=json. For Consul, import the output of consul kv export with --from=consul.",
-            "The field ttl_ms or expires_in_ms (in CSV, the column ttl_ms) sets a key's TTL. The TTL"
-                    + " starts when the key is imported and is at least one second. Keys that are attached to a"
-                    + " RaftKV session are skipped.",
+            "JSON input consists of objects with the fields 'key', 'value' and, optionally, 'encoding'. CSV input"
+                    + " needs the header 'key,value'. For etcd, import the output of 'etcdctl get \"\" --prefix"
+                    + " --write-out=json'. For Consul, import the output of 'consul kv export' with '--from=consul'.",
+            "The field 'ttl_ms' or 'expires_in_ms' (in CSV, the column 'ttl_ms') sets a key's TTL. The TTL starts"
+                    + " when the key is imported and is at least one second. Keys that are attached to a RaftKV"
+                    + " session are skipped.",
             "The format of the whole input is validated before anything is written. --dry-run also lists"
                     + " keys that exceed the cluster's size limits, and exits with code 3 if there are any.",
             "An import is safe to repeat, because it sets each key to the same value again.",
@@ -56,7 +56,8 @@ import picocli.CommandLine.Parameters;
 final class KvImportCommand extends CtlCommand {
     private static final int FAILURES_SHOWN_MAX = 10;
 
-    @Parameters(arity = "0..1", paramLabel = "FILE", description = "JSON or CSV file to read (default: -, for stdin).")
+    @Parameters(arity = "0..1", paramLabel = "FILE", description = "JSON or CSV file to read (default: '-', for"
+            + " stdin).")
     private String file;
 
     @Option(
@@ -77,8 +78,8 @@ final class KvImportCommand extends CtlCommand {
     @Option(
             names = "--from",
             paramLabel = "STORE",
-            description = "Store that the file was exported from: raftkv, etcd or consul. Needed only if the format"
-                    + " cannot be detected.")
+            description = "Store that the file was exported from: 'raftkv', 'etcd' or 'consul'. Needed only if the"
+                    + " format cannot be detected.")
     private Store from;
 
     @Option(

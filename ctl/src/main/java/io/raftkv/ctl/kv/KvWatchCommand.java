@@ -29,11 +29,11 @@ import picocli.CommandLine.Spec;
             "Stream changes to keys, or run a command when keys change.",
             "Each change is shown once, in order. If a node fails, the watch resumes on another node, or"
                     + " waits until one is available.",
-            "COMMAND runs once at startup and again after each change. Changes that arrive during a run"
-                    + " trigger one more run, and a failed run is retried. COMMAND does not receive the changes,"
-                    + " so it must read the keys, for example with kv get.",
-            "Exits with code 6 if missed changes are no longer in any node's watch buffer, unless you specify"
-                    + " --initial or a command."
+            "COMMAND runs once at startup and again after each change. Changes that arrive during a run trigger one"
+                    + " more run, and a failed run is retried. COMMAND does not receive the changes, so it must read"
+                    + " the keys, for example with 'raftkvctl kv get'.",
+            "Nodes keep only recent changes. Exits with code 6 if the watch missed changes that no node still has."
+                    + " With --initial or COMMAND, the watch continues from the current state instead."
         },
         footer = {
             "raftkvctl kv watch config/",
@@ -58,7 +58,7 @@ final class KvWatchCommand extends CtlCommand {
             index = "1..*",
             paramLabel = "COMMAND",
             description =
-                    "Command and arguments to run, after --. " + Reaction.REVISION + " is set in its environment.")
+                    "Command and arguments to run, after '--'. " + Reaction.REVISION + " is set in its environment.")
     private List<String> command = List.of();
 
     @Option(

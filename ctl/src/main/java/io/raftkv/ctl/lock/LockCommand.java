@@ -28,11 +28,14 @@ import picocli.CommandLine.Spec;
         name = "lock",
         description = {
             "Run a command while holding a distributed lock.",
-            "Waits indefinitely for the lock unless you specify --wait or --no-wait. Exits with the"
-                    + " command's exit code, or with 9 if another client holds the lock or the lock was lost.",
-            "The command and its child processes are stopped before the lock can expire, even if this"
-                    + " process is killed. The command can read from a terminal on stdin but cannot open /dev/tty,"
-                    + " so sudo and ssh cannot prompt for a password."
+            "Waits indefinitely for the lock unless you specify --wait or --no-wait. The lock is renewed"
+                    + " automatically while COMMAND runs, and released when COMMAND ends.",
+            "Exits with COMMAND's exit code. Exits with code 9 if the lock was lost, or if --wait or --no-wait gave"
+                    + " up because another client holds the lock.",
+            "If the lock cannot be renewed, or if 'raftkvctl lock' itself is killed, COMMAND and its child processes"
+                    + " are stopped before the lock expires.",
+            "COMMAND can read from a terminal on stdin but cannot open /dev/tty, so 'sudo' and 'ssh' cannot prompt"
+                    + " for a password."
         },
         footer = {
             "raftkvctl lock migrate --wait 10m -- ./migrate-database.sh",
@@ -50,22 +53,21 @@ public final class LockCommand extends LeafCommand {
     @Parameters(
             index = "0",
             paramLabel = "NAME",
-            description = "Name of the lock. The lock's key is " + PREFIX + "NAME.")
+            description = "Name of the lock. The lock's key is '" + PREFIX + "NAME'.")
     private String name;
 
     @Parameters(
             index = "1..*",
             paramLabel = "COMMAND",
-            description = "Command and arguments to run, after --. Its environment contains the lock's key in "
+            description = "Command and arguments to run, after '--'. Its environment contains the lock's key in "
                     + Supervision.KEY + " and the fencing token in " + Supervision.FENCE + ".")
     private List<String> words = List.of();
 
     @Option(
             names = "--ttl",
             paramLabel = "TIME",
-            description = "Time after which the lock expires if its holder dies, from 1s to 10m (default:"
-                    + " 30s). The command keeps running through a cluster outage of up to a third of the"
-                    + " TTL.")
+            description = "Time after which the lock expires unless it is renewed, from 1s to 10m (default: 30s)."
+                    + " COMMAND keeps running through a cluster outage of up to a third of the TTL.")
     private String ttl;
 
     @Option(names = "--wait", paramLabel = "TIME", description = "Give up if the lock is not free within this time.")

@@ -52,8 +52,8 @@ import picocli.CommandLine.Parameters;
                     + " hosts on ports 7000 and 8080.",
             "A secured cluster uses TLS on both ports and requires a token. Its CA and your token are"
                     + " stored with the context.",
-            "If the command is interrupted, continue with raftkvctl op resume or roll back with"
-                    + " raftkvctl op abort."
+            "If the command is interrupted, continue with 'raftkvctl op resume' or roll back with 'raftkvctl op"
+                    + " abort'."
         },
         footer = {"raftkvctl cluster create kv1 kv2 kv3 --name prod --package raftkv-agent.deb --access secured"})
 final class ClusterCreateCommand extends CtlCommand {
@@ -83,9 +83,9 @@ final class ClusterCreateCommand extends CtlCommand {
             names = "--access",
             paramLabel = "MODE",
             completionCandidates = InitialAccess.Names.class,
-            description = "Either secured (TLS and authentication from the first start) or unsecured (any"
-                    + " client can read and write). The default is secured when the command prompts for"
-                    + " confirmation in a terminal, and unsecured otherwise.")
+            description = "Either 'secured' (TLS and authentication from the first start) or 'unsecured' (any client"
+                    + " can read and write). The default is 'secured' when the command prompts for confirmation in a"
+                    + " terminal, and 'unsecured' when it does not prompt.")
     private InitialAccess access;
 
     @Option(

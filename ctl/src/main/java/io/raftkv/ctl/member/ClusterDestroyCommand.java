@@ -23,9 +23,10 @@ import picocli.CommandLine.Mixin;
         name = "destroy",
         description = {
             "Stop all nodes of a cluster permanently and set their data aside.",
-            "The data is moved to another directory on each host, and nothing is deleted. You must"
-                    + " confirm by typing the context's name. If the command is interrupted, raftkvctl op abort"
-                    + " brings the cluster back."
+            "The data is moved to another directory on each host, and nothing is deleted. To confirm, type the"
+                    + " context's name or pass it to --confirm. The --yes option is not sufficient, even for an"
+                    + " unprotected context.",
+            "If the command is interrupted, 'raftkvctl op abort' brings the cluster back."
         },
         footer = {
             "raftkvctl cluster destroy --context staging --dry-run",

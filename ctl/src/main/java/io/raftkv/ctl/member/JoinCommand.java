@@ -35,11 +35,12 @@ import picocli.CommandLine.Parameters;
         name = "join",
         description = {
             "Add a node to the cluster.",
-            "The node joins as a nonvoter and is promoted once it has caught up. The command is safe"
-                    + " to repeat. To bring back a removed node, add it with --no-wait and then start it.",
-            "With --install, the command first installs the agent on the host over SSH, copies a"
-                    + " member's configuration and starts the agent. If the installation is interrupted,"
-                    + " continue with raftkvctl op resume or roll back with raftkvctl op abort."
+            "The node joins as a nonvoter and is promoted once it has caught up. The command is safe to repeat. To"
+                    + " bring back a removed node, add it first and then start its agent. Use --no-wait in that"
+                    + " case, so that the command does not wait for an agent that is not running yet.",
+            "With --install, the command first installs the agent on the host over SSH, copies a member's"
+                    + " configuration and starts the agent. If the installation is interrupted, continue with"
+                    + " 'raftkvctl op resume' or roll back with 'raftkvctl op abort'."
         },
         footer = {
             "raftkvctl join node4 kv4.example.com",
@@ -50,7 +51,7 @@ public class JoinCommand extends CtlCommand {
     /** Long enough for a machine that is booting. */
     private static final Duration START_MAX = Duration.ofMinutes(1);
 
-    @Parameters(index = "0", paramLabel = "ID", description = "Node ID, as set in raft.node_id.")
+    @Parameters(index = "0", paramLabel = "ID", description = "Node ID, as set in 'raft.node_id'.")
     private String id;
 
     @Parameters(index = "1", paramLabel = "HOST[:PORT]", description = "The node's Raft address (default port: 7000).")

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 /** {@code raftkvctl promote}. */
 @Command(
         name = "promote",
-        description = "Promote a nonvoter that has caught up to a voter (safe to repeat).",
+        description = "Promote an up-to-date nonvoter to a voter (safe to repeat).",
         footer = {"raftkvctl promote node4"})
 public final class PromoteCommand extends CtlCommand {
     @Parameters(paramLabel = "ID", description = "Node ID.")

@@ -26,11 +26,11 @@ import picocli.CommandLine.Parameters;
         name = "remove",
         description = {
             "Remove a node from the cluster, whether it is running or not.",
-            "A removed node cannot rejoin until you add it with raftkvctl join. Exits with code 6 if"
-                    + " the cluster would lose quorum.",
-            "With --wipe, the node's host is cleaned up over SSH after all members have applied the"
-                    + " removal. If the cleanup is interrupted, continue with raftkvctl op resume. Exits with"
-                    + " code 3 if the host is unreachable."
+            "A removed node cannot rejoin until you add it with 'raftkvctl join'. Exits with code 6 if the cluster"
+                    + " would lose quorum.",
+            "With --wipe, the node's host is cleaned up over SSH after all members have applied the removal. If the"
+                    + " cleanup is interrupted, continue with 'raftkvctl op resume'. Exits with code 3 if the node"
+                    + " was removed but its host is unreachable."
         },
         footer = {"raftkvctl remove node3", "raftkvctl remove node3 --wipe"})
 public class RemoveCommand extends CtlCommand {
@@ -40,8 +40,8 @@ public class RemoveCommand extends CtlCommand {
     @Option(
             names = "--accept-data-loss",
             paramLabel = "CLUSTER_ID",
-            description = "Remove the node even if quorum is lost. Specify the full cluster ID, as shown by"
-                    + " raftkvctl status -o json.")
+            description = "Remove the node even if the cluster would lose quorum as a result. Specify the full"
+                    + " cluster ID, as shown by 'raftkvctl status -o json'.")
     private String acceptDataLoss;
 
     @Option(

@@ -28,8 +28,8 @@ import picocli.CommandLine.Parameters;
                     + " the cluster. Use this form if the disk was lost or the agent rejects its data directory.",
             "With NEW_ID and HOST, the new node is installed and added first. The old node is then"
                     + " removed, whether it is running or not.",
-            "If the command is interrupted, continue with raftkvctl op resume. Exits with code 6 if"
-                    + " the cluster would lose quorum."
+            "If the command is interrupted, continue with 'raftkvctl op resume'. Exits with code 6 if the cluster"
+                    + " would lose quorum."
         },
         footer = {
             "# Rebuild node3 on the same host",

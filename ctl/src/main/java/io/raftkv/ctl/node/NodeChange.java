@@ -186,9 +186,9 @@ final class NodeChange {
             name = "stop",
             description = {
                 "Stop a node's service.",
-                "Waits until the node is down and another node is the leader. The node remains a"
-                        + " member, and raftkvctl node start brings it back. Exits with code 6 if stopping the"
-                        + " node would cause an outage."
+                "Waits until the node is down and another node is the leader. The node remains a member, and"
+                        + " 'raftkvctl node start' brings it back. Exits with code 6 if stopping the node would"
+                        + " cause an outage."
             },
             footer = {"raftkvctl node stop node2"})
     static final class NodeStopCommand extends CtlCommand {

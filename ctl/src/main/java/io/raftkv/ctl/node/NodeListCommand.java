@@ -25,7 +25,7 @@ import picocli.CommandLine.Mixin;
         name = "list",
         description = {
             "List the nodes with their state and host.",
-            "Only the agents are queried. To query a node's host as well, use raftkvctl node describe."
+            "Only the agents are queried. To query a node's host as well, use 'raftkvctl node describe'."
         },
         footer = {"raftkvctl node list"})
 final class NodeListCommand extends CtlCommand {

@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
             "Show node logs, oldest line first.",
             "Logs from several nodes are merged by time, and each line is prefixed with its node ID."
                     + " Secrets are masked.",
-            "With -o json, each line is one object."
+            "With '-o json', each line is one object."
         },
         footer = {"raftkvctl node logs node2 --follow", "raftkvctl node logs --since 1h --level warn"})
 final class NodeLogsCommand extends CtlCommand {
@@ -65,8 +65,8 @@ final class NodeLogsCommand extends CtlCommand {
     @Option(
             names = "--level",
             paramLabel = "LEVEL",
-            description = "Minimum level to show: error, warn, info, debug or lib (default: debug). The lib level"
-                    + " adds messages from libraries.")
+            description = "Minimum level to show: 'error', 'warn', 'info', 'debug' or 'lib' (default: 'debug'). The"
+                    + " 'lib' level adds messages from libraries.")
     private String level = "debug";
 
     @Option(

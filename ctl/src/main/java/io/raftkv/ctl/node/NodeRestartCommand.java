@@ -24,8 +24,8 @@ import picocli.CommandLine.Parameters;
             "Restart one node, or perform a rolling restart of all nodes.",
             "Each node is drained and restarted, and must catch up before the next node is restarted."
                     + " The leader is restarted last.",
-            "If the command is interrupted, continue with raftkvctl op resume or roll back with"
-                    + " raftkvctl op abort.",
+            "If the command is interrupted, continue with 'raftkvctl op resume' or roll back with 'raftkvctl op"
+                    + " abort'.",
             "Exits with code 6 if a restart would cause an outage. With only one or two voters, an"
                     + " outage is unavoidable, and you confirm it by typing the context's name."
         },

@@ -32,9 +32,11 @@ public final class LeaseCommand extends GroupCommand {
     @Command(
             name = "break",
             description = {
-                "Revoke a crashed operation's lease without waiting for it to expire.",
-                "To confirm, type the holder's name at the prompt or pass --confirm HOLDER. The --yes"
-                        + " option is not sufficient.",
+                "Revoke the lease of a hung operation.",
+                "Use this command only if you cannot stop the process that holds the lease. A crashed operation's"
+                        + " lease expires automatically.",
+                "To confirm, type the holder's name at the prompt or pass '--confirm HOLDER'. The --yes option is"
+                        + " not sufficient.",
                 "If the holder is still running, the cluster rejects its next change. Exits with code 9"
                         + " if another operation has acquired the lease in the meantime."
             },

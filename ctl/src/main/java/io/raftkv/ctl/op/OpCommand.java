@@ -46,7 +46,7 @@ public final class OpCommand extends GroupCommand {
         @Parameters(
                 paramLabel = "ID",
                 completionCandidates = OperationIds.class,
-                description = "Operation ID, as shown by raftkvctl op list.")
+                description = "Operation ID, as shown by 'raftkvctl op list'.")
         String id;
     }
 
@@ -147,8 +147,9 @@ public final class OpCommand extends GroupCommand {
             name = "resume",
             description = {
                 "Resume an interrupted operation from its first incomplete step.",
-                "Exits with code 4 if there is no such operation, 6 if it was aborted, or 9 if a process"
-                        + " is still running it. Otherwise the exit code is the same as for the original command."
+                "Exits with code 4 if there is no such operation, 6 if it was aborted, or 9 if a process is still"
+                        + " running it. Once resumed, the operation uses the exit codes of the command that started"
+                        + " it."
             },
             footer = {"raftkvctl op resume 9f2c"})
     static final class OpResumeCommand extends OneOperationCommand {

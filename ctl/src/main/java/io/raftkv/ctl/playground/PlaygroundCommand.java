@@ -43,7 +43,7 @@ import picocli.CommandLine.Parameters;
 public final class PlaygroundCommand extends GroupCommand {
     @Command(
             name = "list",
-            description = "List a playground's nodes and their state (-o wide adds data and log paths).",
+            description = "List a playground's nodes and their state ('-o wide' adds data and log paths).",
             footer = {"raftkvctl playground list -o wide"})
     static final class PlaygroundListCommand extends CtlCommand {
         @Mixin

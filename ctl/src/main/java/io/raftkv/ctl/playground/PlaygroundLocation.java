@@ -21,7 +21,7 @@ final class PlaygroundLocation {
             names = "--name",
             paramLabel = "NAME",
             defaultValue = "playground",
-            description = "Name of the playground and of its context (default: ${DEFAULT-VALUE}).")
+            description = "Name of the playground and of its context (default: '${DEFAULT-VALUE}').")
     private String name;
 
     @Option(

@@ -58,8 +58,8 @@ final class PlaygroundStartCommand extends CtlCommand {
             names = "--access",
             paramLabel = "MODE",
             completionCandidates = InitialAccess.Names.class,
-            description = "Access mode of a new playground: secured (TLS and authentication) or unsecured"
-                    + " (default: unsecured).")
+            description = "Access mode of a new playground: 'secured' (TLS and authentication) or 'unsecured'"
+                    + " (default: 'unsecured').")
     private InitialAccess access;
 
     @Parameters(paramLabel = "NODE", arity = "0..*", description = "Start only these nodes of an existing playground.")

@@ -52,7 +52,7 @@ final class PlaygroundTrafficCommand extends CtlCommand {
             names = "--prefix",
             paramLabel = "PREFIX",
             defaultValue = "traffic/",
-            description = "Prefix of the keys (default: ${DEFAULT-VALUE}).")
+            description = "Prefix of the keys (default: '${DEFAULT-VALUE}').")
     private String prefix;
 
     @Option(

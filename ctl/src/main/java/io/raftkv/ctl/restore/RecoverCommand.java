@@ -21,8 +21,8 @@ import picocli.CommandLine.Option;
         name = "recover",
         description = {
             "Recover a cluster that has permanently lost quorum (last resort).",
-            "Recovery requires at least one surviving member. If there is none, restore a backup with"
-                    + " raftkvctl restore."
+            "Recovery requires at least one surviving member. If there is none, restore a backup with 'raftkvctl"
+                    + " restore'."
         },
         subcommands = RecoverQuorumCommand.class)
 public final class RecoverCommand extends GroupCommand {
@@ -35,8 +35,8 @@ public final class RecoverCommand extends GroupCommand {
                 "The survivor with the newest data starts a new epoch (cluster generation) and keeps all"
                         + " of its data. The other survivors move their data aside and rejoin as new nodes. Writes"
                         + " that were stored only on the lost members cannot be recovered.",
-                "If the recovery is interrupted, resume it with raftkvctl op resume. Until the selected"
-                        + " survivor has started, you can also roll it back with raftkvctl op abort.",
+                "If the recovery is interrupted, resume it with 'raftkvctl op resume'. Until the selected survivor"
+                        + " has started, you can also roll it back with 'raftkvctl op abort'.",
                 "Exits with code 6 if starting the remaining nodes would restore quorum, 11 if every"
                         + " survivor's data is corrupt, or 13 if you have not confirmed the data loss."
             },

@@ -69,10 +69,10 @@ public final class RestoreCommand extends GroupCommand {
                 "For a point-in-time restore, use --to-time or --to-index with any point that the backups cover.",
                 "Every archive is verified before any node is stopped. The existing data is moved to"
                         + " another directory, not deleted.",
-                "If the restore is interrupted, resume it with raftkvctl op resume or roll it back with"
-                        + " raftkvctl op abort.",
-                "Exits with code 6 if the backup would replace a different cluster, unless you pass that"
-                        + " cluster's ID to --confirm.",
+                "If the restore is interrupted, resume it with 'raftkvctl op resume' or roll it back with 'raftkvctl"
+                        + " op abort'.",
+                "Exits with code 6 if the target cluster contains keys and its cluster ID differs from the backup's."
+                        + " To replace its data anyway, pass the target cluster's ID to --confirm.",
                 "Exits with code 9 if an agent is using the data directory, 11 if an archive is corrupt,"
                         + " or 12 if the restore failed and was rolled back. Exits with code 20 if no backup"
                         + " covers the index or time, and reports the nearest restorable points."
@@ -135,7 +135,8 @@ public final class RestoreCommand extends GroupCommand {
                 names = "--to-time",
                 paramLabel = "TIME",
                 description =
-                        "Restore up to this time: 2026-12-17T02:00:00Z, \"2026-12-17 03:00\" (local time), or \"2h ago\".")
+                        "Restore up to this time: '2026-12-17T02:00:00Z', '2026-12-17 03:00' (local time), or '2h"
+                                + " ago'.")
         private String toTime;
 
         @Option(names = "--latest", description = "Restore up to the newest log entry in any backup.")
@@ -225,8 +226,8 @@ public final class RestoreCommand extends GroupCommand {
                 paramLabel = "ID|FILE",
                 completionCandidates = BackupIds.class,
                 description = {
-                    "A backup ID from a repository, latest, or an archive file. A plain tar archive of a"
-                            + " data directory is also accepted.",
+                    "A backup ID from a repository, 'latest' for the newest backup, or an archive file. A plain tar"
+                            + " archive of a data directory is also accepted.",
                     "To restore a chain of files, list the full backup first, then its incremental"
                             + " backups in order."
                 })

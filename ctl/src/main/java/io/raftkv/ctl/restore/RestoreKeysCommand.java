@@ -37,9 +37,10 @@ import picocli.CommandLine.Parameters;
         name = "keys",
         description = {
             "Restore selected keys from a backup into the running cluster.",
-            "By default, only keys that were deleted after the restore point are restored. Use"
-                    + " --overwrite to also revert modified keys, and --delete-new to delete keys created after"
-                    + " that point. Keys outside the selection are not affected. Use --dry-run to list the changes.",
+            "The restore point is the time, log index or backup that you select. By default, only keys that were"
+                    + " deleted after the restore point are restored. Use --overwrite to also revert modified keys,"
+                    + " and --delete-new to delete keys created after that point. Keys outside the selection are not"
+                    + " affected. Use --dry-run to list the changes.",
             "A key with a TTL is restored with the TTL that remained at the restore point. Keys that are"
                     + " attached to a session, either now or in the backup, are skipped, so session locks keep"
                     + " their holders.",
@@ -49,9 +50,10 @@ import picocli.CommandLine.Parameters;
             "If the command is interrupted, run it again; keys that were already restored are skipped."
                     + " To get the same restore point, pass the printed index to --to-index instead of using a"
                     + " relative time.",
-            "Exits with code 3 if a key was skipped because it was modified concurrently, or if only"
-                    + " some of the specified keys exist. Exits with code 4 if nothing was written because a key"
-                    + " does not exist, or 20 if no backup covers the requested time."
+            "Exits with code 3 if a key was skipped because it was modified concurrently, or if a KEY or PREFIX"
+                    + " matches no key in either the backup or the cluster. If there is no match and nothing else to"
+                    + " restore, the exit code is 4 instead. Exits with code 20 if no backup covers the requested"
+                    + " time."
         },
         footer = {
             "raftkvctl restore keys --prefix orders/ --to-time '20m ago' --dry-run",

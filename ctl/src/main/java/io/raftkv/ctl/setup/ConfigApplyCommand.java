@@ -37,8 +37,8 @@ import picocli.CommandLine.Parameters;
             "Only the specified settings are changed. Each agent validates its new file first, and"
                     + " nothing is changed if any file is invalid.",
             "If a node is unhealthy after its restart, its previous file is restored and the operation stops.",
-            "If the command is interrupted, continue with raftkvctl op resume or roll back with"
-                    + " raftkvctl op abort."
+            "If the command is interrupted, continue with 'raftkvctl op resume' or roll back with 'raftkvctl op"
+                    + " abort'."
         },
         footer = {"raftkvctl config apply --set cache.max_size=100000", "raftkvctl config apply config.yaml --dry-run"})
 final class ConfigApplyCommand extends CtlCommand {
@@ -53,10 +53,11 @@ final class ConfigApplyCommand extends CtlCommand {
                     + " Other settings are not changed.")
     private Path file;
 
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Set a key, for example cache.max_size=100000.")
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Change a setting, for example"
+            + " 'cache.max_size=100000'.")
     private List<String> set = List.of();
 
-    @Option(names = "--unset", paramLabel = "KEY", description = "Remove this key, so that its default applies.")
+    @Option(names = "--unset", paramLabel = "KEY", description = "Remove this setting, so that its default applies.")
     private List<String> unset = List.of();
 
     @Option(names = "--node", paramLabel = "ID", description = "Change only this node (default: all members).")

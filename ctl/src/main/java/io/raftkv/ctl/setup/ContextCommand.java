@@ -72,18 +72,18 @@ public final class ContextCommand extends GroupCommand {
                 names = "--node",
                 paramLabel = "id=ID,http=URL[,ssh=HOST][,service=NAME][,data_dir=DIR][,sudo=true]",
                 description = {
-                    "Add a node to the inventory. Repeat the option for each node. Set ssh to the"
-                            + " host's SSH destination (default: this machine).",
-                    "The default service is raftkv, and the default data_dir is /var/lib/raftkv. Set"
-                            + " sudo=true if the user on the host is not root but has passwordless sudo."
+                    "Add a node to the inventory, the context's list of nodes. Repeat the option for each node. Set"
+                            + " 'ssh' to the host's SSH destination (default: this machine).",
+                    "The default 'service' is 'raftkv', and the default 'data_dir' is /var/lib/raftkv. Set"
+                            + " 'sudo=true' if the user on the host is not root but has passwordless sudo."
                 })
         private List<String> nodes = List.of();
 
         @Option(
                 names = "--prometheus",
                 paramLabel = "URL",
-                description = "Prometheus server that monitors the cluster. The timeline and report commands show"
-                        + " its alerts.")
+                description = "Prometheus server that monitors the cluster. The 'timeline' and 'report' commands"
+                        + " show its alerts.")
         private String prometheus;
 
         @Option(

@@ -35,8 +35,8 @@ import picocli.CommandLine.Option;
             "Show live performance metrics for each node.",
             "The table shows operations per second, p99 latency, errors per second, cache hit rate, WAL"
                     + " size and replication lag.",
-            "Press o, p, e, l or n to sort by operations, p99 latency, errors, lag or name. Press 1-9 to"
-                    + " show details for the node in that row, 0 to return to the table, and q to quit."
+            "Press 'o', 'p', 'e', 'l' or 'n' to sort by operations, p99 latency, errors, lag or name. Press 1-9 to"
+                    + " show details for the node in that row, 0 to return to the table, and 'q' to quit."
         },
         footer = {"raftkvctl top", "raftkvctl top --interval 10s --count 1 -o json"})
 public final class TopCommand extends CtlCommand {

@@ -35,14 +35,14 @@ public final class WaitCommand extends CtlCommand {
             required = true,
             paramLabel = "CONDITION",
             completionCandidates = WaitCondition.Names.class,
-            description = "Condition to wait for: healthy (raftkvctl health would succeed), leader (the"
-                    + " cluster has a leader) or caught-up (all members are up and within --max-lag).")
+            description = "Condition to wait for: 'healthy' ('raftkvctl health' would succeed), 'leader' (the"
+                    + " cluster has a leader) or 'caught-up' (all members are up and within --max-lag).")
     private WaitCondition condition;
 
     @Option(
             names = "--max-lag",
             paramLabel = "ENTRIES",
-            description = "Maximum replication lag for caught-up, in log entries (default: ${DEFAULT-VALUE}).")
+            description = "Maximum replication lag for 'caught-up', in log entries (default: ${DEFAULT-VALUE}).")
     private long lagMax = 100;
 
     @Override

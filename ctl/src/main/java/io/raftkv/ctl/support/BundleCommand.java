@@ -24,9 +24,9 @@ import picocli.CommandLine.Parameters;
         name = "bundle",
         description = {
             "Collect diagnostic data from all nodes into one archive.",
-            "The archive contains logs, node history, settings, metrics and thread dumps. It contains no"
-                    + " keys, values or secrets, and is not uploaded anywhere. If a node is down and you have SSH"
-                    + " access to its host, its log and history are still collected.",
+            "The archive contains logs, node history (recorded metrics and events), settings, metrics and thread"
+                    + " dumps. It contains no keys, values or secrets, and is not uploaded anywhere. If a node is"
+                    + " down and you have SSH access to its host, its log and history are still collected.",
             "All parts are collected in parallel. The timeout is 10s for agents and 45s for hosts;"
                     + " --timeout overrides both.",
             "Exits with code 3 if parts are missing. The archive is still written, and its README.txt lists"

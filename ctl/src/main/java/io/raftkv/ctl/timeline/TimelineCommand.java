@@ -20,9 +20,9 @@ import picocli.CommandLine.Option;
         name = "timeline",
         description = {
             "Show the cluster's events in chronological order.",
-            "The timeline includes failures, leader changes, operations, outages, deletions and alerts."
-                    + " Related events, such as the restarts during an upgrade, are grouped into one line. Use -o"
-                    + " markdown to paste the timeline into a postmortem.",
+            "The timeline includes failures, leader changes, operations, outages, deletions and alerts. Related"
+                    + " events, such as the restarts during an upgrade, are grouped into one line. Use '-o markdown'"
+                    + " to paste the timeline into a postmortem.",
             "Exits with code 3 if a node or Prometheus could not be queried. Notes at the end of the output"
                     + " list the missing data."
         },

@@ -49,14 +49,14 @@ final class TlsAddCommand extends CtlCommand {
     @Option(
             names = "--client",
             paramLabel = "NAME",
-            description = "Issue a client certificate, for nodes that set tls.client_auth. Requires --out.")
+            description = "Issue a client certificate, for nodes that set 'tls.client_auth'. Requires --out.")
     private String client;
 
     @Option(
             names = "--out",
             paramLabel = "FILE",
-            description = "Write the certificate and key to this new file instead of the node's host. The file is"
-                    + " readable only by you.")
+            description = "Write the certificate and key to this new file instead of copying them to the node's"
+                    + " host. The file is readable only by you.")
     private Path out;
 
     @Mixin

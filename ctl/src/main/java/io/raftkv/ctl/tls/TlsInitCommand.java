@@ -36,8 +36,8 @@ import picocli.CommandLine.Option;
 final class TlsInitCommand extends CtlCommand {
     @Option(
             names = "--replace",
-            description = "Replace a CA that has expired or whose key is lost. The nodes are not changed"
-                    + " until you run raftkvctl tls renew --new-ca.")
+            description = "Replace a CA that has expired or whose key is lost. The nodes are not changed until you"
+                    + " run 'raftkvctl tls renew --new-ca'.")
     private boolean replace;
 
     @Mixin

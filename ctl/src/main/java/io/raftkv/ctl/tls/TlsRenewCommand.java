@@ -42,16 +42,16 @@ final class TlsRenewCommand extends CtlCommand {
     @Parameters(
             paramLabel = "NODE",
             arity = "0..*",
-            description = "Nodes whose certificates to renew (default: all nodes in the inventory).")
+            description = "Nodes whose certificates to renew (default: all nodes in the context).")
     private List<String> ids = List.of();
 
     @Option(
             names = "--new-ca",
             description = {
-                "Rotate the CA on a running cluster. A final rolling restart removes the old CA. If"
-                        + " clients must be updated first, the command prints instructions and exits with code 3.",
-                "If the command is interrupted, continue with raftkvctl op resume or roll back with"
-                        + " raftkvctl op abort."
+                "Rotate the CA on a running cluster. A final rolling restart removes the old CA. If clients must"
+                        + " first be updated for the new CA, the command prints instructions and exits with code 3.",
+                "If the command is interrupted, continue with 'raftkvctl op resume' or roll back with 'raftkvctl op"
+                        + " abort'."
             })
     private boolean newCa;
 

@@ -35,7 +35,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "show",
         description = {
-            "Show the certificates that the nodes use, from any CA.",
+            "Show the certificates that the nodes use, whichever CA issued them.",
             "If a node does not report its certificates, the files on its host are shown instead."
                     + " Exits with code 3 if neither is available."
         },

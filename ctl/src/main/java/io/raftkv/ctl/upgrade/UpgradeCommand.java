@@ -47,8 +47,8 @@ public final class UpgradeCommand extends GroupCommand {
                 names = "--package",
                 required = true,
                 paramLabel = "FILE",
-                description = "The raftkv-agent to install: a .deb or .rpm package, the single-file binary"
-                        + " kvstore, or a distribution directory.")
+                description = "The raftkv-agent to install: a .deb or .rpm package, the agent's single-file"
+                        + " executable (named 'kvstore'), or a distribution directory.")
         private Path file;
 
         @Parameters(arity = "0..*", paramLabel = "NODE", description = "Nodes to upgrade (default: all members).")
@@ -64,8 +64,8 @@ public final class UpgradeCommand extends GroupCommand {
             name = "plan",
             description = {
                 "Check a package on each node and show what an upgrade would do.",
-                "The package is copied to the hosts, but the running agents are not affected. Exits"
-                        + " with code 6 if a node could not run the new version."
+                "The package is copied to the hosts, but the running agents are not affected. Exits with code 6 if"
+                        + " the checks show that a node cannot run the new version."
             },
             footer = {"raftkvctl upgrade plan --package raftkv-agent.deb"})
     static final class UpgradePlanCommand extends CtlCommand {
@@ -104,12 +104,13 @@ public final class UpgradeCommand extends GroupCommand {
             name = "run",
             description = {
                 "Install another version with a rolling restart.",
-                "Nodes are upgraded one at a time, the leader last. Each node must stay healthy for"
-                        + " ten seconds. Otherwise, that node is rolled back to its previous version and the"
-                        + " upgrade stops.",
-                "If the command is interrupted, continue with raftkvctl op resume or roll back with"
-                        + " raftkvctl op abort.",
-                "Exits with code 6 if a node could not run the new version, or 12 if a node was rolled back."
+                "Nodes are upgraded one at a time, the leader last. Each node must stay healthy for ten seconds. If"
+                        + " a node fails this check, it is rolled back to its previous version and the upgrade"
+                        + " stops.",
+                "If the command is interrupted, continue with 'raftkvctl op resume' or roll back with 'raftkvctl op"
+                        + " abort'.",
+                "Exits with code 6 if the checks show that a node cannot run the new version, or 12 if a node was"
+                        + " rolled back."
             },
             footer = {
                 "raftkvctl upgrade run --package raftkv-agent.deb",
@@ -146,7 +147,9 @@ public final class UpgradeCommand extends GroupCommand {
             name = "rollback",
             description = {
                 "Roll the nodes back to their previous version, one at a time.",
-                "An unfinished upgrade is rolled back as a whole, as with raftkvctl op abort.",
+                "If an upgrade that you started on this machine is unfinished, the command rolls back every node"
+                        + " that the upgrade changed, as 'raftkvctl op abort' does. In that case, NODE arguments are"
+                        + " rejected with exit code 6.",
                 "Exits with code 6 if the previous version cannot read the current data. Version 1.1"
                         + " cannot read the data once a TTL or a session has been used."
             },
