@@ -43,8 +43,7 @@ final class ConfigKeys {
             "server.names",
             "any",
             text -> text,
-            "allowed `Host` header values for requests that need no token, to prevent DNS rebinding;"
-                    + " `auto` allows IP addresses, names without a dot, and the names of this cluster's nodes");
+            "host names that clients may use to reach this node; see [allowed host names](#allowed-host-names)");
 
     static final ConfigKey<Duration> IDLE_TIMEOUT = key(
             "server.idle_timeout",
@@ -62,7 +61,7 @@ final class ConfigKeys {
             "storage.snapshot_every",
             "10000",
             count(1, Long.MAX_VALUE),
-            "number of operations between automatic snapshots; 256MiB of new WAL also triggers a snapshot");
+            "number of writes between automatic snapshots; 256MiB of new WAL also triggers a snapshot");
     static final ConfigKey<Duration> SNAPSHOT_MIN_INTERVAL = key(
             "storage.snapshot_min_interval",
             "30s",
@@ -83,18 +82,16 @@ final class ConfigKeys {
             "wal.batch_enabled",
             "true",
             Values::bool,
-            "combine concurrent operations into one disk write (group commit)");
+            "sync concurrent writes to disk together, as one [group commit](#group-commit)");
     static final ConfigKey<Integer> BATCH_SIZE =
-            key("wal.batch_size", "100", number(1, 100_000), "maximum number of operations in one batch");
+            key("wal.batch_size", "100", number(1, 100_000), "maximum number of writes in one group commit");
     static final ConfigKey<Duration> BATCH_WAIT_TIME = key(
             "wal.batch_wait_time",
             "10ms",
             duration(Duration.ZERO, Duration.ofSeconds(1)),
-            "maximum time that a batch waits for more operations. A batch is normally written as soon as"
-                    + " no other batch is in progress. After a large batch, the next waits for up to a quarter of"
-                    + " the large batch's write time");
+            "maximum time that a group commit waits to collect more writes");
     static final ConfigKey<Long> BATCH_BYTES =
-            key("wal.batch_bytes", "1048576", size(KIB, 64 * MIB), "maximum number of bytes in one batch");
+            key("wal.batch_bytes", "1048576", size(KIB, 64 * MIB), "maximum number of bytes in one group commit");
     static final ConfigKey<Long> SEGMENT_SIZE =
             key("wal.segment_size", "64MiB", size(64 * KIB, 1024 * MIB), "size of a WAL segment (`*.wal` file)");
     static final ConfigKey<Boolean> COMPACTION_ENABLED =
@@ -103,8 +100,7 @@ final class ConfigKeys {
             "wal.compaction_margin",
             "100",
             count(0, Long.MAX_VALUE),
-            "number of log entries retained from before the newest snapshot; an incremental backup needs"
-                    + " the entries since the last backup");
+            "number of log entries before the newest snapshot that [WAL compaction](#wal-retention) keeps");
 
     static final ConfigKey<Boolean> CACHE_ENABLED =
             key("cache.enabled", "true", Values::bool, "cache values in memory after they are read");
@@ -159,9 +155,8 @@ final class ConfigKeys {
             "raft.election_timeout",
             "1000ms",
             duration(Duration.ofMillis(100), Duration.ofMinutes(1)),
-            "how long a follower waits for an unresponsive leader before it starts an election; it does"
-                    + " not wait if the leader's process has exited. Use the same value on all nodes, at least"
-                    + " five times the longest round-trip time between nodes");
+            "how long a follower waits for an unresponsive leader before it starts an election; see"
+                    + " [election timeout](#election-timeout)");
 
     static final ConfigKey<Boolean> RAFT_TLS_ENABLED =
             key("raft.tls.enabled", "false", Values::bool, "mutual TLS between members");
@@ -176,14 +171,13 @@ final class ConfigKeys {
             "raft.tls.ca",
             "none",
             Values::path,
-            "PEM file: the CAs that sign member certificates; unless `raft.tls.peer_name` is set, they"
-                    + " must sign no other certificates");
+            "PEM file: the CAs that sign [member certificates](#member-certificates), and no other"
+                    + " certificates unless `raft.tls.peer_name` is set");
     static final ConfigKey<String> RAFT_TLS_PEER_NAME = derived(
             "raft.tls.peer_name",
             "none",
             Values::dnsName,
-            "DNS name that every member certificate must contain, such as `member.raftkv` or"
-                    + " `*.db.corp`; if set, each certificate must also contain its member's host name");
+            "DNS name that identifies a certificate as a [member certificate](#member-certificates)");
     static final ConfigKey<Boolean> RAFT_TLS_CLIENT_AUTH =
             key("raft.tls.client_auth", "true", Values::bool, "members must present a certificate; cannot be disabled");
     static final ConfigKey<String> RAFT_TLS_PLAIN = key(
@@ -210,7 +204,7 @@ final class ConfigKeys {
             "auth.jwt_secret_also",
             "none",
             secret(JWT_SECRET_BYTES_MIN),
-            "second secret for a rotation, which verifies JWTs but does not sign them; prefer setting it"
+            "second secret that verifies JWTs during a rotation but never signs them; prefer setting it"
                     + " through `RAFTKV_JWT_SECRET_ALSO`");
     static final ConfigKey<String> JWT_AUDIENCE = derived(
             "auth.jwt_audience",
@@ -227,7 +221,7 @@ final class ConfigKeys {
             "auth.cluster_token_also",
             "from the second JWT secret, if there is one",
             secret(CLUSTER_TOKEN_BYTES_MIN),
-            "second cluster token for a rotation, which is accepted but not sent");
+            "second cluster token that this node accepts during a rotation but never sends");
     static final ConfigKey<Boolean> PUBLIC_STATS =
             key("auth.public_stats", "true", Values::bool, "serve `/stats` without authentication");
 
@@ -268,14 +262,12 @@ final class ConfigKeys {
             "limits.max_connections",
             "1024",
             number(1, 1_000_000),
-            "maximum number of HTTP connections, above which idle connections are closed; also limits"
-                    + " concurrent requests, above which clients receive 503");
+            "maximum number of HTTP connections; see [connection limit](#connection-limit)");
     static final ConfigKey<Duration> REQUEST_TIMEOUT = key(
             "limits.request_timeout",
             "10s",
             duration(Duration.ofMillis(100), Duration.ofHours(1)),
-            "time after which an unfinished request returns a timeout error; membership changes may take"
-                    + " up to a minute");
+            "time after which an unfinished request returns a timeout error; see the [exceptions](#request-timeouts)");
     static final ConfigKey<Integer> RATE_LIMIT = key(
             "limits.rate_limit",
             "0",
@@ -290,16 +282,16 @@ final class ConfigKeys {
 
     static final ConfigKey<Integer> WATCH_MAX_STREAMS = derived(
             "watch.max_streams",
-            "10000; fewer with little memory or few open files",
+            "up to 10000, depending on the heap and the open-file limit",
             number(1, 1_000_000),
-            "maximum number of watches and waiting requests; they do not count toward `limits.max_connections`");
+            "maximum combined number of open watches and pending requests with the `wait` parameter;"
+                    + " see [watch limits](#watch-limits)");
     static final ConfigKey<Long> WATCH_HISTORY = key(
             "watch.history",
             "16MiB",
             size(0, 1024 * MIB),
-            "size of the watch buffer, which holds recent changes so that watches can resume; the"
-                    + " effective size is between 256KiB and 1/32 of the heap; 0 disables watches and waiting"
-                    + " requests");
+            "size of the watch buffer, which holds recent changes so that watches can resume; see"
+                    + " [watch limits](#watch-limits)");
 
     static final ConfigKey<String> LOG_LEVEL = key(
             "log.level",
@@ -311,7 +303,7 @@ final class ConfigKeys {
             "log.slow_threshold",
             "100ms",
             duration(Duration.ZERO, Duration.ofHours(1)),
-            "operations slower than this are logged with a timing breakdown");
+            "reads and writes slower than this are logged with a timing breakdown");
     static final ConfigKey<Boolean> LOG_ACCESS =
             key("log.access", "false", Values::bool, "log one JSON line per request, without keys, values or secrets");
 

@@ -26,13 +26,16 @@ public enum MetricsCatalogue {
             "method",
             "route"),
     HTTP_IN_FLIGHT("kvstore_http_requests_in_flight", GAUGE, "Requests in progress."),
-    HTTP_CONNECTIONS("kvstore_http_connections", GAUGE, "Open connections, excluding watches and waiting requests."),
+    HTTP_CONNECTIONS(
+            "kvstore_http_connections",
+            GAUGE,
+            "Open connections, excluding watches and requests with the wait parameter."),
     HTTP_CONNECTIONS_MAX("kvstore_http_connections_max", GAUGE, "Configured value of limits.max_connections."),
     HTTP_TOP_CLIENT(
             "kvstore_http_top_client_connections",
             GAUGE,
-            "Connection count of the client address with the most connections; exported for five minutes"
-                    + " after the limit is exceeded.",
+            "Connections from the client address that has the most. Exported only for five minutes"
+                    + " after limits.max_connections is exceeded.",
             "address"),
     HTTP_REQUEST_SIZE("kvstore_http_request_size_bytes", HISTOGRAM, "Sizes of request bodies.", "method"),
     HTTP_RESPONSE_SIZE("kvstore_http_response_size_bytes", HISTOGRAM, "Sizes of response bodies.", "method"),
@@ -94,18 +97,18 @@ public enum MetricsCatalogue {
     STORAGE_OPERATIONS(
             "kvstore_storage_operations_total",
             COUNTER,
-            "Operations by outcome. Each operation is counted under one outcome only.",
+            "Reads and writes of keys. Each is counted under exactly one status.",
             "operation",
             "status"),
     STORAGE_DURATION(
             "kvstore_storage_operation_duration_seconds",
             HISTOGRAM,
-            "Time from the start of an operation to its result.",
+            "Time from the start of a read or write to its result.",
             "operation"),
     SLOW_OPERATIONS(
             "raftkv_slow_operations_total",
             COUNTER,
-            "Operations that took longer than log.slow_threshold.",
+            "Reads and writes that took longer than log.slow_threshold.",
             "operation"),
 
     CACHE_ENTRIES("kvstore_cache_entries", GAUGE, "Entries in the read cache."),
@@ -114,15 +117,14 @@ public enum MetricsCatalogue {
     CACHE_EVICTIONS(
             "kvstore_cache_evictions_total",
             COUNTER,
-            "Cache entries evicted. The cause label is size, or mixed when cache.ttl is also set.",
+            "Cache entries evicted. The cause label is 'mixed' if cache.ttl is set, and 'size' if it is not.",
             "cause"),
 
     WAL_SIZE("raftkv_wal_size_bytes", GAUGE, "Size of the write-ahead log on disk."),
     WAL_SEGMENTS("raftkv_wal_segments_total", GAUGE, "Segments (files) of the write-ahead log."),
     WAL_FSYNC("raftkv_wal_fsync_duration_seconds", HISTOGRAM, "WAL fsync latency per group commit."),
-    WAL_BATCH_SIZE("raftkv_wal_batch_size", HISTOGRAM, "Operations per group commit."),
-    WAL_BATCH_WAIT(
-            "raftkv_wal_batch_wait_seconds", HISTOGRAM, "How long the first operation of a group commit waited."),
+    WAL_BATCH_SIZE("raftkv_wal_batch_size", HISTOGRAM, "Writes per group commit."),
+    WAL_BATCH_WAIT("raftkv_wal_batch_wait_seconds", HISTOGRAM, "How long the first write of a group commit waited."),
     WAL_APPENDED_BYTES("raftkv_wal_appended_bytes_total", COUNTER, "Bytes appended to the write-ahead log."),
     WAL_APPENDED_ENTRIES("raftkv_wal_appended_entries_total", COUNTER, "Entries appended to the write-ahead log."),
     WAL_ERRORS("raftkv_wal_errors_total", COUNTER, "Write-ahead log errors.", "op", "kind"),
@@ -271,8 +273,8 @@ public enum MetricsCatalogue {
     REPLICA_DIVERGENCE(
             "raftkv_replica_divergence",
             GAUGE,
-            "1 when this node's data differs from other members' at the same index, and no majority has"
-                    + " this node's state hash.");
+            "1 when the members' data differs at the same log index and this node is not part of a"
+                    + " majority with identical data.");
 
     /** Prometheus' types. */
     public enum Kind {
