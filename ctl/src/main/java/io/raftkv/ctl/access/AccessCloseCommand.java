@@ -44,8 +44,8 @@ class AccessCloseCommand extends CtlCommand {
     @Option(
             names = "--quiet-for",
             paramLabel = "TIME",
-            description = "Make TLS and tokens mandatory only if no client has connected without TLS or a token for"
-                    + " this long (default: 25h, to include nightly jobs).")
+            description = "How long all clients must have been using TLS and a token before both become mandatory"
+                    + " (default: 25h, to include nightly jobs).")
     private String quietFor = "25h";
 
     @Option(

@@ -27,9 +27,10 @@ import picocli.CommandLine.Option;
         name = "rotate",
         description = {
             "Rotate the JWT secret on a running cluster.",
-            "The secret signs JWTs, and by default the cluster token, which nodes use to authenticate to each other,"
-                    + " is derived from it. Until you run the command with --finish, JWTs signed with the old secret"
-                    + " stay valid and the exit code is 3. Tokens from 'raftkvctl token create' are not affected.",
+            "The secret signs JWTs. By default, the nodes also derive the cluster token from it. They use that"
+                    + " token to authenticate to each other. Until you run the command with --finish, JWTs signed"
+                    + " with the old secret stay valid and the exit code is 3. Tokens from 'raftkvctl token create'"
+                    + " are not affected.",
             "If the command is interrupted, run 'raftkvctl op resume' and then repeat the command."
         },
         footer = {"raftkvctl access rotate", "# After all JWTs have been reissued", "raftkvctl access rotate --finish"})

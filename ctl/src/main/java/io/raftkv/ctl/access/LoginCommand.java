@@ -22,8 +22,8 @@ import picocli.CommandLine.Option;
             "Store a token in the current context for later commands to use.",
             "The token is read from --token-file, standard input or a hidden prompt. The values of"
                     + " --ca, --cert and --key are stored with it.",
-            "With --host, you need root access to a node's host instead of a token. You receive an"
-                    + " admin token that is valid for 30 days, even if all other tokens are lost."
+            "With --host, you need root access to a node's host instead of a token. You receive an admin token that"
+                    + " is valid for 30 days. This works even if all other tokens are lost."
         },
         footer = {"raftkvctl login --token-file alice.token --ca ca.pem", "raftkvctl login --host node1"})
 public final class LoginCommand extends CtlCommand {

@@ -224,8 +224,8 @@ public final class TokenCommand extends GroupCommand {
                 "Replace a token's secret and renew its expiration time.",
                 "The token keeps its permissions. The previous secret stays valid for the --overlap"
                         + " period so that clients have time to switch.",
-                "With '--overlap 0', exits with code 3 if a node has not confirmed the change, because that node may"
-                        + " still accept the previous secret."
+                "With '--overlap 0', exits with code 3 if a node has not confirmed the change. That node may still"
+                        + " accept the previous secret."
             },
             footer = {
                 "raftkvctl token rotate billing --out billing.token",

@@ -58,8 +58,8 @@ import picocli.CommandLine.Parameters;
                     + " to the destination. Backups that already exist there are skipped, so you can resume an"
                     + " interrupted copy by running the command again.",
             "Encrypted backups stay encrypted. Both repositories must use the same encryption key.",
-            "If several clusters share the repository, the newest backup of each cluster is copied. If"
-                    + " the context has a cluster ID, only that cluster's backup is copied."
+            "If several clusters share the repository, the newest backup of each cluster is copied by default. A"
+                    + " cluster ID in the context limits the copy to that cluster."
         },
         footer = {
             "raftkvctl backup copy --repo main --to offsite",

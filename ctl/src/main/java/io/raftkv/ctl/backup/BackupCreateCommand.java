@@ -65,8 +65,8 @@ import picocli.CommandLine.Parameters;
             "With --incremental, only the changes since the newest backup in the repository are"
                     + " transferred. A restore finds the required archives automatically.",
             "To back up a stopped node, use --offline.",
-            "Exit code 0 means that the backup is written and verified. An existing TARGET is replaced"
-                    + " only if you confirm it, or with --yes."
+            "Exit code 0 means that the backup is written and verified. To replace an existing TARGET, confirm at"
+                    + " the prompt or pass --yes."
         },
         footer = {
             "raftkvctl backup create /var/backups/raftkv",
@@ -386,8 +386,8 @@ final class BackupCreateCommand extends CtlCommand {
                 fallbackValue = "",
                 paramLabel = "DATA_DIR",
                 description = {
-                    "Back up a stopped node, either from DATA_DIR on this machine or, with --node, from"
-                            + " that node's host. Exits with code 9 if an agent is using the data directory."
+                    "Back up a stopped node from DATA_DIR on this machine. With --node, read the data on that"
+                            + " node's host instead. Exits with code 9 if an agent is using the data directory."
                 })
         private String offline;
 
@@ -461,8 +461,9 @@ final class BackupCreateCommand extends CtlCommand {
         @Option(
                 names = "--full-every",
                 paramLabel = "TIME",
-                description = "With --incremental: create a full backup when the last full backup reaches this"
-                        + " age, e.g. 1d (default: 7d), or when the chain has 200 backups.")
+                description = "With --incremental: create a full backup when the last full backup reaches this age,"
+                        + " e.g. 1d (default: 7d). A full backup is also created when the backup chain reaches 200"
+                        + " backups.")
         private String fullEvery;
 
         @Option(

@@ -84,7 +84,7 @@ final class BackupScheduleCommand extends GroupCommand {
     @Command(
             name = "remove",
             description = {
-                "Remove a repository's backup and drill schedules.",
+                "Remove a repository's schedules for backups and drills (test restores).",
                 "Existing backups are kept. The token that was created for the schedule is revoked."
                         + " Exits with code 3 if the token cannot be revoked."
             },
@@ -159,14 +159,14 @@ final class BackupScheduleCommand extends GroupCommand {
         @Mixin
         private RepositoryOption repository;
 
-        @Option(names = "--cron", description = "Use a file in /etc/cron.d instead of a systemd timer.")
+        @Option(names = "--cron", description = "The schedule is a file in /etc/cron.d, not a systemd timer.")
         private boolean cron;
 
         @Option(
                 names = "--dir",
                 paramLabel = "DIR",
-                description = "Use this directory for the schedule files, for example when building a package. No"
-                        + " timers are started or stopped.")
+                description = "Alternative directory for the schedule files, such as a package's build directory."
+                        + " With this option, running timers are not affected and none are started.")
         private Path directory;
 
         RepositoryOption repository() {

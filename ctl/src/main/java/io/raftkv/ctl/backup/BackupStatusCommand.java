@@ -40,12 +40,12 @@ import picocli.CommandLine.Option;
             "Exits with code 10 if the newest backup cannot be restored, for example because its parent"
                     + " backup is missing.",
             "Use --max-age for monitoring: the command exits with code 10 if the last verified backup is too old or"
-                    + " does not exist. The check covers every cluster in the repository. If the context has a"
-                    + " cluster ID, only that cluster is checked.",
+                    + " does not exist. If the context has a cluster ID, only that cluster is checked. Otherwise,"
+                    + " every cluster in the repository is checked.",
             "If a schedule on this machine copies the backups into a second repository, that repository"
                     + " is shown and checked too.",
-            "With --max-drill-age, the command exits with code 10 if the last successful drill is too old, if no"
-                    + " drill has succeeded, or if a drill has failed since the last successful one."
+            "A drill is a test restore. With --max-drill-age, the most recent drill must have succeeded within that"
+                    + " time. Otherwise, the command exits with code 10."
         },
         footer = {
             "raftkvctl backup status --repo main",

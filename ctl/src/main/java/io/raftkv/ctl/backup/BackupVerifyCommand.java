@@ -35,8 +35,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Verify a backup and show what it would restore.",
             "For a backup in a repository, specify its ID or 'latest'. The archive's checksum is compared with the"
-                    + " catalog, which does not require the encryption key. With --read-data, the archive is also"
-                    + " unpacked. The result is recorded in the catalog.",
+                    + " catalog. This check does not require the encryption key. With --read-data, the archive is"
+                    + " also unpacked. The result is recorded in the catalog.",
             "A FILE is always unpacked. It can also be a plain tar archive of 'snapshots/' or of a data directory."
                     + " No running cluster is required.",
             "Exits with code 11 if the archive is not safe to restore."

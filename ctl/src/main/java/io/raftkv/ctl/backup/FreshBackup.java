@@ -28,8 +28,8 @@ public final class FreshBackup {
     @Option(
             names = "--backup-age",
             paramLabel = "TIME",
-            description = "Create a backup first, unless the repository has a verified backup newer than this"
-                    + " (default: 1d).")
+            description = "Maximum age of the last verified backup (default: 1d). If there is no such backup, one"
+                    + " is created first.")
     private String age;
 
     @Option(names = "--no-backup", description = "Do not require a recent backup.")

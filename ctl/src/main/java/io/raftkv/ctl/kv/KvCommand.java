@@ -135,8 +135,9 @@ public final class KvCommand extends GroupCommand {
             description = {
                 "Set a key's value from an argument, a file or stdin.",
                 "Without --ttl, the key does not expire, even if it previously had a TTL or a session.",
-                "Exits with code 6 if the --if-revision or --if-absent condition is not met or an agent is too old"
-                        + " for --ttl, and with 8 if the outcome of the write is unknown."
+                "Exits with code 6 if the --if-revision or --if-absent condition is not met. Code 6 can also mean"
+                        + " that an agent is too old for --ttl. Exits with code 8 if the outcome of the write is"
+                        + " unknown."
             },
             footer = {
                 "raftkvctl kv put config/color blue",

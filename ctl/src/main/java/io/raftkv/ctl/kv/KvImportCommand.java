@@ -45,8 +45,8 @@ import picocli.CommandLine.Parameters;
             "The format of the whole input is validated before anything is written. --dry-run also lists"
                     + " keys that exceed the cluster's size limits, and exits with code 3 if there are any.",
             "An import is safe to repeat, because it sets each key to the same value again.",
-            "Exits with code 3 if only some keys were imported, and with 6 if keys have a TTL and an agent is"
-                    + " too old to support TTLs."
+            "Exits with code 3 if only some keys were imported. Exits with code 6 if an agent is too old to support"
+                    + " the TTLs in the input."
         },
         footer = {
             "raftkvctl kv import keys.ndjson",

@@ -32,8 +32,9 @@ import picocli.CommandLine.Spec;
             "COMMAND runs once at startup and again after each change. Changes that arrive during a run trigger one"
                     + " more run, and a failed run is retried. COMMAND does not receive the changes, so it must read"
                     + " the keys, for example with 'raftkvctl kv get'.",
-            "Nodes keep only recent changes. Exits with code 6 if the watch missed changes that no node still has."
-                    + " With --initial or COMMAND, the watch continues from the current state instead."
+            "Nodes keep only recent changes. A watch that falls too far behind therefore misses changes. With"
+                    + " --initial or COMMAND, it then continues from the current state. Otherwise, it exits with"
+                    + " code 6."
         },
         footer = {
             "raftkvctl kv watch config/",

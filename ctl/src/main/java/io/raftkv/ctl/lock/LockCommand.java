@@ -30,8 +30,8 @@ import picocli.CommandLine.Spec;
             "Run a command while holding a distributed lock.",
             "Waits indefinitely for the lock unless you specify --wait or --no-wait. The lock is renewed"
                     + " automatically while COMMAND runs, and released when COMMAND ends.",
-            "Exits with COMMAND's exit code. Exits with code 9 if the lock was lost, or if --wait or --no-wait gave"
-                    + " up because another client holds the lock.",
+            "Normally exits with COMMAND's exit code. Exits with code 9 if the lock is lost. With --wait or"
+                    + " --no-wait, code 9 can also mean that another client holds the lock.",
             "If the lock cannot be renewed, or if 'raftkvctl lock' itself is killed, COMMAND and its child processes"
                     + " are stopped before the lock expires.",
             "COMMAND can read from a terminal on stdin but cannot open /dev/tty, so 'sudo' and 'ssh' cannot prompt"

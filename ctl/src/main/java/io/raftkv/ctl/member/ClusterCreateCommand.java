@@ -50,8 +50,8 @@ import picocli.CommandLine.Parameters;
             "Installs, configures and starts an agent on each host, and saves a context on this"
                     + " machine. Each host needs an SSH user with sudo, and must be able to reach the other"
                     + " hosts on ports 7000 and 8080.",
-            "A secured cluster uses TLS on both ports and requires a token. Its CA and your token are"
-                    + " stored with the context.",
+            "A secured cluster uses TLS on both ports and requires a token. Its CA and your token are stored with"
+                    + " the context. With --yes, the cluster is unsecured unless you add '--access secured'.",
             "If the command is interrupted, continue with 'raftkvctl op resume' or roll back with 'raftkvctl op"
                     + " abort'."
         },
@@ -83,9 +83,9 @@ final class ClusterCreateCommand extends CtlCommand {
             names = "--access",
             paramLabel = "MODE",
             completionCandidates = InitialAccess.Names.class,
-            description = "Either 'secured' (TLS and authentication from the first start) or 'unsecured' (any client"
-                    + " can read and write). The default is 'secured' when the command prompts for confirmation in a"
-                    + " terminal, and 'unsecured' when it does not prompt.")
+            description = "Either 'secured' (TLS and authentication from the first start) or 'unsecured' (any"
+                    + " client can read and write). If you confirm at the prompt, the default is 'secured'. With"
+                    + " --yes, or if the command cannot prompt, the default is 'unsecured'.")
     private InitialAccess access;
 
     @Option(

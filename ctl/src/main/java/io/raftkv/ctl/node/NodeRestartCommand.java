@@ -26,8 +26,8 @@ import picocli.CommandLine.Parameters;
                     + " The leader is restarted last.",
             "If the command is interrupted, continue with 'raftkvctl op resume' or roll back with 'raftkvctl op"
                     + " abort'.",
-            "Exits with code 6 if a restart would cause an outage. With only one or two voters, an"
-                    + " outage is unavoidable, and you confirm it by typing the context's name."
+            "With three or more voters, the command exits with code 6 if a restart would cause an outage. With one"
+                    + " or two voters, an outage is unavoidable, and you confirm it by typing the context's name."
         },
         footer = {"raftkvctl node restart node2", "raftkvctl node restart --all"})
 final class NodeRestartCommand extends CtlCommand {

@@ -41,9 +41,8 @@ import picocli.CommandLine.Option;
         name = "audit",
         description = {
             "Read the audit logs on this machine and on the nodes.",
-            "The local audit log records the commands run on this machine that changed something. Each"
-                    + " node's audit log records the changes requested from its agent. Stored values and secrets"
-                    + " are never recorded."
+            "The local audit log records the changes made by commands on this machine. Each node's audit log"
+                    + " records the changes requested from its agent. Stored values and secrets are never recorded."
         },
         subcommands = AuditListCommand.class)
 public final class AuditCommand extends GroupCommand {

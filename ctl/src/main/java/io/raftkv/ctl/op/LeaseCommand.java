@@ -21,10 +21,10 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "lease",
         description = {
-            "Show or break the lease, the cluster-wide lock for operations.",
-            "Only one operation, such as a restore or an upgrade, can hold the lease at a time; other"
-                    + " operations exit with code 9. Commands acquire, renew and release the lease automatically."
-                    + " If the holder crashes, the lease expires."
+            "Show or break the operation lease, which allows one operation at a time.",
+            "The operation lease is a cluster-wide lock, unrelated to etcd's leases. While an operation such as a"
+                    + " restore or an upgrade holds it, other operations exit with code 9. Commands acquire, renew"
+                    + " and release the lease automatically. If the holder crashes, the lease expires."
         },
         subcommands = {LeaseShowCommand.class, LeaseBreakCommand.class})
 public final class LeaseCommand extends GroupCommand {
@@ -32,7 +32,7 @@ public final class LeaseCommand extends GroupCommand {
     @Command(
             name = "break",
             description = {
-                "Revoke the lease of a hung operation.",
+                "Revoke the operation lease (cluster-wide lock) from a hung operation.",
                 "Use this command only if you cannot stop the process that holds the lease. A crashed operation's"
                         + " lease expires automatically.",
                 "To confirm, type the holder's name at the prompt or pass '--confirm HOLDER'. The --yes option is"
@@ -82,7 +82,7 @@ public final class LeaseCommand extends GroupCommand {
     /** {@code raftkvctl lease show}. */
     @Command(
             name = "show",
-            description = "Show the lease's holder, operation and expiration time.",
+            description = "Show who holds the operation lease, for what, and until when.",
             footer = {"raftkvctl lease show"})
     static final class LeaseShowCommand extends CtlCommand {
         @Override

@@ -117,7 +117,8 @@ public final class OpCommand extends GroupCommand {
             name = "list",
             description = {
                 "List the operations started on this machine, newest first.",
-                "Exits with code 11 if an operation journal is corrupt."
+                "Exits with code 11 if an operation journal (the file that records an operation's steps) is"
+                        + " corrupt."
             },
             footer = {"raftkvctl op list", "raftkvctl op list --unfinished"})
     static final class OpListCommand extends CtlCommand {

@@ -37,8 +37,9 @@ public final class RecoverCommand extends GroupCommand {
                         + " that were stored only on the lost members cannot be recovered.",
                 "If the recovery is interrupted, resume it with 'raftkvctl op resume'. Until the selected survivor"
                         + " has started, you can also roll it back with 'raftkvctl op abort'.",
-                "Exits with code 6 if starting the remaining nodes would restore quorum, 11 if every"
-                        + " survivor's data is corrupt, or 13 if you have not confirmed the data loss."
+                "Exits with code 6 if recovery is unnecessary because starting the remaining nodes would restore"
+                        + " quorum. Exits with code 11 if every survivor's data is corrupt, or 13 if you have not"
+                        + " confirmed the data loss."
             },
             footer = {
                 "raftkvctl recover quorum --dry-run",

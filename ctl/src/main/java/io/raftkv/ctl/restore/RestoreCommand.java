@@ -40,9 +40,10 @@ public final class RestoreCommand extends GroupCommand {
     @Command(
             name = "plan",
             description = {
-                "Verify a backup and preview a restore without changing anything.",
-                "Archives in a remote repository are not downloaded if the catalog has enough"
-                        + " information for the plan. The actual restore verifies them before it stops any node."
+                "Preview a restore without changing anything.",
+                "Local archives are verified. For a remote repository, the plan is based on the catalog where"
+                        + " possible, without downloading or verifying the archives. The actual restore verifies"
+                        + " every archive before it stops any node."
             },
             footer = {
                 "raftkvctl restore plan latest --repo main",
@@ -139,7 +140,9 @@ public final class RestoreCommand extends GroupCommand {
                                 + " ago'.")
         private String toTime;
 
-        @Option(names = "--latest", description = "Restore up to the newest log entry in any backup.")
+        @Option(names = "--latest", description = "Restore up to the newest log entry that is backed up. This"
+                + " option selects a restore point, whereas the backup ID 'latest' selects the newest usable"
+                + " backup.")
         private boolean latest;
 
         @Mixin
@@ -226,8 +229,8 @@ public final class RestoreCommand extends GroupCommand {
                 paramLabel = "ID|FILE",
                 completionCandidates = BackupIds.class,
                 description = {
-                    "A backup ID from a repository, 'latest' for the newest backup, or an archive file. A plain tar"
-                            + " archive of a data directory is also accepted.",
+                    "A backup ID from a repository, 'latest' for the newest usable backup, or an archive file. A"
+                            + " plain tar archive of a data directory is also accepted.",
                     "To restore a chain of files, list the full backup first, then its incremental"
                             + " backups in order."
                 })
@@ -282,8 +285,8 @@ public final class RestoreCommand extends GroupCommand {
                 names = "--without",
                 paramLabel = "ID",
                 split = ",",
-                description = "Exclude these nodes because their hosts are lost or down. If they return, they"
-                        + " are fenced and reject client requests.")
+                description = "Exclude these nodes because their hosts are lost or down. If they return, they are"
+                        + " fenced: they reject client requests.")
         private List<String> without = List.of();
 
         /** {@code null} for a cluster */

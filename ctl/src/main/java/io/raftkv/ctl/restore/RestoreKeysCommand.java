@@ -50,9 +50,9 @@ import picocli.CommandLine.Parameters;
             "If the command is interrupted, run it again; keys that were already restored are skipped."
                     + " To get the same restore point, pass the printed index to --to-index instead of using a"
                     + " relative time.",
-            "Exits with code 3 if a key was skipped because it was modified concurrently, or if a KEY or PREFIX"
-                    + " matches no key in either the backup or the cluster. If there is no match and nothing else to"
-                    + " restore, the exit code is 4 instead. Exits with code 20 if no backup covers the requested"
+            "Exits with code 3 if a key was skipped because it was modified concurrently. Each KEY or PREFIX must"
+                    + " match a key in the backup or the cluster. If one does not, the exit code is 3, or 4 if"
+                    + " there is nothing else to restore. Exits with code 20 if no backup covers the requested"
                     + " time."
         },
         footer = {

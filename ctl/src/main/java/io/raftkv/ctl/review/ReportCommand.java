@@ -42,8 +42,8 @@ import picocli.CommandLine.Option;
             "Run the maintenance checklist and report which tasks are due.",
             "The checklist has daily, weekly, monthly and quarterly items. Each item shows a"
                     + " measurement, a trend and a verdict. Manual tasks refer to their runbooks.",
-            "Exits with code 10 if an item is due. If nothing is due, exits with code 3 if a node, a repository or"
-                    + " Prometheus could not be queried."
+            "Exits with code 10 if an item is due. Code 3 means that no item was found to be due, but a node, a"
+                    + " repository or Prometheus could not be queried."
         },
         footer = {
             "raftkvctl report",
@@ -84,8 +84,8 @@ public final class ReportCommand extends CtlCommand {
             description = "Report a backup as due if the latest verified backup is older than this (default: 26h).")
     private String maxBackupAge;
 
-    @Option(names = "--no-hosts", description = "Do not connect to hosts to read the recorded metrics and events of"
-            + " nodes that are down.")
+    @Option(names = "--no-hosts", description = "Do not connect to hosts. By default, if a node is down, its"
+            + " recorded metrics and events are read from its host.")
     private boolean noHosts;
 
     @Mixin

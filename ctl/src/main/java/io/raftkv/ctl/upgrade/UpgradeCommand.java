@@ -48,7 +48,8 @@ public final class UpgradeCommand extends GroupCommand {
                 required = true,
                 paramLabel = "FILE",
                 description = "The raftkv-agent to install: a .deb or .rpm package, the agent's single-file"
-                        + " executable (named 'kvstore'), or a distribution directory.")
+                        + " executable (named 'kvstore'), or a directory with the unpacked agent, such as"
+                        + " /usr/lib/raftkv-agent.")
         private Path file;
 
         @Parameters(arity = "0..*", paramLabel = "NODE", description = "Nodes to upgrade (default: all members).")
