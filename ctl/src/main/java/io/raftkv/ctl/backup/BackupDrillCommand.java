@@ -66,8 +66,8 @@ final class BackupDrillCommand extends CtlCommand {
             arity = "0..1",
             paramLabel = "ID|FILE",
             completionCandidates = BackupIds.class,
-            description = "A backup ID from a repository, 'latest' (the default: the newest usable backup), or a"
-                    + " file.")
+            description =
+                    "A backup ID from a repository, 'latest' (the default: the newest usable backup), or a" + " file.")
     private String what;
 
     @Option(

@@ -10,8 +10,8 @@ public final class ChangeOptions {
 
     @Option(
             names = {"-y", "--yes"},
-            description = "Skip the confirmation prompt. If the prompt asks you to type a name, use --confirm"
-                    + " instead.")
+            description =
+                    "Skip the confirmation prompt. If the prompt asks you to type a name, use --confirm" + " instead.")
     private boolean yes;
 
     @Option(

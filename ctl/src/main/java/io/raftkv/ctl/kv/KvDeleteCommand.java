@@ -34,8 +34,10 @@ import picocli.CommandLine.Parameters;
 final class KvDeleteCommand extends CtlCommand {
     private static final WriteCondition IF_PRESENT = new WriteCondition(Map.of("If-Match", "*"));
 
-    @Parameters(arity = "0..1", paramLabel = "KEY", description = "The key. If it begins with '-', put '--' before"
-            + " it.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "KEY",
+            description = "The key. If it begins with '-', put '--' before" + " it.")
     private String key;
 
     @Option(names = "--key-base64", description = "Decode KEY from base64, for binary keys.")

@@ -56,8 +56,10 @@ import picocli.CommandLine.Parameters;
 final class KvImportCommand extends CtlCommand {
     private static final int FAILURES_SHOWN_MAX = 10;
 
-    @Parameters(arity = "0..1", paramLabel = "FILE", description = "JSON or CSV file to read (default: '-', for"
-            + " stdin).")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "FILE",
+            description = "JSON or CSV file to read (default: '-', for" + " stdin).")
     private String file;
 
     @Option(

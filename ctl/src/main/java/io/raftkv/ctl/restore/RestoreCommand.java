@@ -135,14 +135,15 @@ public final class RestoreCommand extends GroupCommand {
         @Option(
                 names = "--to-time",
                 paramLabel = "TIME",
-                description =
-                        "Restore up to this time: '2026-12-17T02:00:00Z', '2026-12-17 03:00' (local time), or '2h"
-                                + " ago'.")
+                description = "Restore up to this time: '2026-12-17T02:00:00Z', '2026-12-17 03:00' (local time), or '2h"
+                        + " ago'.")
         private String toTime;
 
-        @Option(names = "--latest", description = "Restore up to the newest log entry that is backed up. This"
-                + " option selects a restore point, whereas the backup ID 'latest' selects the newest usable"
-                + " backup.")
+        @Option(
+                names = "--latest",
+                description = "Restore up to the newest log entry that is backed up. This"
+                        + " option selects a restore point, whereas the backup ID 'latest' selects the newest usable"
+                        + " backup.")
         private boolean latest;
 
         @Mixin

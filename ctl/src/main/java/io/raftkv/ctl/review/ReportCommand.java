@@ -84,8 +84,10 @@ public final class ReportCommand extends CtlCommand {
             description = "Report a backup as due if the latest verified backup is older than this (default: 26h).")
     private String maxBackupAge;
 
-    @Option(names = "--no-hosts", description = "Do not connect to hosts. By default, if a node is down, its"
-            + " recorded metrics and events are read from its host.")
+    @Option(
+            names = "--no-hosts",
+            description = "Do not connect to hosts. By default, if a node is down, its"
+                    + " recorded metrics and events are read from its host.")
     private boolean noHosts;
 
     @Mixin

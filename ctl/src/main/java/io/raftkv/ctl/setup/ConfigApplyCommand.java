@@ -53,8 +53,10 @@ final class ConfigApplyCommand extends CtlCommand {
                     + " Other settings are not changed.")
     private Path file;
 
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Change a setting, for example"
-            + " 'cache.max_size=100000'.")
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            description = "Change a setting, for example" + " 'cache.max_size=100000'.")
     private List<String> set = List.of();
 
     @Option(names = "--unset", paramLabel = "KEY", description = "Remove this setting, so that its default applies.")
