@@ -28,9 +28,9 @@ import picocli.CommandLine.Option;
         description = {
             "Rotate the JWT secret on a running cluster.",
             "The secret signs JWTs. By default, the nodes also derive the cluster token from it. They use that"
-                    + " token to authenticate to each other. Until you run the command with --finish, JWTs signed"
-                    + " with the old secret stay valid and the exit code is 3. Tokens from 'raftkvctl token create'"
-                    + " are not affected.",
+                    + " token to authenticate to each other. The first run leaves both secrets valid and exits"
+                    + " with code 3. Reissue all JWTs, then use --finish to invalidate the old secret."
+                    + " Tokens from 'raftkvctl token create' are not affected.",
             "If the command is interrupted, run 'raftkvctl op resume' and then repeat the command."
         },
         footer = {"raftkvctl access rotate", "# After all JWTs have been reissued", "raftkvctl access rotate --finish"})

@@ -43,7 +43,8 @@ import picocli.CommandLine.Parameters;
                     + " when the key is imported and is at least one second. Keys that are attached to a RaftKV"
                     + " session are skipped.",
             "The format of the whole input is validated before anything is written. --dry-run also lists"
-                    + " keys that exceed the cluster's size limits, and exits with code 3 if there are any.",
+                    + " keys that exceed the cluster's size limits, and exits with code 3 if there are any."
+                    + " Without the admin role, it can only warn about keys that exceed the default limits.",
             "An import is safe to repeat, because it sets each key to the same value again.",
             "Exits with code 3 if only some keys were imported. Exits with code 6 if an agent is too old to support"
                     + " the TTLs in the input."

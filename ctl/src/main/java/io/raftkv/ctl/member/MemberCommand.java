@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
         name = "member",
         description = {
             "List, add and remove members.",
-            "These commands are aliases for 'cluster nodes', 'join' and 'remove'."
+            "You can also use 'raftkvctl cluster nodes', 'raftkvctl join' and 'raftkvctl remove'."
         },
         subcommands = {MemberCommand.ListMembers.class, MemberCommand.Add.class, MemberCommand.Remove.class})
 public final class MemberCommand extends GroupCommand {

@@ -141,9 +141,8 @@ public final class RestoreCommand extends GroupCommand {
 
         @Option(
                 names = "--latest",
-                description = "Restore up to the newest log entry that is backed up. This"
-                        + " option selects a restore point, whereas the backup ID 'latest' selects the newest usable"
-                        + " backup.")
+                description = "Restore up to the newest log entry that is backed up. To choose a backup"
+                        + " by its age instead, pass 'latest' as the backup ID.")
         private boolean latest;
 
         @Mixin

@@ -48,11 +48,11 @@ import picocli.CommandLine.Parameters;
                     + " and enough disk space for the whole backup. If the restore point is later than the last"
                     + " backup, the newer log entries are backed up first.",
             "If the command is interrupted, run it again; keys that were already restored are skipped."
-                    + " To get the same restore point, pass the printed index to --to-index instead of using a"
-                    + " relative time.",
-            "Exits with code 3 if a key was skipped because it was modified concurrently. Each KEY or PREFIX must"
-                    + " match a key in the backup or the cluster. If one does not, the exit code is 3, or 4 if"
-                    + " there is nothing else to restore. Exits with code 20 if no backup covers the requested"
+                    + " A relative time would now select a later restore point, so pass the log index that the"
+                    + " first run printed to --to-index.",
+            "Exits with code 3 if a key was skipped because it was modified concurrently."
+                    + " A KEY or PREFIX that matches nothing in the backup or the cluster also gives code 3. If there"
+                    + " is nothing else to restore, it gives code 4. Exits with code 20 if no backup covers the requested"
                     + " time."
         },
         footer = {
