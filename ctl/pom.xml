@@ -132,10 +132,6 @@
         <configuration>
           <!-- Upgrades take longest, so they begin. In the order of the file system they may run alone at the end. -->
           <runOrder>reversealphabetical</runOrder>
-          <environmentVariables>
-            <!-- Playground agents inherit this. Their warm-up costs as much CPU as their start; DemoIT and the lab keep it. -->
-            <JAVA_OPTS>-Draftkv.understudy=${raftkv.torture}</JAVA_OPTS>
-          </environmentVariables>
         </configuration>
       </plugin>
       <plugin>

@@ -131,8 +131,7 @@ final class ServerAssembly {
         LeaderForwarder forwarder = new LeaderForwarder(cluster, client, pool, timer, limits.requestTimeout());
         cluster.onNewLeader(forwarder::wake);
         ServerContext context = new ServerContext(
-                node.nodeId(),
-                node::clusterTag,
+                node,
                 pool,
                 recorder(table),
                 JettySetup.bodyBudget(bodyBytesMax, heapBytes),

@@ -1,10 +1,10 @@
 package io.raftkv.http;
 
 import io.raftkv.http.BodyReader.BodyBudget;
+import io.raftkv.node.NodeService;
 import java.security.SecureRandom;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.PreEncodedHttpField;
 
@@ -12,8 +12,7 @@ import org.eclipse.jetty.http.PreEncodedHttpField;
 final class ServerContext {
     static final String CLUSTER_HEADER = "X-Raftkv-Cluster";
 
-    private final String nodeId;
-    private final Supplier<String> clusterTag;
+    private final NodeService node;
     private final Executor pool;
     private final RequestRecorder observer;
     private final BodyBudget bodyBudget;
@@ -22,15 +21,13 @@ final class ServerContext {
     private volatile ClusterField clusterField = new ClusterField("", null);
 
     ServerContext(
-            String nodeId,
-            Supplier<String> clusterTag,
+            NodeService node,
             Executor pool,
             RequestRecorder observer,
             BodyBudget bodyBudget,
             BodyBudget answerBudget,
             LeaderForwarder forwarder) {
-        this.nodeId = nodeId;
-        this.clusterTag = clusterTag;
+        this.node = node;
         this.pool = pool;
         this.observer = observer;
         this.bodyBudget = bodyBudget;
@@ -39,7 +36,7 @@ final class ServerContext {
     }
 
     String nodeId() {
-        return nodeId;
+        return node.nodeId();
     }
 
     Executor pool() {
@@ -65,7 +62,7 @@ final class ServerContext {
 
     /** The header that names cluster and epoch; {@code null} while the node does not know them. */
     HttpField clusterField() {
-        String tag = clusterTag.get();
+        String tag = node.clusterTag();
         ClusterField current = clusterField;
         if (!current.tag().equals(tag)) {
             // Encoded once per change of epoch, not once per answer.

@@ -17,7 +17,6 @@ import io.raftkv.http.HttpServer.Services;
 import io.raftkv.http.PortCertificates;
 import io.raftkv.http.TlsSetup;
 import io.raftkv.http.UnconfiguredTls;
-import io.raftkv.http.Understudy;
 import io.raftkv.http.WaitingServer;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.metrics.SnapshotMetrics.Trigger;
@@ -160,7 +159,6 @@ final class Agent {
                 authenticator(config, node.access()),
                 certificates,
                 metrics);
-        Understudy.begin(config, node.access()::isCurrent);
         chronicle.started(
                 takesPart, new Readings(node.status(), node.cluster(), metrics), build.version(), self.epoch());
         log.info(

@@ -1,6 +1,6 @@
 /**
  * The one place that wires everything together, and the command line of {@code raftkv-agent}. {@code Rehearsal} and
  * {@code NextStart} prepare a fast start, together with the script {@code src/main/packaging/class-archive}. The start itself
- * takes {@code LibraryShortcuts}, and afterwards {@code http.Understudy} warms the code that serves clients.
+ * takes {@code LibraryShortcuts}.
  */
 package io.raftkv.main;

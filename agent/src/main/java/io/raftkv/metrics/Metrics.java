@@ -65,11 +65,6 @@ public final class Metrics {
         return metrics;
     }
 
-    /** For figures that nobody reads. Those of the JVM would listen to its collector for ever. */
-    public static Metrics withoutJvm() {
-        return new Metrics();
-    }
-
     public WalMetrics wal() {
         return wal;
     }
