@@ -82,7 +82,6 @@ final class AgentProcess {
             end(agent);
         } else {
             thread("raftkv-ready", supervisor::ready);
-            thread("raftkv-next-start", () -> NextStart.prepare(config.limits().memoryBytes()));
         }
         return AgentCommand.RUNNING;
     }
