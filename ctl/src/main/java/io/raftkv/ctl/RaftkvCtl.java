@@ -57,9 +57,6 @@ public final class RaftkvCtl {
     }
 
     public static void main(String[] arguments) {
-        if (arguments.length > 0 && !arguments[0].equals("--version")) {
-            HeadStart.begin();
-        }
         String zone = System.getenv("TZ");
         if (zone != null && System.getProperty("user.timezone", "").isEmpty()) {
             LocalZone.install(zone, System.err);

@@ -36,7 +36,7 @@ public record ContextFile(
     /** @throws CtlException if it cannot be read or says something that this version does not know */
     public static ContextFile load(Path path) {
         try {
-            return parse(path, TextFile.read(path));
+            return ContextYaml.parse(path, TextFile.read(path));
         } catch (EncodingException e) {
             throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
         } catch (IOException e) {
@@ -46,11 +46,6 @@ public record ContextFile(
                     "check --config or RAFTKVCTL_CONFIG",
                     e);
         }
-    }
-
-    /** @throws CtlException if the text says something that this version does not know */
-    public static ContextFile parse(Path path, String text) {
-        return ContextYaml.parse(path, text);
     }
 
     public Optional<Context> context(String name) {
