@@ -1,6 +1,7 @@
 package io.raftkv.ctl.context;
 
 import io.raftkv.ctl.output.CtlException;
+import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -131,7 +132,7 @@ final class ContextEdit {
     }
 
     private Stream<NodeTuple> entries() {
-        Node root = ContextYaml.composer(String.join("\n", lines)).getSingleNode();
+        Node root = ContextYaml.reader().compose(new StringReader(String.join("\n", lines)));
         return root instanceof MappingNode mapping ? mapping.getValue().stream() : Stream.empty();
     }
 

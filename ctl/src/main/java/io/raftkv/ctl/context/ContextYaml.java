@@ -7,7 +7,6 @@ import io.raftkv.config.Values;
 import io.raftkv.ctl.context.Context.Prometheus;
 import io.raftkv.ctl.context.Context.TlsFiles;
 import io.raftkv.ctl.context.ContextFile.NamedRepository;
-import io.raftkv.ctl.context.YamlValues.DuplicateKeyException;
 import io.raftkv.ctl.output.CtlException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,11 +20,15 @@ import java.util.function.Function;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.composer.Composer;
+import org.yaml.snakeyaml.constructor.DuplicateKeyException;
+import org.yaml.snakeyaml.constructor.SafeConstructor;
+import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.Tag;
-import org.yaml.snakeyaml.parser.ParserImpl;
-import org.yaml.snakeyaml.reader.StreamReader;
+import org.yaml.snakeyaml.representer.Representer;
 import org.yaml.snakeyaml.resolver.Resolver;
 
 /** Context files as YAML. Keys are strict: a misspelt {@code protected} must not silently mean unprotected. */
@@ -36,7 +39,7 @@ final class ContextYaml {
 
     static ContextFile parse(Path path, String text) {
         try {
-            Object root = YamlValues.of(composer(text).getSingleNode());
+            Object root = reader().load(text);
             if (root == null) {
                 return new ContextFile(path, Optional.empty(), List.of(), List.of());
             }
@@ -59,7 +62,10 @@ final class ContextYaml {
             return new ContextFile(path, file.text("current_context"), contexts, repositories);
         } catch (DuplicateKeyException e) {
             throw new CtlException(
-                    ExitCode.USAGE, path + ": " + e.getMessage(), "merge the duplicate entries under a single key", e);
+                    ExitCode.USAGE,
+                    path + ": " + line(e.getProblemMark()) + e.getProblem(),
+                    "merge the duplicate entries under a single key",
+                    e);
         } catch (YAMLException | IllegalArgumentException e) {
             throw new CtlException(
                     ExitCode.USAGE, path + ": " + e.getMessage() + InvisibleCharacters.hintForYaml(text), null, e);
@@ -74,13 +80,45 @@ final class ContextYaml {
         }
     }
 
-    /**
-     * Takes every scalar as it is written: {@code 010}, {@code 1.10} and {@code no} are names here. Reads without {@link
-     * Yaml}, which also prepares for writing: every command reads contexts, and few write any.
-     */
-    static Composer composer(String text) {
+    /** Takes every scalar as it is written: {@code 010}, {@code 1.10} and {@code no} are names here. */
+    static Yaml reader() {
         LoaderOptions options = new LoaderOptions();
-        return new Composer(new ParserImpl(new StreamReader(text), options), new AsWritten(), options);
+        options.setAllowDuplicateKeys(false);
+        DumperOptions defaults = new DumperOptions();
+        return new Yaml(new StringConstructor(options), new Representer(defaults), defaults, options, new AsWritten());
+    }
+
+    private static String line(Mark mark) {
+        return "line " + (mark.getLine() + 1) + ": ";
+    }
+
+    /** Reads tagged scalars such as {@code !!int 010} as strings, and rejects recursive aliases and custom tags. */
+    private static final class StringConstructor extends SafeConstructor {
+        StringConstructor(LoaderOptions options) {
+            super(options);
+        }
+
+        @Override
+        protected Object constructObject(Node node) {
+            if (node.isTwoStepsConstruction()) {
+                throw new YAMLException(line(node.getStartMark()) + "&" + node.getAnchor() + " contains itself");
+            }
+            if (!Tag.standardTags.contains(node.getTag())) {
+                throw new YAMLException(line(node.getStartMark()) + "unknown tag " + node.getTag());
+            }
+            if (node instanceof ScalarNode scalar) {
+                return node.getTag().equals(Tag.NULL) ? null : scalar.getValue();
+            }
+            node.setTag(node instanceof MappingNode ? Tag.MAP : Tag.SEQ);
+            return super.constructObject(node);
+        }
+
+        /** Constructs the values first, because SnakeYAML does not check a merged mapping for duplicate keys. */
+        @Override
+        protected Map<Object, Object> constructMapping(MappingNode node) {
+            node.getValue().forEach(entry -> constructObject(entry.getValueNode()));
+            return super.constructMapping(node);
+        }
     }
 
     private static final class AsWritten extends Resolver {
