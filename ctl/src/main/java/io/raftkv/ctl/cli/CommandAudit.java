@@ -2,8 +2,6 @@ package io.raftkv.ctl.cli;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkv.api.Json;
 import io.raftkv.audit.AuditFiles;
@@ -13,7 +11,6 @@ import io.raftkv.ctl.cli.CommandAudit.CommandEntry.Phase;
 import io.raftkv.ctl.context.ContextStore.StateDirectory;
 import io.raftkv.ctl.journal.Operator;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -115,41 +112,6 @@ public final class CommandAudit {
             argv = List.copyOf(argv);
         }
 
-        /** Without {@link Json}, whose set-up would take longer than all the rest of a {@code kv put}. */
-        String line() throws IOException {
-            StringWriter line = new StringWriter();
-            try (JsonGenerator json = new JsonFactory().createGenerator(line)) {
-                json.writeStartObject();
-                json.writeNumberField("v", v);
-                writeIfKnown(json, "time", time);
-                writeIfKnown(json, "phase", phase.toString());
-                writeIfKnown(json, "id", id);
-                json.writeObjectFieldStart("operator");
-                writeIfKnown(json, "user", operator.user());
-                writeIfKnown(json, "sudo_user", operator.sudoUser());
-                writeIfKnown(json, "host", operator.host());
-                writeIfKnown(json, "from", operator.from());
-                json.writeEndObject();
-                json.writeNumberField("pid", pid);
-                writeIfKnown(json, "program", program);
-                writeIfKnown(json, "context", context);
-                writeIfKnown(json, "cluster", cluster);
-                json.writeFieldName("argv");
-                json.writeArray(argv.toArray(new String[0]), 0, argv.size());
-                writeIfKnown(json, "operation", operation);
-                writeIfKnown(json, "exit_code", exitCode);
-                writeIfKnown(json, "duration_ms", durationMillis);
-                json.writeEndObject();
-            }
-            return line.toString();
-        }
-
-        private static void writeIfKnown(JsonGenerator json, String name, Object value) throws IOException {
-            if (value != null) {
-                json.writeObjectField(name, value);
-            }
-        }
-
         /** Which of the two lines. */
         public enum Phase {
             BEGUN,
@@ -180,7 +142,7 @@ public final class CommandAudit {
         }
 
         void append(CommandEntry entry) throws IOException {
-            files.append(entry.line());
+            files.append(Json.text(entry));
         }
 
         /** Entries from {@code since} on, the newest first; lines that cannot be read are passed over. */

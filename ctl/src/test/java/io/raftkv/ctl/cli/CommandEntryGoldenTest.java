@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.Json;
 import io.raftkv.ctl.cli.CommandAudit.CommandEntry;
-import io.raftkv.ctl.cli.CommandAudit.CommandEntry.Phase;
-import io.raftkv.ctl.journal.Operator;
 import io.raftkv.ctl.op.AuditCommand.AuditRow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,7 +22,7 @@ final class CommandEntryGoldenTest {
         for (String line : Files.readAllLines(GOLDEN)) {
             CommandEntry entry = Json.mapper().readValue(line, CommandEntry.class);
             entries.add(entry);
-            assertThat(entry.line()).isEqualTo(line);
+            assertThat(Json.text(entry)).isEqualTo(line);
         }
 
         assertThat(AuditRow.ofCommands(entries))
@@ -32,17 +30,5 @@ final class CommandEntryGoldenTest {
                 .containsExactly(
                         org.assertj.core.groups.Tuple.tuple("root (sudo by eva)", "remove node3 --yes", "exit 9"),
                         org.assertj.core.groups.Tuple.tuple("eva", "kv put greeting ***", "not ended"));
-    }
-
-    /** A line is written field by field and read by the mapping. */
-    @Test
-    void shouldWriteEveryFieldAsItIsRead() throws IOException {
-        Operator operator = new Operator("root", "éva", "ops", "192.0.2.7");
-        List<String> argv = List.of("kv", "put", "a \"b\"\r\n\\");
-        CommandEntry entry =
-                new CommandEntry(1, "noon", Phase.ENDED, "id", operator, 7, "1.1.0", "prod", "c/1", argv, "op", 9, 12L);
-
-        assertThat(entry).hasNoNullFieldsOrProperties();
-        assertThat(entry.line()).isEqualTo(Json.text(entry));
     }
 }
