@@ -97,8 +97,8 @@ public final class RaftkvCtl {
             console.out().flush();
             return ExitCode.OK.value();
         }
-        if (arguments.size() == 3 && arguments.get(0).equals(Rehearsal.WORD)) {
-            return Rehearsal.run(Rehearsal.Extent.valueOf(arguments.get(1)), Path.of(arguments.get(2)), console);
+        if (arguments.size() == 2 && arguments.get(0).equals(Rehearsal.WORD)) {
+            return Rehearsal.run(Path.of(arguments.get(1)), console);
         }
         RaftkvCtl program = new RaftkvCtl(ChildCommand.before(arguments), environment, console);
         try {

@@ -13,7 +13,6 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,15 +22,16 @@ import java.util.Map;
  * on loopback: an operator's machine has no agent.
  */
 final class Rehearsal {
-    /** The hidden word that {@code class-archive} calls, with an {@link Extent} and an empty directory behind it. */
+    /** The hidden word that {@code class-archive} calls, with an empty directory behind it. */
     static final String WORD = "__rehearse";
 
     private static final String MISSING = "missing";
 
-    private static final List<String> OF_ONE_KEY = List.of(
-            "kv get key --context rehearsal --timeout 10s", "kv get " + MISSING, "kv put key value", "kv delete key");
-
-    private static final List<String> OTHERS = List.of(
+    private static final List<String> COMMANDS = List.of(
+            "kv get key --context rehearsal --timeout 10s",
+            "kv get " + MISSING,
+            "kv put key value",
+            "kv delete key",
             "kv list",
             "kv list -o yaml",
             "status",
@@ -83,15 +83,8 @@ final class Rehearsal {
 
     private Rehearsal() {}
 
-    /** Which commands run. */
-    enum Extent {
-        /** Those that the launcher gives a small cache. */
-        ONE_KEY,
-        ALL
-    }
-
     /** @return the status of the first command that failed, after all have run */
-    static int run(Extent extent, Path directory, Console console) {
+    static int run(Path directory, Console console) {
         try (ServerSocket agent = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"))) {
             Daemon.start("rehearsal", () -> accept(agent));
             Path token = Files.writeString(directory.resolve("token"), "rehearsal");
@@ -107,11 +100,7 @@ final class Rehearsal {
             int failure = RaftkvCtl.run(List.of("kv", "get", "key"), environment, console);
             // The others without the machine's file: they might look into the repositories that it names.
             environment.put("RAFTKVCTL_CONFIG", contexts.toString());
-            List<String> commands = new ArrayList<>(OF_ONE_KEY);
-            if (extent == Extent.ALL) {
-                commands.addAll(OTHERS);
-            }
-            for (String command : commands) {
+            for (String command : COMMANDS) {
                 int status = RaftkvCtl.run(List.of(command.split(" ")), environment, console);
                 boolean asPlanned = command.endsWith(MISSING) && status == ExitCode.NOT_FOUND.value();
                 failure = failure == ExitCode.OK.value() && !asPlanned ? status : failure;

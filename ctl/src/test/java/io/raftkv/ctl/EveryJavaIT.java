@@ -100,7 +100,6 @@ final class EveryJavaIT {
         requireQuietStart();
         Files.writeString(copyOf(CTL).resolve("lib/raftkvctl.jsa"), "made by another Java");
         Files.writeString(copyOf(CTL).resolve("lib/raftkvctl.aot"), "made by another Java");
-        Files.writeString(copyOf(CTL).resolve("lib/raftkvctl-one-key.aot"), "made by another Java");
         Files.writeString(copyOf(AGENT).resolve("lib/raftkv-agent.jsa"), "made by another Java");
         requireQuietStart();
 
@@ -129,16 +128,10 @@ final class EveryJavaIT {
                 Path.of("/bin/sh"),
                 Path.of("src/main/packaging/class-archive").toAbsolutePath().toString(),
                 "ctl");
-        Path archive = lib.resolve(version(java) >= 25 ? "raftkvctl-one-key.aot" : "raftkvctl.jsa");
+        Path archive = lib.resolve(version(java) >= 25 ? "raftkvctl.aot" : "raftkvctl.jsa");
 
         options = "-Xlog:class+load";
         assertThat(ctl("version", "--help")).contains("picocli.CommandLine source: shared objects file");
-        if (version(java) >= 25) {
-            assertThat(ctl("--version"))
-                    .as("the small cache, which is loaded as a whole")
-                    .contains("KvPutCommand source: shared objects file")
-                    .doesNotContain("jackson.databind");
-        }
         for (String other : List.of("-XX:+UseZGC", "-Xshare:off", "-XX:SharedArchiveFile=own.jsa")) {
             options = other;
             requireOnlyTheVersion();

@@ -73,7 +73,7 @@ final class ProgramStartTest {
     /** A command that fails early would leave its classes out of the archive, and nobody would notice. */
     @Test
     void shouldRehearseEveryCommandToItsEnd() {
-        CtlRun run = CtlRun.with(home).run(Rehearsal.WORD, Rehearsal.Extent.ALL.name(), home.toString());
+        CtlRun run = CtlRun.with(home).run(Rehearsal.WORD, home.toString());
 
         assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
     }
