@@ -127,7 +127,7 @@ final class AuditTrail {
     }
 
     private static Long lease(Exchange exchange) {
-        String text = exchange.request().getHeaders().get(LeaseEndpoints.HEADER);
+        String text = exchange.request().getHeaders().get(ApiHeaders.LEASE);
         return text != null && text.matches("[0-9]{1,18}") ? Long.valueOf(text) : null;
     }
 
@@ -263,7 +263,6 @@ final class AuditTrail {
 
     /** Which requests an audit trail has a line for. */
     static final class AuditedRoutes {
-        private static final String HELLO = "/cluster/hello";
         private static final String LEASE = "/admin/lease";
 
         private AuditedRoutes() {}
@@ -288,7 +287,7 @@ final class AuditTrail {
             return switch (route.method()) {
                 case "GET", "HEAD" -> exportsData(route);
                 case "PUT" -> !route.template().equals(LEASE) || status >= 400;
-                default -> !route.template().equals(HELLO);
+                default -> !route.template().equals(RoutePaths.HELLO);
             };
         }
 

@@ -110,8 +110,6 @@ final class ClusterEndpoints {
 
     /** {@code /admin/lease}: who may change the cluster. */
     static final class LeaseEndpoints {
-        /** The lease that the caller holds, by its number; also on requests that change the cluster. */
-        static final String HEADER = "X-Raftkv-Lease";
 
         private final LeaseService leases;
 
@@ -146,19 +144,19 @@ final class ClusterEndpoints {
 
         private static long required(Exchange exchange) {
             return named(exchange)
-                    .orElseThrow(() -> new ApiException(ErrorCode.BAD_REQUEST, "header " + HEADER + " is missing"));
+                    .orElseThrow(() -> new ApiException(ErrorCode.BAD_REQUEST, "header " + ApiHeaders.LEASE + " is missing"));
         }
 
         /** The lease that a request names, empty when it names none. */
         static OptionalLong named(Exchange exchange) {
-            String text = exchange.request().getHeaders().get(HEADER);
+            String text = exchange.request().getHeaders().get(ApiHeaders.LEASE);
             if (text == null) {
                 return OptionalLong.empty();
             }
             try {
                 return OptionalLong.of(Long.parseLong(text));
             } catch (NumberFormatException e) {
-                throw new ApiException(ErrorCode.BAD_REQUEST, "header " + HEADER + " must be a lease number");
+                throw new ApiException(ErrorCode.BAD_REQUEST, "header " + ApiHeaders.LEASE + " must be a lease number");
             }
         }
     }

@@ -106,7 +106,7 @@ final class JettyErrors implements Request.Handler {
             return switch (code) {
                 case UNAUTHENTICATED -> BEARER;
                 case OVERLOADED, RATE_LIMITED, NO_LEADER, NOT_READY, DRAINING -> RETRY_SOON;
-                case CONDITION_FAILED -> revision == null || revision == 0 ? null : KeyEndpoints.etag(revision);
+                case CONDITION_FAILED -> revision == null || revision == 0 ? null : ApiHeaders.etag(revision);
                 default -> null;
             };
         }

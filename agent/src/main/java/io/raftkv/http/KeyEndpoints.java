@@ -38,9 +38,6 @@ final class KeyEndpoints {
         this.keySizeBytesMax = keySizeBytesMax;
     }
 
-    static HttpField etag(long revision) {
-        return new HttpField(HttpHeader.ETAG, "\"" + revision + "\"");
-    }
 
     void get(Exchange exchange) {
         Bytes key = key(exchange);
@@ -70,9 +67,9 @@ final class KeyEndpoints {
                 exchange.responseHeader(header(found.get().end()));
             }
             if (preconditions.ifNoneMatchHolds(revision)) {
-                exchange.answer(200, type, found.get().value().unsafeArray(), etag(revision));
+                exchange.answer(200, type, found.get().value().unsafeArray(), ApiHeaders.etag(revision));
             } else {
-                exchange.answer(304, null, Exchange.EMPTY, etag(revision));
+                exchange.answer(304, null, Exchange.EMPTY, ApiHeaders.etag(revision));
             }
         }
     }
@@ -101,7 +98,7 @@ final class KeyEndpoints {
         Bytes key = key(exchange);
         Mutation put = new Mutation.Put(key, Bytes.wrap(exchange.body()), Lifetimes.of(exchange.parameters()));
         Runnable write = () -> write(
-                exchange, key, put, written -> exchange.answer(201, null, Exchange.EMPTY, etag(written.revision())));
+                exchange, key, put, written -> exchange.answer(201, null, Exchange.EMPTY, ApiHeaders.etag(written.revision())));
         Optional<Duration> patience = exchange.parameters().patience();
         // One that waits already comes here again if this node was elected while it was on its way to the leader.
         if (patience.isEmpty() || exchange.isWaiting()) {

@@ -64,7 +64,7 @@ final class LeaderClient implements AutoCloseable {
     private static final List<HttpHeader> PASSED_ON =
             List.of(HttpHeader.AUTHORIZATION, HttpHeader.IF_MATCH, HttpHeader.IF_NONE_MATCH);
     private static final List<String> NAMES_PASSED_ON =
-            List.of(LeaseEndpoints.HEADER, AuditTrail.OPERATION, AuditTrail.OPERATOR);
+            List.of(ApiHeaders.LEASE, AuditTrail.OPERATION, AuditTrail.OPERATOR);
     private static final List<HttpHeader> PASSED_BACK =
             List.of(HttpHeader.ETAG, HttpHeader.RETRY_AFTER, HttpHeader.WWW_AUTHENTICATE, HttpHeader.ALLOW);
 

@@ -106,12 +106,12 @@ record Route(
 
     /** Whether clients use it for their keys and values, and not operators for the cluster. */
     boolean isData() {
-        return template.startsWith("/keys") || template.equals("/batch") || template.equals(Routes.SESSIONS);
+        return template.startsWith("/keys") || template.equals("/batch") || template.equals(RoutePaths.SESSIONS);
     }
 
     /** Whether a request with this query may wait for a change, for as long as its client wants. */
     boolean waits(String query) {
-        return template.equals(Routes.WATCH)
+        return template.equals(RoutePaths.WATCH)
                 || (query != null && parameters.contains(QueryParameters.WAIT) && QueryParameters.hasWait(query));
     }
 

@@ -16,11 +16,6 @@ import java.util.stream.Stream;
 
 /** Every route of the agent, once. {@code agent/docs/api.md} describes each. */
 final class Routes {
-    /** Only agents ask this. */
-    static final String HELLO = "/cluster/hello";
-
-    static final String WATCH = "/watch";
-    static final String SESSIONS = "/sessions";
 
     /** Membership changes catch a node up or wait for one to go; a client waits with them. */
     private static final Duration MEMBERSHIP_CHANGE = Duration.ofSeconds(60);
@@ -60,7 +55,7 @@ final class Routes {
                                         "reverse",
                                         "values",
                                         "consistency"),
-                        Route.of("GET", WATCH, Role.READ, watch::watch)
+                        Route.of("GET", RoutePaths.WATCH, Role.READ, watch::watch)
                                 .taking("key", "prefix", "start", "end", "after", "initial", "values", "wait"),
                         Route.of("POST", "/batch", Role.WRITE, batch::batch)
                                 .readingBody()
@@ -71,15 +66,15 @@ final class Routes {
 
     static List<Route> sessions(SessionEndpoints sessions) {
         return Stream.of(
-                        Route.of("GET", SESSIONS, Role.READ, sessions::show).taking("session", "after", "limit"),
-                        Route.of("POST", SESSIONS, Role.WRITE, sessions::open)
+                        Route.of("GET", RoutePaths.SESSIONS, Role.READ, sessions::show).taking("session", "after", "limit"),
+                        Route.of("POST", RoutePaths.SESSIONS, Role.WRITE, sessions::open)
                                 .taking("ttl", "name")
                                 .readingBody()
                                 .writing(),
-                        Route.of("PUT", SESSIONS, Role.WRITE, sessions::renew)
+                        Route.of("PUT", RoutePaths.SESSIONS, Role.WRITE, sessions::renew)
                                 .taking("session")
                                 .writing(),
-                        Route.of("DELETE", SESSIONS, Role.WRITE, sessions::close)
+                        Route.of("DELETE", RoutePaths.SESSIONS, Role.WRITE, sessions::close)
                                 .taking("session")
                                 .writing())
                 .map(Route::perKey)
@@ -90,7 +85,7 @@ final class Routes {
         return List.of(
                 Route.of("GET", "/cluster/nodes", Role.PUBLIC, cluster::nodes).run(IN_POOL),
                 Route.of("GET", "/cluster/leader", Role.PUBLIC, cluster::leader),
-                Route.of("POST", HELLO, Role.ADMIN, cluster::hello)
+                Route.of("POST", RoutePaths.HELLO, Role.ADMIN, cluster::hello)
                         .orClusterMember()
                         .readingBody()
                         .run(IN_POOL),

@@ -79,7 +79,7 @@ final class UnprotectedRequests implements SslHandshakeListener {
             return;
         }
         InetAddress address = addressOf(exchange.connection().getRemoteSocketAddress());
-        if (exchange.route().template().equals(Routes.HELLO)) {
+        if (exchange.route().template().equals(RoutePaths.HELLO)) {
             if (address != null && agents.size() < AGENTS_MAX) {
                 agents.add(address);
             }

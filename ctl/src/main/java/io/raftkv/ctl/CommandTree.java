@@ -1,5 +1,6 @@
 package io.raftkv.ctl;
 
+import io.raftkv.ctl.backup.BackupCreateCommand;
 import io.raftkv.ctl.Completion.CompletionCommand;
 import io.raftkv.ctl.Completion.CompletionScript;
 import io.raftkv.ctl.access.AccessCommand;
@@ -95,7 +96,8 @@ final class CommandTree {
                     new AuthorityChange(invocation),
                     new ConfigApply(invocation),
                     new StageChange(invocation),
-                    new SecretChange(invocation)));
+                    new SecretChange(invocation)),
+Map.of("status", StatusCommand::new, "doctor", DoctorCommand::new, "backup create", BackupCreateCommand::new));
 
     private CommandTree() {}
 

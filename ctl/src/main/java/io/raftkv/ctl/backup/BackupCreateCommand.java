@@ -74,7 +74,7 @@ import picocli.CommandLine.Parameters;
             "# Back up a stopped node",
             "raftkvctl backup create node1.tar.gz --offline /var/lib/raftkv"
         })
-final class BackupCreateCommand extends CtlCommand {
+public final class BackupCreateCommand extends CtlCommand {
     /** An election, or a machine that is busy for a moment, must not cost the backup of a night. */
     private static final Duration SOURCE_WITHIN = Duration.ofSeconds(10);
 

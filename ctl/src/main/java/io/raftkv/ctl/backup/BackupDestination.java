@@ -78,15 +78,6 @@ interface BackupDestination {
     /** A backup that was made by hand counts in the figures that a schedule of this machine leaves. */
     default void tellSchedules(Map<String, String> environment, String cluster) throws IOException {}
 
-    /** @throws CtlException {@link ExitCode#NOT_WRITABLE} */
-    static void requireWritable(Path directory) {
-        if (!Files.isWritable(directory)) {
-            throw new CtlException(
-                    ExitCode.NOT_WRITABLE,
-                    directory + " is not writable for user " + System.getProperty("user.name"),
-                    "check its owner and mode, and whether it is mounted read-only");
-        }
-    }
 
     /** One file, outside any repository. */
     record PathDestination(Path archive, Optional<BackupKey> key, Output output) implements BackupDestination {
@@ -118,7 +109,7 @@ interface BackupDestination {
         @Override
         public void requireReady() throws IOException {
             Path directory = archive.getParent();
-            BackupDestination.requireWritable(directory);
+            BackupDirectories.requireWritable(directory);
             DirectoryStorage around = DirectoryStorage.of(directory, output::warn);
             if (!Repository.isIn(around)) {
                 return;
@@ -202,7 +193,7 @@ interface BackupDestination {
         public void requireReady() throws IOException {
             key = source.read();
             keyInUse();
-            repository.directory().ifPresent(BackupDestination::requireWritable);
+            repository.directory().ifPresent(BackupDirectories::requireWritable);
         }
 
         private boolean isEncrypted() {

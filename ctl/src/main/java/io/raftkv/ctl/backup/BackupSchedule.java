@@ -134,7 +134,7 @@ record BackupSchedule(
                 .map(given -> new RepositoryAddress(given.group(1)))
                 .findFirst()
                 .map(address -> FileOwner.in(file, name)
-                        .orElseGet(() -> new FileOwner(name, address, !name.equals(RepositoryOption.nameOf(address)))));
+                        .orElseGet(() -> new FileOwner(name, address, !name.equals(address.defaultName()))));
     }
 
     /** Where the runs of a unit or a crontab leave their figures. */
@@ -151,7 +151,7 @@ record BackupSchedule(
         return (lines < 0 ? Optional.<FileOwner>empty() : FileOwner.in(file.substring(lines), "unnamed"))
                 .map(owner -> owner.named()
                         ? owner
-                        : new FileOwner(RepositoryOption.nameOf(owner.address()), owner.address(), false));
+                        : new FileOwner(owner.address().defaultName(), owner.address(), false));
     }
 
     private String heading() {

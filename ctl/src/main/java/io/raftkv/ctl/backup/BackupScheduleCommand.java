@@ -115,7 +115,7 @@ final class BackupScheduleCommand extends GroupCommand {
                 throw schedule.none("remove", owner);
             }
             Optional<ScheduleToken> token =
-                    schedule.installed().tokenOf(owner).filter(own -> schedule.isForThisMachine());
+                    ScheduleToken.installed(schedule.installed(), owner).filter(own -> schedule.isForThisMachine());
             Optional<String> cluster = schedule.installed().clusterOf(owner);
             List<String> steps = new ArrayList<>();
             there.forEach(file -> steps.add("remove " + file));
@@ -254,7 +254,7 @@ final class BackupScheduleCommand extends GroupCommand {
                                 + " keys and profiles");
             }
             if (Files.isDirectory(path)) {
-                BackupDestination.requireWritable(path);
+                BackupDirectories.requireWritable(path);
             }
             return path;
         }

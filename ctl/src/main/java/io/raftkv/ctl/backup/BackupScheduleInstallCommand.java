@@ -116,8 +116,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         }
         FileOwner owner = schedule.owner(invocation);
         InstalledSchedules installed = schedule.installed();
-        ScheduleToken token = installed
-                .tokenOf(owner)
+        ScheduleToken token = ScheduleToken.installed(installed, owner)
                 .orElse(ScheduleToken.of(invocation, installed.nameFor(owner), schedule.cron()));
         return install(invocation, ScheduleAccess.choose(invocation, token));
     }
@@ -154,7 +153,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         requireOwn(directory.resolve(name), files.get(name));
         String cluster = BackupSchedule.clusterIn(files.get(name)).orElseThrow();
         FileOwner owner = schedule.owner(invocation);
-        Optional<ScheduleToken> before = schedule.installed().tokenOf(owner);
+        Optional<ScheduleToken> before = ScheduleToken.installed(schedule.installed(), owner);
         if (schedule.isForThisMachine()) {
             tryOut(invocation, planned.get(0), access);
         }
@@ -194,13 +193,13 @@ final class BackupScheduleInstallCommand extends CtlCommand {
                 .ifPresent(token -> invocation.say("the schedule uses the token " + token.name()
                         + ", with the backup role, from " + token.file()));
         access.warning().ifPresent(invocation::warn);
-        if (!schedule.installed().allUse(owner, access.own())) {
+        if (!ScheduleToken.isUsedByAll(schedule.installed(), owner, access.own())) {
             invocation.warn("the drill schedule still uses its previous token; to update it, run this command"
                     + " again with --drill");
         }
         boolean unused = schedule.isForThisMachine()
                 && before.isPresent()
-                && schedule.installed().tokenOf(owner).isEmpty();
+                && ScheduleToken.installed(schedule.installed(), owner).isEmpty();
         return unused && !before.get().end(invocation, cluster) ? ExitCode.PARTIAL : ExitCode.OK;
     }
 
@@ -237,7 +236,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
             token.handTo(trial.user());
             trial.run(backups.commands().get(0));
         } catch (IOException | CtlException e) {
-            if (schedule.installed().tokenOf(backups.repository()).isPresent()) {
+            if (ScheduleToken.installed(schedule.installed(), backups.repository()).isPresent()) {
                 token.handTo(before);
             } else {
                 token.end(invocation, cluster);

@@ -157,7 +157,7 @@ final class BackupStatusCommand extends CtlCommand {
                 drillLimit.isEmpty() || drill != null && failed == null && drill.isWithin(drillLimit.get());
         Map<String, String> lost = lost(opened, clusters);
         List<Copies> copies = new ArrayList<>();
-        for (NamedRepository second : ScheduledCopies.of(invocation, location)) {
+        for (NamedRepository second : ScheduledRuns.copyTargets(invocation.environment(), RepositoryOption.owner(invocation, location))) {
             copies.add(copies(invocation, second, clusters, limit, now));
         }
         Report report = Report.of(

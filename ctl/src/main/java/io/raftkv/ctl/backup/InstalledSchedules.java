@@ -69,17 +69,6 @@ record InstalledSchedules(Path directory, boolean cron) {
         return directories;
     }
 
-    /** The token that was made for its runs. */
-    Optional<ScheduleToken> tokenOf(FileOwner repository) throws IOException {
-        return callers(repository).stream()
-                .flatMap(text -> ScheduleToken.in(text).stream())
-                .findFirst();
-    }
-
-    /** @param token empty for none that was made for them */
-    boolean allUse(FileOwner repository, Optional<ScheduleToken> token) throws IOException {
-        return callers(repository).stream().map(ScheduleToken::in).allMatch(token::equals);
-    }
 
     /** Whose backups its runs make. */
     Optional<String> clusterOf(FileOwner repository) throws IOException {
@@ -89,7 +78,7 @@ record InstalledSchedules(Path directory, boolean cron) {
     }
 
     /** The texts of its units or crontabs that call the cluster. */
-    private List<String> callers(FileOwner repository) throws IOException {
+    List<String> callers(FileOwner repository) throws IOException {
         List<String> texts = new ArrayList<>();
         for (BackupSchedule schedule : of(repository)) {
             Path file = directory.resolve(cron ? schedule.crontab() : schedule.service());

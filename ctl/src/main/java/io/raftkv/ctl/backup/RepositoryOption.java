@@ -100,7 +100,7 @@ public final class RepositoryOption {
                 .map(each -> address.settings().isEmpty()
                         ? each
                         : new NamedRepository(each.name(), address.over(each.address()), each.keyFile()))
-                .orElseGet(() -> new NamedRepository(nameOf(address), address, Optional.empty()));
+                .orElseGet(() -> new NamedRepository(address.defaultName(), address, Optional.empty()));
     }
 
     /** What an operator typed; a path may be relative to the working directory. */
@@ -148,16 +148,11 @@ public final class RepositoryOption {
     }
 
     /** For the files that this machine keeps for a repository. */
-    static FileOwner owner(Invocation invocation, NamedRepository location) {
+    public static FileOwner owner(Invocation invocation, NamedRepository location) {
         boolean named = invocation.contextStore().repositories().contains(location);
         return new FileOwner(location.name(), location.address(), named);
     }
 
-    /** A repository without a name is called as its directory is, as far as that is a name. */
-    static String nameOf(RepositoryAddress address) {
-        String last = String.valueOf(Path.of(address.place()).getFileName()).replaceAll("[^A-Za-z0-9._-]", "-");
-        return last.matches("[A-Za-z0-9].*") ? last : "r" + last;
-    }
 
     public Repository open(Invocation invocation) throws IOException {
         return open(invocation, location(invocation));

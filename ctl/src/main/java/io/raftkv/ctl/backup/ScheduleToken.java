@@ -1,5 +1,6 @@
 package io.raftkv.ctl.backup;
 
+import io.raftkv.ctl.repository.FileOwner;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Role;
 import io.raftkv.api.TokenApi.CreateRequest;
@@ -64,6 +65,20 @@ record ScheduleToken(String name) {
                 .map(given -> new ScheduleToken(given.group(1)))
                 .findFirst();
     }
+
+/** Returns the token that was created for a repository's installed schedule. */
+static Optional<ScheduleToken> installed(InstalledSchedules schedules, FileOwner repository) throws IOException {
+return schedules.callers(repository).stream().flatMap(text -> in(text).stream()).findFirst();
+}
+
+/**
+ * Checks whether all of a repository's scheduled jobs use the same generated token.
+ *
+ * @param token empty to check that no job uses a generated token
+ */
+static boolean isUsedByAll(InstalledSchedules schedules, FileOwner repository, Optional<ScheduleToken> token) throws IOException {
+return schedules.callers(repository).stream().map(ScheduleToken::in).allMatch(token::equals);
+}
 
     Path file() {
         return DIRECTORY.resolve(name);

@@ -76,19 +76,4 @@ public final class ScheduledCopies {
         return commands;
     }
 
-    /** Where the schedules of this machine copy the backups of a repository to, as far as this user may read them. */
-    public static List<NamedRepository> of(Invocation invocation, NamedRepository repository) {
-        FileOwner owner = RepositoryOption.owner(invocation, repository);
-        List<NamedRepository> copies = new ArrayList<>();
-        for (InstalledSchedules installed : InstalledSchedules.ofThisMachine(invocation.environment())) {
-            try {
-                for (FileOwner copy : installed.copiesOf(owner)) {
-                    copies.add(new NamedRepository(copy.name(), copy.address(), Optional.empty()));
-                }
-            } catch (IOException onlyForRoot) {
-                continue; // many machines keep others out of /etc/cron.d
-            }
-        }
-        return copies.stream().distinct().toList();
-    }
 }

@@ -1,5 +1,9 @@
 package io.raftkv.ctl.backup;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import io.raftkv.ctl.backup.BackupSchedule.Purpose;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.context.ContextFile.NamedRepository;
@@ -10,10 +14,9 @@ import java.util.Set;
 
 /** What the schedules of this machine do with a repository, as far as this user may read them. */
 public record ScheduledRuns(boolean backups, boolean drills) {
-    public static ScheduledRuns of(Invocation invocation, NamedRepository repository) {
-        FileOwner owner = RepositoryOption.owner(invocation, repository);
+    public static ScheduledRuns of(Map<String, String> environment, FileOwner owner) {
         Set<Purpose> purposes = EnumSet.noneOf(Purpose.class);
-        for (InstalledSchedules installed : InstalledSchedules.ofThisMachine(invocation.environment())) {
+        for (InstalledSchedules installed : InstalledSchedules.ofThisMachine(environment)) {
             try {
                 installed.of(owner).forEach(schedule -> purposes.add(schedule.purpose()));
             } catch (IOException onlyForRoot) {
@@ -22,4 +25,20 @@ public record ScheduledRuns(boolean backups, boolean drills) {
         }
         return new ScheduledRuns(purposes.contains(Purpose.BACKUP), purposes.contains(Purpose.DRILL));
     }
+
+    /** Where the schedules of this machine copy the backups of a repository to, as far as this user may read them. */
+    public static List<NamedRepository> copyTargets(Map<String, String> environment, FileOwner owner) {
+        List<NamedRepository> copies = new ArrayList<>();
+        for (InstalledSchedules installed : InstalledSchedules.ofThisMachine(environment)) {
+            try {
+                for (FileOwner copy : installed.copiesOf(owner)) {
+                    copies.add(new NamedRepository(copy.name(), copy.address(), Optional.empty()));
+                }
+            } catch (IOException onlyForRoot) {
+                continue; // many machines keep others out of /etc/cron.d
+            }
+        }
+        return copies.stream().distinct().toList();
+    }
+
 }

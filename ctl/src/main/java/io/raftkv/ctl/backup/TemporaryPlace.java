@@ -151,7 +151,7 @@ public final class TemporaryPlace implements AutoCloseable {
             if (!Files.isDirectory(path)) {
                 throw new CtlException(ExitCode.NOT_FOUND, "there is no directory " + path, "--work-dir DIR");
             }
-            BackupDestination.requireWritable(path);
+            BackupDirectories.requireWritable(path);
             return path.toAbsolutePath().normalize();
         }
     }

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.cli;
 
+import picocli.CommandLine;
+import io.raftkv.ctl.past.Recall;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.CommandAudit.UserTrail;
 import io.raftkv.ctl.cli.RootCommand.ProgramVersion;
@@ -76,6 +78,11 @@ public final class Invocation implements Closeable {
             other.readContextAgain(); // closes its client, and leaves the hosts open
         }
     }
+
+/** Creates one of the {@link Registry#commands} and parses its options. */
+public LeafCommand command(String name, String... arguments) {
+return CommandLine.populateCommand(registry.commands().get(name).get(), arguments);
+}
 
     public Output output() {
         return output;
@@ -262,6 +269,15 @@ public final class Invocation implements Closeable {
         return options.token(context(), environment).isPresent();
     }
 
+/**
+ * Returns a client for the nodes' history.
+ *
+ * @param useHosts whether to read the files of nodes that are down
+ */
+public Recall history(ClusterStatus status, boolean useHosts) {
+return new Recall(status, this::agentOf, context(), useHosts ? Optional.of(hosts()) : Optional.empty());
+}
+
     public ClusterSurvey survey() {
         return new ClusterSurvey(client(), context(), timeout(), addresses);
     }
@@ -300,4 +316,6 @@ public final class Invocation implements Closeable {
             hosts.close();
         }
     }
+
+
 }

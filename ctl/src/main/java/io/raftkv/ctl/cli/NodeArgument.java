@@ -84,20 +84,14 @@ public final class NodeArgument {
         public static Place onThisMachine(Invocation invocation, Path directory) {
             NodeEntry here = NodeEntry.local(Host.THIS_MACHINE, "http://127.0.0.1", directory.toAbsolutePath());
             String path = directory.toAbsolutePath().normalize().toString();
-            return new Place(agent(invocation, here), path);
+            return new Place(invocation.hosts().offlineAgent(here), path);
         }
 
         public static Place ofInventory(Invocation invocation, String id) {
             Context context = invocation.context();
             NodeEntry node = NodeArgument.entry(context, id);
-            return new Place(agent(invocation, node), node.dataDirectory().toString());
+            return new Place(invocation.hosts().offlineAgent(node), node.dataDirectory().toString());
         }
 
-        /** The agent's program on the machine of a node. */
-        public static OfflineAgent agent(Invocation invocation, NodeEntry node) {
-            String program =
-                    node.isLocal() ? AgentProgram.find(invocation.environment()).toString() : "raftkv-agent";
-            return new OfflineAgent(invocation.hosts().host(node), program, node.sudo());
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.cli;
 
+import java.util.function.Supplier;
 import io.raftkv.config.Values;
 import io.raftkv.ctl.cli.RootCommand.ProgramVersion;
 import io.raftkv.ctl.context.NodeEntry;
@@ -126,14 +127,15 @@ public final class RootCommand implements Runnable {
     }
 
     /**
-     * What commands bring to the kernel that runs them: it knows none of them.
+     * The extensions that features provide to the command framework, which imports no feature.
      *
-     * @param services the process of a node that no service manager looks after, empty for every other node
-     * @param kinds every kind of operation that a journal may name
+     * @param services returns the service of a playground node, and nothing for any other node
+     * @param kinds creates every kind of operation that a journal may contain
+     * @param commands the commands that other features may run, by name
      */
     public record Registry(
-            Function<NodeEntry, Optional<Service>> services, Function<Invocation, List<OperationKind>> kinds) {
-        /** Of a program that has neither. */
-        public static final Registry EMPTY = new Registry(node -> Optional.empty(), invocation -> List.of());
+            Function<NodeEntry, Optional<Service>> services, Function<Invocation, List<OperationKind>> kinds, Map<String, Supplier<LeafCommand>> commands) {
+        /** A registry without any features. */
+        public static final Registry EMPTY = new Registry(node -> Optional.empty(), invocation -> List.of(), Map.of());
     }
 }

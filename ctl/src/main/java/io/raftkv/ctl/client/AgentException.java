@@ -92,4 +92,7 @@ public final class AgentException extends CtlException {
                     TIMEOUT -> null;
         };
     }
+
+/** Checks whether the agent rejected a particular key or value, so that other writes may still succeed. */
+public boolean concernsOneKey() { return errorCode() == ErrorCode.TOO_LARGE || errorCode() == ErrorCode.BAD_REQUEST; }
 }

@@ -103,4 +103,11 @@ public record RepositoryAddress(String text) {
     public String toString() {
         return text;
     }
+
+    /** A repository without a name is called as its directory is, as far as that is a name. */
+    public String defaultName() {
+        String last = String.valueOf(Path.of(place()).getFileName()).replaceAll("[^A-Za-z0-9._-]", "-");
+        return last.matches("[A-Za-z0-9].*") ? last : "r" + last;
+    }
+
 }

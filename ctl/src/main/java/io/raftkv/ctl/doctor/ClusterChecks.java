@@ -1,5 +1,6 @@
 package io.raftkv.ctl.doctor;
 
+import io.raftkv.ctl.backup.ScheduledRuns;
 import io.raftkv.api.Json;
 import io.raftkv.check.ProblemWords;
 import io.raftkv.ctl.backup.RepositoryOption;
@@ -380,7 +381,7 @@ final class ClusterChecks {
             String remedy = "raftkvctl backup create --repo " + location.name();
             if (judge(invocation, location, status.clusterId(), false, remedy, complaints)) {
                 judged.add(location.address().key());
-                ScheduledCopies.of(invocation, location)
+                ScheduledRuns.copyTargets(invocation.environment(), RepositoryOption.owner(invocation, location))
                         .forEach(copy -> copies.put(
                                 "raftkvctl backup copy --repo " + location.name() + " --to " + copy.name(), copy));
             }

@@ -108,7 +108,7 @@ public final class DoctorCommand extends CtlCommand {
             remarks = Stream.concat(examination.remarks().stream(), past.remarks().stream())
                     .toList();
         }
-        invocation.print(report(examination, complaints, remarks, Note.of(invocation, examination.status())));
+        invocation.print(report(examination, complaints, remarks, Note.of(invocation.context(), invocation.hosts(), invocation::agentOf, examination.status())));
         if (fix && !complaints.isEmpty()) {
             cure(invocation, complaints);
         } else if (!cures(complaints).isEmpty()) {

@@ -18,7 +18,7 @@ record Memories(List<NodePast> minutes, List<NodePast> hours, Instant now) {
     private static final Duration AHEAD_MAX = Duration.ofDays(1);
 
     static Memories of(Invocation invocation, Examination examination) {
-        Recall recall = new Recall(invocation, examination.status(), true);
+        Recall recall = invocation.history(examination.status(), true);
         List<NodeStatus> nodes = examination.status().nodes();
         Instant now = Instant.now();
         Instant until = now.plus(AHEAD_MAX);

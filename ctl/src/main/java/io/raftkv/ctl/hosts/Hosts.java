@@ -1,5 +1,6 @@
 package io.raftkv.ctl.hosts;
 
+import io.raftkv.ctl.hosts.OfflineAgent.AgentProgram;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.FileServer.SshLogin;
 import io.raftkv.ctl.hosts.HostException.HostProblem;
@@ -58,6 +59,15 @@ public final class Hosts implements AutoCloseable {
         return "ssh " + value(SSH_CONFIG).map(file -> "-F " + file + " ").orElse("")
                 + node.ssh().orElseThrow() + " " + quoted;
     }
+
+/** Checks whether a playground runs the node, instead of systemd. */
+public boolean isPlayground(NodeEntry node) { return node.isLocal() && others.apply(node).isPresent(); }
+
+/** Returns the agent's offline commands on the node's host. */
+public OfflineAgent offlineAgent(NodeEntry node) {
+String program = node.isLocal() ? AgentProgram.find(environment).toString() : "raftkv-agent";
+return new OfflineAgent(host(node), program, node.sudo());
+}
 
     private CommandRunner runner(NodeEntry node) {
         if (node.ssh().isPresent()) {

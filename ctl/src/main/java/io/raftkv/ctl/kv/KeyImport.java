@@ -136,7 +136,7 @@ final class KeyImport implements Closeable {
                 client.batch(body);
                 succeeded(batch.records());
             } catch (AgentException e) {
-                if (concernsOneKey(e) || e.errorCode() == ErrorCode.CONDITION_FAILED) {
+                if (e.concernsOneKey() || e.errorCode() == ErrorCode.CONDITION_FAILED) {
                     batch.records().forEach(this::put); // find out which of them it is
                 } else {
                     stop(batch.records(), e);
@@ -168,7 +168,7 @@ final class KeyImport implements Closeable {
         } catch (AgentException e) {
             if (e.errorCode() == ErrorCode.CONDITION_FAILED) {
                 leaveAlone(item);
-            } else if (concernsOneKey(e)) {
+            } else if (e.concernsOneKey()) {
                 refused(item, e);
             } else {
                 stop(List.of(item), e);
@@ -178,9 +178,6 @@ final class KeyImport implements Closeable {
         }
     }
 
-    static boolean concernsOneKey(AgentException refusal) {
-        return refusal.errorCode() == ErrorCode.TOO_LARGE || refusal.errorCode() == ErrorCode.BAD_REQUEST;
-    }
 
     private void awaitAll() {
         inFlight.acquireUninterruptibly(BATCHES_IN_FLIGHT_MAX);

@@ -180,7 +180,7 @@ public final class KvCommand extends GroupCommand {
             byte[] content = content(invocation);
             String ends =
                     life.ttl().map(time -> "  expires " + LifeWords.of(life)).orElse("");
-            TimedWrites timed = new TimedWrites(invocation, life.ttl().map(time -> key.bytes()));
+            TimedWrites timed = new TimedWrites(invocation::client, invocation.output(), life.ttl().map(time -> key.bytes()));
             Plan plan = new Plan(
                     "Put " + key.text() + " in " + invocation.context().name(),
                     List.of("write " + content.length + " bytes" + ends),

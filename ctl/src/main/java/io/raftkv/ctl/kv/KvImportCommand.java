@@ -112,7 +112,7 @@ final class KvImportCommand extends CtlCommand {
                         include == null ? name() + " has no keys" : "no file in " + name() + " matches " + include);
             }
             TimedKeys expiring = source instanceof CheckedFile checked ? checked.timed() : TimedKeys.NONE;
-            TimedWrites timed = new TimedWrites(invocation, expiring.first());
+            TimedWrites timed = new TimedWrites(invocation::client, invocation.output(), expiring.first());
             List<String> consequences = new ArrayList<>();
             consequences.add("existing keys are " + (skipExisting ? "skipped" : "overwritten"));
             if (expiring.count() > 0) {

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.kv;
 
+import java.util.function.Supplier;
+import io.raftkv.ctl.output.Output;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.SessionApi;
@@ -18,16 +20,17 @@ import java.util.Optional;
 
 /** What a command has to know and to say before it writes keys with a ttl. */
 public final class TimedWrites {
-    private final Invocation invocation;
+    private final Supplier<AgentClient> client;
+private final Output output;
     private final Optional<byte[]> key;
     private final boolean isFirstUse;
 
     /** @param key one of those that get a ttl; empty if none does, and then the cluster is asked nothing */
-    public TimedWrites(Invocation invocation, Optional<byte[]> key) {
-        this.invocation = invocation;
+    public TimedWrites(Supplier<AgentClient> client, Output output, Optional<byte[]> key) {
+        this.client = client; this.output = output;
         this.key = key;
         this.isFirstUse = key.isPresent()
-                && !EarlierAgents.hasUsedTimes(invocation.client().version());
+                && !EarlierAgents.hasUsedTimes(client.get().version());
     }
 
     /**
@@ -68,21 +71,20 @@ public final class TimedWrites {
         if (!isFirstUse) {
             return;
         }
-        AgentClient client = invocation.client();
         try {
-            client.put(
+            client.get().put(
                     key.orElseThrow(),
                     new byte[0],
                     WriteCondition.ifRevision(Long.MAX_VALUE),
                     Optional.of(SessionApi.TTL_MIN));
         } catch (AgentException e) {
-            if (KeyImport.concernsOneKey(e)) {
+            if (e.concernsOneKey()) {
                 return; // its own write will say so
             }
             if (e.errorCode() != ErrorCode.CONDITION_FAILED) {
                 throw e;
             }
         }
-        invocation.say("first use of a TTL in this cluster: a downgrade to version 1.1 is no longer possible");
+        output.say("first use of a TTL in this cluster: a downgrade to version 1.1 is no longer possible");
     }
 }

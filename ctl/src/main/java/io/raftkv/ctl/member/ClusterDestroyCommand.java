@@ -41,7 +41,7 @@ final class ClusterDestroyCommand extends CtlCommand {
         Context context = invocation.context();
         List<LeavingNode> departures = new ArrayList<>();
         for (NodeEntry node : NodeArgument.all(context)) {
-            if (PlaygroundService.of(node).isPresent()) {
+            if (invocation.hosts().isPlayground(node)) {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         context.name() + " is a playground",

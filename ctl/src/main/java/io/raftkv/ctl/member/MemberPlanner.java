@@ -215,7 +215,7 @@ final class MemberPlanner {
         }
         NodeStatus node = candidates.get(0);
         NodeEntry entry = context.node(node.id()).orElseThrow();
-        if (PlaygroundService.of(entry).isPresent()) {
+        if (invocation.hosts().isPlayground(entry)) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     context.name() + " is a playground: all of its nodes are on this machine",
@@ -358,7 +358,7 @@ final class MemberPlanner {
         NodeEntry entry = NodeArgument.entry(invocation.context(), id);
         Optional<NodeStatus> member = status.member(id);
         member.ifPresent(each -> requireQuorum(status, each));
-        StartInstructions next = StartInstructions.of(invocation, entry);
+        StartInstructions next = StartInstructions.of(invocation.client(), invocation.hosts(), invocation.output(), entry);
         requireSomebodyToAsk(next, id);
         Node node = invocation.cluster().node(entry);
         boolean ran = node.service().status().state() == ServiceStatus.State.RUNNING;

@@ -45,22 +45,18 @@ public final class FiredAlerts {
     public record Episode(String name, String severity, String subject, Instant since, Instant until) {}
 
     /**
-     * @param server see {@link PrometheusOptions#server}
-     * @return the oldest first
-     * @throws CtlException if it does not answer, or does not watch this cluster
-     * @throws IOException if the file with the login cannot be read
+     * Returns the alerts that fired in the time range, oldest first.
+     *
+     * @throws CtlException if Prometheus does not respond or does not scrape this cluster
      */
-    public static List<Episode> of(Invocation invocation, Prometheus server, ClusterStatus status, Stretch stretch)
-            throws IOException {
+    public static List<Episode> of(PrometheusClient client, String context, ClusterStatus status, Stretch stretch) {
         Map<String, String> nodeAt = new HashMap<>();
         for (NodeStatus node : status.nodes()) {
             if (node.http() != null) {
                 nodeAt.put(Endpoint.parse(node.http()).authority(), node.id());
             }
         }
-        try (PrometheusClient client = PrometheusOptions.client(server, invocation)) {
-            return of(client, invocation.context().name(), nodeAt, stretch);
-        }
+        return of(client, context, nodeAt, stretch);
     }
 
     /** @param nodeAt the id of each node by its host and port */

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.op;
 
+import io.raftkv.ctl.cluster.AgentLocator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.raftkv.api.AuditResponse;
 import io.raftkv.api.AuditResponse.AuditEntry;
@@ -141,7 +142,7 @@ public final class AuditCommand extends GroupCommand {
                     continue;
                 }
                 try {
-                    entries.addAll(AgentTrails.read(invocation, status, node, stretch.since(), end, limit));
+                    entries.addAll(AgentTrails.read(invocation::agentOf, invocation.timeout(), status, node, stretch.since(), end, limit));
                 } catch (CtlException e) {
                     if (e.exitCode() == ExitCode.ACCESS_DENIED) {
                         throw e;
@@ -206,12 +207,12 @@ public final class AuditCommand extends GroupCommand {
          * @throws io.raftkv.ctl.output.CtlException when the node is down, or does not answer
          */
         public static List<AuditEntry> read(
-                Invocation invocation, ClusterStatus status, NodeStatus node, Instant since, Instant until, int limit) {
+                AgentLocator agents, Duration timeout, ClusterStatus status, NodeStatus node, Instant since, Instant until, int limit) {
             if (!node.isUp() || node.http() == null) {
                 throw new CtlException(ExitCode.FAILURE, "it is down");
             }
-            Duration patience = invocation.timeout().compareTo(PER_NODE) < 0 ? invocation.timeout() : PER_NODE;
-            return read(invocation.agentOf(status, node).withTimeout(patience), since, until, limit);
+            Duration patience = timeout.compareTo(PER_NODE) < 0 ? timeout : PER_NODE;
+            return read(agents.agentOf(status, node).withTimeout(patience), since, until, limit);
         }
 
         /**

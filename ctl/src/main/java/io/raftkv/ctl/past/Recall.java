@@ -1,5 +1,8 @@
 package io.raftkv.ctl.past;
 
+import io.raftkv.ctl.cluster.AgentLocator;
+import io.raftkv.ctl.context.Context;
+import io.raftkv.ctl.hosts.Hosts;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
@@ -25,15 +28,14 @@ import java.util.Optional;
 public final class Recall {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
 
-    private final Invocation invocation;
     private final ClusterStatus status;
-    private final boolean hosts;
+private final AgentLocator agents;
+private final Context context;
+private final Optional<Hosts> hosts;
 
-    /** @param hosts whether to read the files of nodes that are down */
-    public Recall(Invocation invocation, ClusterStatus status, boolean hosts) {
-        this.status = status;
-        this.invocation = invocation;
-        this.hosts = hosts;
+/** @param hosts gives access to the files of nodes that are down; if empty, those nodes are skipped */
+public Recall(ClusterStatus status, AgentLocator agents, Context context, Optional<Hosts> hosts) {
+this.status = status; this.agents = agents; this.context = context; this.hosts = hosts;
     }
 
     /**
@@ -53,12 +55,11 @@ public final class Recall {
     }
 
     public NodePast of(NodeStatus node, Question question) {
-        Optional<NodeEntry> entry = hosts ? invocation.context().node(node.id()) : Optional.empty();
         try {
             if (node.isUp() && node.http() != null) {
                 return ofAgent(node, question);
             }
-            return entry.map(known -> ofFiles(known, question))
+            return hosts.flatMap(access -> context.node(node.id()).map(entry -> ofFiles(access, entry, question)))
                     .orElseGet(() -> NodePast.unknown(node.id(), "the node is down"));
         } catch (CtlException e) {
             boolean tooOld = e instanceof AgentException refusal
@@ -70,7 +71,7 @@ public final class Recall {
     }
 
     private NodePast ofAgent(NodeStatus node, Question question) {
-        AgentClient agent = invocation.agentOf(status, node).withTimeout(ANSWER_MAX);
+        AgentClient agent = agents.agentOf(status, node).withTimeout(ANSWER_MAX);
         // Asked for nothing, it answers at once, so the time of that answer is known well.
         long before = System.currentTimeMillis();
         long there =
@@ -81,12 +82,12 @@ public final class Recall {
         return past(node.id(), agent.history(shifted.step(), shifted.since(), shifted.until()), ahead);
     }
 
-    private NodePast ofFiles(NodeEntry node, Question asked) {
-        ClockOffset clock = invocation.hosts().host(node).clock();
+    private static NodePast ofFiles(Hosts hosts, NodeEntry node, Question asked) {
+        ClockOffset clock = hosts.host(node).clock();
         Duration ahead = Duration.ofMillis(Math.abs(clock.millis()) <= clock.errorMillis() ? 0 : clock.millis());
         Question question = asked.byClockAhead(ahead);
         StringBuilder answer = new StringBuilder();
-        StoppedNode.agent(invocation, node)
+        hosts.offlineAgent(node)
                 .run(
                         List.of(
                                 "past",

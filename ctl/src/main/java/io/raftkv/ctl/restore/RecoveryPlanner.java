@@ -87,7 +87,7 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
         List<Joiner> joiners = seen.survivors().stream()
                 .map(Survivor::node)
                 .filter(node -> !node.equals(chosen.node()))
-                .map(node -> StartInstructions.of(invocation, entry(node)).joiner())
+                .map(node -> StartInstructions.of(invocation.client(), invocation.hosts(), invocation.output(), entry(node)).joiner())
                 .toList();
         Set<String> lost = seen.loss().missing().stream()
                 .flatMap(node -> invocation.context().node(node).stream())

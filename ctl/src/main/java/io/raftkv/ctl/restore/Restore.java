@@ -338,7 +338,7 @@ record Restore(
         }
 
         private Candidate candidate(NodeEntry node) {
-            StartInstructions told = StartInstructions.of(invocation, node);
+            StartInstructions told = StartInstructions.of(invocation.client(), invocation.hosts(), invocation.output(), node);
             told.next()
                     .value("storage.data_dir")
                     .map(Path::of)

@@ -4,7 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.backup.RestoreTarget;
 import io.raftkv.ctl.backup.BackupListCommand.BackupIds;
-import io.raftkv.ctl.backup.FreshBackup;
+import io.raftkv.ctl.cli.FreshBackup;
 import io.raftkv.ctl.backup.TemporaryPlace.WorkDirectory;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
@@ -128,7 +128,7 @@ final class RestoreKeysCommand extends CtlCommand {
         try (PastKeys then = PastKeys.open(invocation, selection(invocation, living), directory)) {
             KeyChanges changes =
                     KeyChanges.compare(then.client(), invocation.client(), prefixes, keys, then.file("changes"));
-            TimedWrites timed = new TimedWrites(invocation, changes.anyTimed(this::isWanted));
+            TimedWrites timed = new TimedWrites(invocation::client, invocation.output(), changes.anyTimed(this::isWanted));
             Plan plan = plan(invocation.context().name(), living, then.point(), changes, timed);
             if (count(changes) == 0) {
                 invocation.print(report(invocation, then.point(), changes, new Written(0, Found.NONE)));

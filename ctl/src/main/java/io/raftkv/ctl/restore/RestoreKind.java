@@ -123,13 +123,13 @@ public final class RestoreKind implements OperationKind {
     private Optional<NodeEntry> unpackingHost(RestoreParameters parameters) {
         return Optional.ofNullable(parameters.places().get(0).node())
                 .map(id -> NodeArgument.entry(invocation.context(), id))
-                .filter(node -> PlaygroundService.of(node).isEmpty());
+                .filter(node -> !invocation.hosts().isPlayground(node));
     }
 
     private Unpacker unpacker(RestoreParameters parameters, Optional<RestorePoint> verified, Optional<BackupKey> key) {
         return unpackingHost(parameters)
                 .<Unpacker>map(node -> new HostUnpacker(
-                        invocation.hosts().host(node), StoppedNode.agent(invocation, node), verified, key))
+                        invocation.hosts().host(node), invocation.hosts().offlineAgent(node), verified, key))
                 .orElseGet(() -> new LocalUnpacker(verified, key));
     }
 
@@ -137,7 +137,7 @@ public final class RestoreKind implements OperationKind {
     private Optional<OfflineAgent> prover(RestoreParameters parameters) {
         Optional<NodeEntry> host = unpackingHost(parameters);
         if (host.isPresent()) {
-            return host.map(node -> StoppedNode.agent(invocation, node));
+            return host.map(node -> invocation.hosts().offlineAgent(node));
         }
         if (whyUnproven(parameters).isPresent()) {
             return Optional.empty();

@@ -1,5 +1,8 @@
 package io.raftkv.ctl.restore;
 
+import io.raftkv.ctl.client.AgentClient;
+import io.raftkv.ctl.output.Output;
+import io.raftkv.ctl.hosts.Hosts;
 import io.raftkv.api.NodeApi.ConfigResponse;
 import io.raftkv.config.ConfigFile;
 import io.raftkv.config.EffectiveSettings.EffectiveSetting;
@@ -29,34 +32,34 @@ public record StartInstructions(NodeEntry node, String file, NextStart next) {
     private static final String PACKAGED_FILE = "/etc/raftkv/config.yaml";
     private static final String JOIN_PATH = "/cluster/join";
 
-    public static StartInstructions of(Invocation invocation, NodeEntry node) {
-        Optional<ConfigResponse> running = running(invocation, node);
-        String file = running.map(ConfigResponse::file).orElseGet(() -> usualFile(node));
-        NextStart next = new NextStart(running, file == null ? Optional.empty() : onHost(invocation, node, file));
+    public static StartInstructions of(AgentClient client, Hosts hosts, Output output, NodeEntry node) {
+        Optional<ConfigResponse> running = running(client, node);
+        String file = running.map(ConfigResponse::file).orElseGet(() -> usualFile(hosts, node));
+        NextStart next = new NextStart(running, file == null ? Optional.empty() : onHost(hosts, output, node, file));
         return new StartInstructions(node, file == null ? "its configuration" : file, next);
     }
 
-    private static Optional<ConfigResponse> running(Invocation invocation, NodeEntry node) {
+    private static Optional<ConfigResponse> running(AgentClient client, NodeEntry node) {
         try {
             return Optional.of(
-                    invocation.client().at(node.http()).withTimeout(ANSWER_MAX).config());
+                    client.at(node.http()).withTimeout(ANSWER_MAX).config());
         } catch (CtlException downOrNotForThisUser) {
             return Optional.empty();
         }
     }
 
-    private static String usualFile(NodeEntry node) {
-        return PlaygroundService.of(node).isPresent()
+    private static String usualFile(Hosts hosts, NodeEntry node) {
+        return hosts.isPlayground(node)
                 ? node.dataDirectory().resolveSibling("config.yaml").toString()
                 : PACKAGED_FILE;
     }
 
     /** @return empty when it cannot be read: then the node itself will say what it lacks */
-    private static Optional<ConfigFile> onHost(Invocation invocation, NodeEntry node, String file) {
+    private static Optional<ConfigFile> onHost(Hosts hosts, Output output, NodeEntry node, String file) {
         try {
-            return Optional.of(new RemoteFile(invocation.hosts().host(node), file).settings());
+            return Optional.of(new RemoteFile(hosts.host(node), file).settings());
         } catch (CtlException notReadable) {
-            invocation.warn("the configuration of " + node.id() + " was not checked: " + notReadable.getMessage());
+            output.warn("the configuration of " + node.id() + " was not checked: " + notReadable.getMessage());
             return Optional.empty();
         }
     }

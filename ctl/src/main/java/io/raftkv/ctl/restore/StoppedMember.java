@@ -28,7 +28,7 @@ final class StoppedMember {
     StoppedMember(Invocation invocation, NodeEntry entry) {
         this.node = entry.id();
         this.directory = entry.dataDirectory().toString();
-        this.agent = StoppedNode.agent(invocation, entry).asOwnerOf(directory);
+        this.agent = invocation.hosts().offlineAgent(entry).asOwnerOf(directory);
     }
 
     private record Answer(ExitCode exitCode, JsonNode json) {}

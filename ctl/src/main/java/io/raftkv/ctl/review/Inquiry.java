@@ -1,5 +1,7 @@
 package io.raftkv.ctl.review;
 
+import io.raftkv.ctl.client.PrometheusClient;
+import io.raftkv.ctl.cli.PrometheusOptions;
 import io.raftkv.api.AuditResponse.AuditEntry;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.HistoryApi.Step;
@@ -83,7 +85,7 @@ final class Inquiry {
 
     /** @param hosts whether to read the history of a node that is down from its machine */
     Facts facts(boolean hosts, Optional<Prometheus> prometheus, Seen<Shelf> shelves, Map<Chore, SignOff> signOffs) {
-        Recall recall = new Recall(invocation, status, hosts);
+        Recall recall = invocation.history(status, hosts);
         Seen<NodePast> hours = pasts(recall, status.nodes(), Step.HOUR, earliest);
         return new Facts(
                 period,
@@ -140,8 +142,7 @@ final class Inquiry {
 
     private Seen<Episode> alerts(Prometheus server) {
         Instant since = Collections.min(List.of(earlier, period.until().minus(Cadence.DAILY.length())));
-        try {
-            return Seen.of(FiredAlerts.of(invocation, server, status, new Stretch(since, period.until())));
+        try (PrometheusClient client = PrometheusOptions.client(server, invocation)) { return Seen.of(FiredAlerts.of(client, invocation.context().name(), status, new Stretch(since, period.until())));
         } catch (IOException | CtlException e) {
             return Seen.failure(words(e));
         }

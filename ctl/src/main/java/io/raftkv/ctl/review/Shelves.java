@@ -49,7 +49,7 @@ final class Shelves {
             return Seen.failure("no node reported the cluster ID, so this cluster's backups cannot be identified");
         }
         List<NamedRepository> all = new ArrayList<>(List.of(first));
-        all.addAll(ScheduledCopies.of(invocation, first));
+        all.addAll(ScheduledRuns.copyTargets(invocation.environment(), RepositoryOption.owner(invocation, first)));
         List<Shelf> found = new ArrayList<>();
         List<String> gaps = new ArrayList<>();
         for (NamedRepository each : all) {
@@ -90,7 +90,7 @@ final class Shelves {
                 repository.lastRun().filter(run -> run.exitCode() != 0).isPresent(),
                 time(drills.good()),
                 time(drills.failed()),
-                ScheduledRuns.of(invocation, location),
+                ScheduledRuns.of(invocation.environment(), RepositoryOption.owner(invocation, location)),
                 maxAge);
     }
 

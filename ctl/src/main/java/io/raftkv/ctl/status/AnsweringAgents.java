@@ -1,5 +1,6 @@
 package io.raftkv.ctl.status;
 
+import io.raftkv.ctl.cluster.AgentLocator;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.cluster.ClusterStatus;
@@ -15,10 +16,10 @@ final class AnsweringAgents {
 
     record Agent(NodeStatus node, AgentClient client) {}
 
-    static List<Agent> of(Invocation invocation, ClusterStatus status) {
+    static List<Agent> of(AgentLocator agents, ClusterStatus status) {
         return status.nodes().stream()
                 .filter(node -> node.isUp() && node.http() != null && node.refusal() == null)
-                .map(node -> new Agent(node, invocation.agentOf(status, node).withTimeout(ANSWER_MAX)))
+                .map(node -> new Agent(node, agents.agentOf(status, node).withTimeout(ANSWER_MAX)))
                 .toList();
     }
 }

@@ -1,5 +1,7 @@
 package io.raftkv.ctl.status;
 
+import io.raftkv.ctl.cluster.AgentLocator;
+import io.raftkv.ctl.hosts.Hosts;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.Endpoint;
@@ -20,14 +22,14 @@ public record Note(String code, String evidence, String remedy) {
      * Asks one node for whom it takes the caller. A playground is open on purpose, and a context with a certificate of its own
      * may have been let in because of that.
      */
-    public static List<Note> of(Invocation invocation, ClusterStatus status) {
-        Context context = invocation.context();
+    public static List<Note> of(Context context, Hosts hosts, AgentLocator agents, ClusterStatus status) {
+        
         if (context.tls().certificate().isPresent()
                 || context.nodes().stream()
-                        .anyMatch(node -> PlaygroundService.of(node).isPresent())) {
+                        .anyMatch(hosts::isPlayground)) {
             return List.of();
         }
-        return AnsweringAgents.of(invocation, status).stream()
+        return AnsweringAgents.of(agents, status).stream()
                 .limit(1)
                 .filter(agent -> servesAnybody(agent.client()))
                 .map(agent -> new Note(

@@ -29,7 +29,7 @@ final class Reminders {
     private record Ends(String node, Optional<Duration> certificate, Optional<Duration> token) {}
 
     static List<Finding> of(Invocation invocation, ClusterStatus status) {
-        List<Ends> ends = AtOnce.each(AnsweringAgents.of(invocation, status), Reminders::ends);
+        List<Ends> ends = AtOnce.each(AnsweringAgents.of(invocation::agentOf, status), Reminders::ends);
         List<Finding> findings = new ArrayList<>();
         for (Ends each : ends) {
             each.certificate()

@@ -65,7 +65,7 @@ final class SinceWhen {
     private static List<NodePast> ask(Invocation invocation, ClusterStatus status, Step step, Instant now) {
         return status.findings().stream()
                         .anyMatch(finding -> Onsets.needs(finding).contains(step))
-                ? AtOnce.each(AnsweringAgents.of(invocation, status), agent -> ask(agent, step, now))
+                ? AtOnce.each(AnsweringAgents.of(invocation::agentOf, status), agent -> ask(agent, step, now))
                 : List.of();
     }
 

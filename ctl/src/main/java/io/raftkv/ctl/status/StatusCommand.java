@@ -57,7 +57,7 @@ public final class StatusCommand extends CtlCommand {
         static Asides of(Invocation invocation, ClusterStatus status) {
             return new Asides(
                     Reminders.of(invocation, status),
-                    Note.of(invocation, status),
+                    Note.of(invocation.context(), invocation.hosts(), invocation::agentOf, status),
                     new SinceWhen(invocation, status),
                     Deadline.in(KEPT));
         }

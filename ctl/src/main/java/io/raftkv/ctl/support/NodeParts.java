@@ -166,7 +166,7 @@ final class NodeParts {
     }
 
     private NodePast past(Step step, Instant from) {
-        return new Recall(invocation, status, true)
+        return invocation.history(status, true)
                 .of(node, new Question(step, from, Instant.now().plus(AHEAD_MAX)));
     }
 

@@ -65,24 +65,24 @@ final class OwnParts {
     List<Part> all(Duration deadline) {
         Duration patience = Collections.max(List.of(PATIENCE_MIN, deadline.dividedBy(WAITS_MAX)));
         List<Part> parts = new ArrayList<>();
-        parts.add(printed("status.txt", patience, StatusCommand::new));
-        parts.add(printed("doctor.txt", patience, DoctorCommand::new));
+        parts.add(printed("status.txt", patience, "status"));
+        parts.add(printed("doctor.txt", patience, "doctor"));
         if (invocation.context().nodes().stream().anyMatch(node -> node.ssh().isPresent())) {
             // One machine that hangs keeps the whole examination from ending.
-            parts.add(printed("doctor-no-hosts.txt", patience, DoctorCommand::new, "--no-hosts"));
+            parts.add(printed("doctor-no-hosts.txt", patience, "doctor", "--no-hosts"));
         }
         parts.add(Part.own("commands.jsonl", this::commands));
         parts.add(Part.own("operations.jsonl", this::operations));
         return parts;
     }
 
-    private Part printed(String name, Duration patience, Supplier<LeafCommand> command, String... options) {
+    private Part printed(String name, Duration patience, String command, String... options) {
         return Part.own(name, content -> {
             ByteArrayOutputStream text = new ByteArrayOutputStream();
             PrintStream stream = new PrintStream(text, true, StandardCharsets.UTF_8);
             Console console = new Console(InputStream.nullInputStream(), stream, stream, false, false, false);
             invocation.consult(
-                    CommandLine.populateCommand(command.get(), options),
+                    invocation.command(command, options),
                     new Output(console, OutputFormat.WIDE, Verbosity.QUIET, false),
                     patience);
             content.text(text.toString(StandardCharsets.UTF_8));

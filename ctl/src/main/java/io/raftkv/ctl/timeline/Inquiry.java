@@ -1,5 +1,7 @@
 package io.raftkv.ctl.timeline;
 
+import io.raftkv.ctl.client.PrometheusClient;
+import io.raftkv.ctl.cli.PrometheusOptions;
 import io.raftkv.api.AuditResponse.AuditEntry;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.HistoryApi.Step;
@@ -107,7 +109,7 @@ final class Inquiry {
     }
 
     private Testimony ask(NodeStatus node) {
-        Recall recall = new Recall(invocation, status, true);
+        Recall recall = invocation.history(status, true);
         // Until now, because it is part of the story when a node came back.
         Instant end = now.plus(Step.MINUTE.length());
         NodePast hours = recall.of(node, new Question(Step.HOUR, stretch.since().minus(HOURS_BEFORE), end));
@@ -119,7 +121,7 @@ final class Inquiry {
                     stretch.since().minus(ACTIONS_AROUND).plus(hours.clockAhead()),
                     stretch.until().plus(ACTIONS_AROUND).plus(hours.clockAhead()));
             List<AuditEntry> trail =
-                    AgentTrails.read(invocation, status, node, there.since(), there.until(), REQUESTS_MAX);
+                    AgentTrails.read(invocation::agentOf, invocation.timeout(), status, node, there.since(), there.until(), REQUESTS_MAX);
             return new Testimony(hours, minutes, trail, null);
         } catch (CtlException e) {
             return new Testimony(hours, minutes, List.of(), e);
@@ -202,8 +204,7 @@ final class Inquiry {
     }
 
     private List<Episode> alerts(Prometheus server) {
-        try {
-            return FiredAlerts.of(invocation, server, status, stretch);
+        try (PrometheusClient client = PrometheusOptions.client(server, invocation)) { return FiredAlerts.of(client, invocation.context().name(), status, stretch);
         } catch (CtlException | IOException e) {
             if (e instanceof CtlException wrong && wrong.exitCode() == ExitCode.USAGE) {
                 throw wrong;

@@ -1,7 +1,7 @@
 package io.raftkv.ctl.upgrade;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.backup.FreshBackup;
+import io.raftkv.ctl.cli.FreshBackup;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;

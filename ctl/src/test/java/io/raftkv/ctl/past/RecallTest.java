@@ -69,8 +69,7 @@ final class RecallTest {
                         NodeStatus.class);
         Map<String, String> environment = Map.of("HOME", home.toString(), "RAFTKVCTL_ENDPOINTS", url);
         try (Invocation invocation = new Invocation(null, new GlobalOptions(), environment, null)) {
-            NodePast past = new Recall(
-                            invocation,
+            NodePast past = invocation.history(
                             new ClusterStatus("test", null, null, null, null, null, 1, 0, List.of(node), List.of()),
                             false)
                     .of(node, new Question(Step.MINUTE, now.minusSeconds(600), now));

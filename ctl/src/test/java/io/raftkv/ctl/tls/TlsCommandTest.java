@@ -315,7 +315,7 @@ final class TlsCommandTest {
     }
 
     private Invocation invocation() {
-        Registry nothing = new Registry(entry -> Optional.empty(), each -> List.of());
+        Registry nothing = Registry.EMPTY;
         PrintStream unread = new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8);
         Console console = new Console(InputStream.nullInputStream(), unread, unread, false, false, false);
         Output output = new Output(console, Output.OutputFormat.TABLE, Output.Verbosity.NORMAL, false);

@@ -1,5 +1,6 @@
-package io.raftkv.ctl.backup;
+package io.raftkv.ctl.cli;
 
+import io.raftkv.ctl.backup.RepositoryOption;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.Plan;
@@ -58,8 +59,7 @@ public final class FreshBackup {
     private static void make(Invocation invocation, NamedRepository location, String... options) throws IOException {
         List<String> line = new ArrayList<>(List.of("--repo", location.address().text()));
         line.addAll(List.of(options));
-        BackupCreateCommand create = new BackupCreateCommand();
-        new CommandLine(create).parseArgs(line.toArray(String[]::new));
+        CtlCommand create = (CtlCommand) invocation.command("backup create", line.toArray(String[]::new));
         try (Invocation aside = invocation.aside()) {
             ExitCode code = create.run(aside);
             if (code != ExitCode.OK) {

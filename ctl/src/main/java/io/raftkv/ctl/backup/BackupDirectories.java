@@ -1,0 +1,20 @@
+package io.raftkv.ctl.backup;
+
+import io.raftkv.ctl.output.CtlException;
+import io.raftkv.api.ExitCode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+/** Checks the local directories that a backup command is about to write to. */
+final class BackupDirectories {
+private BackupDirectories() {}
+
+    /** @throws CtlException {@link ExitCode#NOT_WRITABLE} */
+    static void requireWritable(Path directory) {
+        if (!Files.isWritable(directory)) {
+            throw new CtlException(
+                    ExitCode.NOT_WRITABLE,
+                    directory + " is not writable for user " + System.getProperty("user.name"),
+                    "check its owner and mode, and whether it is mounted read-only");
+        }
+    }
+}
