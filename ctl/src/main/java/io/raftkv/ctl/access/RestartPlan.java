@@ -5,9 +5,12 @@ import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.cli.OperationKind;
+import io.raftkv.ctl.cli.Operations;
 import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.hosts.Host;
 import io.raftkv.ctl.hosts.RemoteFile;
+import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.node.RollingChange;
 import io.raftkv.ctl.setup.ConfigEdit;
 import io.raftkv.ctl.setup.EditedFiles.NodeFile;
@@ -56,5 +59,11 @@ final class RestartPlan {
         }
         ClusterAccess.storeContext(invocation);
         return true;
+    }
+
+    /** Runs one round as a journaled operation, without printing the round's report. */
+    static void carryOutRound(Invocation invocation, OperationKind kind, Procedure round) throws IOException {
+        Operations operations = new Operations(invocation);
+        operations.carryOut(kind, round, operations.store().freeId());
     }
 }

@@ -3,17 +3,16 @@ package io.raftkv.ctl.access;
 import static io.raftkv.ctl.hosts.SecretsFile.SECOND_SECRET;
 import static io.raftkv.ctl.hosts.SecretsFile.SECRET;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
-import io.raftkv.ctl.cli.OperationKind;
-import io.raftkv.ctl.cli.Operations;
 import io.raftkv.ctl.hosts.SecretsFile;
 import io.raftkv.ctl.journal.Operation;
-import io.raftkv.ctl.journal.Procedure;
+import io.raftkv.ctl.node.FileRollout;
+import io.raftkv.ctl.node.NodeEdit;
 import io.raftkv.ctl.node.RollingChange;
 import io.raftkv.ctl.node.RollingChange.ChangedNode;
+import io.raftkv.ctl.node.RolloutParameters;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.setup.EditedFiles;
@@ -28,7 +27,7 @@ import java.util.stream.Stream;
  * One round of {@code access rotate} as an operation. The journal has only the number of the new secret: the file of the first
  * node holds it, and the others get it from there.
  */
-public final class SecretChange implements OperationKind {
+public final class SecretChange extends FileRollout<SecretChange.Parameters> {
     static final String KEY = "auth.jwt_secret";
     /** A second secret without a number could otherwise be a new one that somebody has put there by hand. */
     static final String SECOND_IS_OLD =
@@ -37,12 +36,8 @@ public final class SecretChange implements OperationKind {
     private final Invocation invocation;
 
     public SecretChange(Invocation invocation) {
+        super("secret", Parameters.class, invocation.cluster());
         this.invocation = invocation;
-    }
-
-    @Override
-    public String name() {
-        return "secret";
     }
 
     /** Nodes that are one of these apart take each other's secret. */
@@ -79,8 +74,8 @@ public final class SecretChange implements OperationKind {
     }
 
     /** As stored in the journal. @param members also those that are past this turn */
-    private record Parameters(
-            Turn turn, int number, List<String> members, RollingChange rolling, List<NodeFile> files) {}
+    record Parameters(
+            Turn turn, int number, List<String> members, RollingChange rolling, List<NodeFile> files) implements RolloutParameters {}
 
     private record Done(String cluster, String done, List<String> nodes) {}
 
@@ -97,35 +92,18 @@ public final class SecretChange implements OperationKind {
                 .map(node -> NodeFile.of(node, fileOf(node).file()))
                 .toList();
         RollingChange rolling = RollingChange.plan(invocation, cluster.status(), behind);
-        Operations operations = new Operations(invocation);
-        operations.carryOut(
-                this,
-                procedure(new Parameters(turn, number, cluster.ids(), rolling, files)),
-                operations.store().freeId());
+        RestartPlan.carryOutRound(invocation, this, procedure(new Parameters(turn, number, cluster.ids(), rolling, files)));
     }
 
-    private Procedure procedure(Parameters parameters) {
+    @Override
+    protected String title(Parameters parameters) {
         RollingChange rolling = parameters.rolling();
-        Files edit = new Files(parameters);
-        return Procedure.ofContext(
-                name(),
-                "Rotate the JWT secret of " + rolling.cluster() + ": "
-                        + parameters.turn().words(),
-                rolling.cluster(),
-                rolling.clusterId(),
-                parameters,
-                rolling.steps(invocation.cluster(), edit),
-                rolling.consequences(edit));
+        return "Rotate the JWT secret of " + rolling.cluster() + ": " + parameters.turn().words();
     }
 
     @Override
-    public Procedure rebuild(Operation operation) {
-        return procedure(operation.parameters(Parameters.class));
-    }
-
-    @Override
-    public LeaseCover lease(JsonNode parameters) {
-        return Procedure.readParameters(parameters, Parameters.class).rolling().lease();
+    protected NodeEdit edit(Parameters parameters) {
+        return new Files(parameters);
     }
 
     /** No copy of a secret is left lying around. */
@@ -135,8 +113,7 @@ public final class SecretChange implements OperationKind {
     }
 
     @Override
-    public Report report(Operation done) {
-        Parameters parameters = done.parameters(Parameters.class);
+    protected Report result(Parameters parameters) {
         RollingChange rolling = parameters.rolling();
         Report report = Report.of(
                         "SecretRound",

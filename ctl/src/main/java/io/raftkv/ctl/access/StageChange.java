@@ -1,21 +1,19 @@
 package io.raftkv.ctl.access;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.access.ClusterAccess.Member;
 import io.raftkv.ctl.access.Protection.Certificates;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
-import io.raftkv.ctl.cli.OperationKind;
-import io.raftkv.ctl.cli.Operations;
 import io.raftkv.ctl.cluster.Patience;
 import io.raftkv.ctl.cluster.Patience.Missing;
 import io.raftkv.ctl.context.NodeEntry;
-import io.raftkv.ctl.journal.Operation;
-import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.journal.Step;
+import io.raftkv.ctl.node.FileRollout;
+import io.raftkv.ctl.node.NodeEdit;
 import io.raftkv.ctl.node.RollingChange;
 import io.raftkv.ctl.node.RollingChange.ChangedNode;
+import io.raftkv.ctl.node.RolloutParameters;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.setup.ConfigEdit;
@@ -30,24 +28,20 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** One {@link Round} of {@code access close} or {@code access open} as an operation: one node after another, while all serve. */
-public final class StageChange implements OperationKind {
+public final class StageChange extends FileRollout<StageChange.Parameters> {
     /** A node that the others do not understand is noticed at once, and there are up to three rounds. */
     static final Duration TRIAL = Duration.ofSeconds(3);
 
     private final Invocation invocation;
 
     public StageChange(Invocation invocation) {
+        super("access", Parameters.class, invocation.cluster());
         this.invocation = invocation;
     }
 
-    @Override
-    public String name() {
-        return "access";
-    }
-
     /** As stored in the journal. */
-    private record Parameters(
-            Round round, Outfit outfit, RollingChange rolling, List<NodeFile> files, Map<String, Move> moves) {}
+    record Parameters(
+            Round round, Outfit outfit, RollingChange rolling, List<NodeFile> files, Map<String, Move> moves) implements RolloutParameters {}
 
     private record Move(List<ConfigEdit> edits, Protection to) {}
 
@@ -68,11 +62,7 @@ public final class StageChange implements OperationKind {
             }
         }
         RollingChange rolling = RollingChange.plan(invocation, cluster.status(), List.copyOf(moves.keySet()));
-        Operations operations = new Operations(invocation);
-        operations.carryOut(
-                this,
-                procedure(new Parameters(round, outfit, rolling, files, moves)),
-                operations.store().freeId());
+        RestartPlan.carryOutRound(invocation, this, procedure(new Parameters(round, outfit, rolling, files, moves)));
     }
 
     /** The next stage may no longer take the scheme that a member had before the last round. */
@@ -98,36 +88,27 @@ public final class StageChange implements OperationKind {
                                 + listed.http() + " instead of " + own)));
     }
 
-    private Procedure procedure(Parameters parameters) {
+    @Override
+    protected String title(Parameters parameters) {
         RollingChange rolling = parameters.rolling();
-        Files edit = new Files(parameters);
+        return (parameters.round().closing() ? "Secure " : "Disable TLS and authentication on ") + rolling.cluster()
+                + ": " + parameters.round().words();
+    }
+
+    @Override
+    protected NodeEdit edit(Parameters parameters) {
+        return new Files(parameters);
+    }
+
+    @Override
+    protected List<Step> preparation(Parameters parameters) {
         List<Step> steps = new ArrayList<>(parameters.outfit().steps(invocation));
-        steps.add(new Check(edit, rolling.ids()));
-        steps.addAll(rolling.steps(invocation.cluster(), edit));
-        return Procedure.ofContext(
-                name(),
-                (parameters.round().closing() ? "Secure " : "Disable TLS and authentication on ") + rolling.cluster()
-                        + ": " + parameters.round().words(),
-                rolling.cluster(),
-                rolling.clusterId(),
-                parameters,
-                steps,
-                rolling.consequences(edit));
+        steps.add(new Check(new Files(parameters), parameters.rolling().ids()));
+        return steps;
     }
 
     @Override
-    public Procedure rebuild(Operation operation) {
-        return procedure(operation.parameters(Parameters.class));
-    }
-
-    @Override
-    public LeaseCover lease(JsonNode parameters) {
-        return Procedure.readParameters(parameters, Parameters.class).rolling().lease();
-    }
-
-    @Override
-    public Report report(Operation done) {
-        Parameters parameters = done.parameters(Parameters.class);
+    protected Report result(Parameters parameters) {
         Round round = parameters.round();
         RollingChange rolling = parameters.rolling();
         Report report = Report.of(

@@ -1,50 +1,40 @@
 package io.raftkv.ctl.setup;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.api.Json;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
-import io.raftkv.ctl.cli.OperationKind;
-import io.raftkv.ctl.cli.OperationKind.LeaseCover;
 import io.raftkv.ctl.context.NodeEntry;
-import io.raftkv.ctl.journal.Operation;
 import io.raftkv.ctl.journal.Procedure;
+import io.raftkv.ctl.node.FileRollout;
 import io.raftkv.ctl.node.NodeEdit;
 import io.raftkv.ctl.node.RollingChange;
 import io.raftkv.ctl.node.RollingChange.ChangedNode;
+import io.raftkv.ctl.node.RolloutParameters;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.setup.EditedFiles.NodeFile;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** {@code config apply}: the same keys changed in the files of many nodes, one node after another. */
-public final class ConfigApply implements OperationKind {
+public final class ConfigApply extends FileRollout<ConfigApply.Parameters> {
     private final Invocation invocation;
 
     public ConfigApply(Invocation invocation) {
+        super("config", Parameters.class, invocation.cluster());
         this.invocation = invocation;
     }
 
-    @Override
-    public String name() {
-        return "config";
-    }
-
     /** As stored in the journal. */
-    private record Parameters(JsonNode nodes, List<ConfigEdit> edits, List<NodeFile> files) {
+    record Parameters(JsonNode nodes, List<ConfigEdit> edits, List<NodeFile> files) implements RolloutParameters {
         Parameters {
             edits = List.copyOf(edits);
             files = List.copyOf(files);
         }
 
-        static Parameters of(JsonNode json) {
-            return Procedure.readParameters(json, Parameters.class);
-        }
-
-        RollingChange rolling() {
+        @Override
+        public RollingChange rolling() {
             return RollingChange.of(nodes);
         }
 
@@ -72,37 +62,29 @@ public final class ConfigApply implements OperationKind {
         return procedure(parameters);
     }
 
-    private Procedure procedure(Parameters parameters) {
+    @Override
+    protected String title(Parameters parameters) {
         RollingChange rolling = parameters.rolling();
-        NodeEdit edit = new Files(parameters);
+        return "Change the configuration of " + String.join(", ", rolling.ids()) + " of " + rolling.cluster();
+    }
+
+    @Override
+    protected NodeEdit edit(Parameters parameters) {
+        return new Files(parameters);
+    }
+
+    @Override
+    protected List<String> consequences(Parameters parameters, List<String> restartConsequences) {
         List<String> consequences = new ArrayList<>(
                 parameters.edits().stream().map(ConfigEdit::words).toList());
-        consequences.addAll(rolling.consequences(edit));
+        consequences.addAll(restartConsequences);
         consequences.add("each node's previous file is kept next to the new file: "
                 + parameters.files().get(0).path() + EditedFiles.BEFORE);
-        return new Procedure(
-                name(),
-                "Change the configuration of " + String.join(", ", rolling.ids()) + " of " + rolling.cluster(),
-                "context " + rolling.cluster(),
-                Optional.of(rolling.clusterId()),
-                Json.mapper().valueToTree(parameters),
-                rolling.steps(invocation.cluster(), edit),
-                consequences);
+        return consequences;
     }
 
     @Override
-    public Procedure rebuild(Operation operation) {
-        return procedure(Parameters.of(operation.begun().parameters()));
-    }
-
-    @Override
-    public LeaseCover lease(JsonNode parameters) {
-        return Parameters.of(parameters).rolling().lease();
-    }
-
-    @Override
-    public Report report(Operation done) {
-        Parameters parameters = Parameters.of(done.begun().parameters());
+    protected Report result(Parameters parameters) {
         RollingChange rolling = parameters.rolling();
         return Report.of("ConfigApplied", new Applied(rolling.cluster(), rolling.ids(), parameters.edits()))
                 .line(String.join(", ", rolling.ids()), " of ", rolling.cluster(), " run with: ", parameters.words())
