@@ -4,17 +4,11 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.Plan;
-import io.raftkv.ctl.client.Endpoint;
-import io.raftkv.ctl.context.NodeEntry;
-import io.raftkv.ctl.journal.Step;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.ctl.output.Report;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -67,40 +61,17 @@ class AccessCloseCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         Duration wanted = quietWanted();
-        ClusterAccess cluster = ClusterAccess.toChange(invocation);
-        boolean exposed = !plain
-                && cluster.protections().stream().anyMatch(node -> node.http() == Stage.OPEN)
-                && cluster.members().stream()
-                        .anyMatch(member ->
-                                member.config().value(SecretChange.KEY).isPresent());
-        List<Round> rounds = new ArrayList<>(Round.toClose(cluster.protections(), !plain));
-        Outfit outfit = Outfit.of(invocation, cluster, !plain, Optional.ofNullable(peerName));
-        RestartPlan.requirePossible(invocation, cluster, rounds, outfit);
-        boolean waits = !anyway
-                && !rounds.isEmpty()
-                && concernsClients(cluster)
-                && (rounds.size() > 1 || Stragglers.of(cluster).quiet().compareTo(wanted) < 0);
-        if (waits) {
-            rounds.remove(rounds.size() - 1);
-        }
-        if (!rounds.isEmpty()
-                && !RestartPlan.isPermitted(
-                        invocation, change, cluster, plan(invocation, cluster, rounds, outfit, waits))) {
+        AccessEnablePlanner planner = new AccessEnablePlanner(invocation, plain);
+        AccessMigration migration = planner.plan(Optional.ofNullable(peerName), wanted, anyway);
+        if (!migration.rounds().isEmpty()
+                && !RestartPlan.isPermitted(invocation, change, migration.before(), planner.describe(migration))) {
             return ExitCode.OK;
         }
-        if (!change.dryRun()) {
-            cluster = follow(invocation, cluster, cluster.protections());
-        }
-        for (Round round : rounds) {
-            new StageChange(invocation).carryOut(cluster, round, round.equals(rounds.get(0)) ? outfit : Outfit.NONE);
-            cluster = follow(
-                    invocation,
-                    cluster,
-                    cluster.protections().stream().map(round::after).toList());
-        }
+        ClusterAccess cluster = change.dryRun() ? migration.before() : migration.carryOut(invocation);
+        boolean waits = migration.waitsForClients();
         Stragglers stragglers = Stragglers.of(cluster);
         Report report = AccessCommand.report(invocation, cluster, stragglers);
-        if (exposed) {
+        if (migration.tokenExposed()) {
             report.line(
                     "the cluster token was sent over the network in plaintext; rotate it",
                     waits ? " after the cluster is secured" : "",
@@ -122,53 +93,6 @@ class AccessCloseCommand extends CtlCommand {
         } catch (IllegalArgumentException e) {
             throw new CtlException(ExitCode.USAGE, "--quiet-for: " + e.getMessage(), null, e);
         }
-    }
-
-    /** Where only the Raft port changes, no client has anything to do. */
-    private boolean concernsClients(ClusterAccess cluster) {
-        return cluster.protections().stream()
-                .anyMatch(node -> node.closedTo(Stage.CHANGING, !plain).isLenient());
-    }
-
-    private Plan plan(Invocation invocation, ClusterAccess cluster, List<Round> rounds, Outfit outfit, boolean waits) {
-        List<String> steps = new ArrayList<>(
-                outfit.steps(invocation).stream().map(Step::name).toList());
-        rounds.forEach(round -> steps.add(RestartPlan.step(cluster, round.words())));
-        String name = invocation.context().name();
-        String needs = plain ? "a token" : "HTTPS, the CA certificate and a token";
-        List<String> consequences = new ArrayList<>();
-        consequences.add(
-                waits
-                        ? "no client is locked out until you run this command again"
-                        : "LOCKED OUT afterward: every client without " + needs);
-        if (rounds.get(0).stage() != Stage.CLOSED) {
-            consequences.add("context " + name + " is updated to use " + needs);
-        }
-        return new Plan("Secure " + name, steps, consequences);
-    }
-
-    /**
-     * Gives the context what all nodes take by now, TLS first, and a token only once they use TLS among each other too.
-     *
-     * @param nodes what they run with now
-     * @return the cluster as that context sees it
-     */
-    private ClusterAccess follow(Invocation invocation, ClusterAccess before, List<Protection> nodes)
-            throws IOException {
-        if (nodes.stream().noneMatch(node -> node.http() == Stage.OPEN)) {
-            for (String id : before.ids()) {
-                NodeEntry node = invocation.context().node(id).orElseThrow();
-                if (!Endpoint.parse(node.http()).secure()) {
-                    new ContextTls(invocation).follow(node);
-                }
-            }
-        }
-        if (nodes.stream()
-                .allMatch(node ->
-                        node.tokens() != Stage.OPEN && (plain || !node.http().isBefore(Stage.CHANGING)))) {
-            new Login(invocation).ensureAdministrator(before.ids().get(0));
-        }
-        return ClusterAccess.toChange(invocation);
     }
 
     private Report whatIsLeft(Invocation invocation, Report report, Stragglers stragglers, Duration wanted) {
