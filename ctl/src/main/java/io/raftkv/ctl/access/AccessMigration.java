@@ -51,14 +51,14 @@ record AccessMigration(
             for (String id : cluster.ids()) {
                 NodeEntry node = invocation.context().node(id).orElseThrow();
                 if (!Endpoint.parse(node.http()).secure()) {
-                    new ContextTls(invocation).follow(node);
+                    Credentials.contextTls(invocation).follow(node);
                 }
             }
         }
         if (nodes.stream()
                 .allMatch(node ->
                         node.tokens() != Stage.OPEN && (plain || !node.http().isBefore(Stage.CHANGING)))) {
-            new Login(invocation).ensureAdministrator(cluster.ids().get(0));
+            Credentials.ensureAdministrator(invocation, cluster.ids().get(0));
         }
         return ClusterAccess.toChange(invocation);
     }

@@ -66,7 +66,7 @@ final class AccessRotateCommand extends CtlCommand {
         }
         for (Turn turn : turns) {
             if (turn == Turn.FORGET && cluster.protections().stream().noneMatch(node -> node.tokens() == Stage.OPEN)) {
-                new Login(invocation).ensureAdministrator(cluster.ids().get(0));
+                Credentials.ensureAdministrator(invocation, cluster.ids().get(0));
             }
             kind.carryOut(ClusterAccess.toChange(invocation), turn, number);
         }

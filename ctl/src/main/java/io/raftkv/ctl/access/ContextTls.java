@@ -2,7 +2,6 @@ package io.raftkv.ctl.access;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.config.ConfigFile;
-import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.Endpoint;
 import io.raftkv.ctl.client.Requests;
@@ -11,37 +10,47 @@ import io.raftkv.ctl.context.Context.TlsFiles;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.context.SecretFile;
 import io.raftkv.ctl.hosts.Host;
+import io.raftkv.ctl.hosts.Hosts;
 import io.raftkv.ctl.hosts.RemoteFile;
 import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.output.Output;
 import io.raftkv.ctl.tls.ClusterCertificates;
 import io.raftkv.pem.PemFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /** Makes a stored context follow its cluster to https and back. Whom to trust, it learns over ssh, never over HTTP. */
 final class ContextTls {
-    private final Invocation invocation;
+    private final SelectedContext selected;
+    private final Hosts hosts;
+    private final Output output;
+    private final Supplier<Duration> timeout;
 
-    ContextTls(Invocation invocation) {
-        this.invocation = invocation;
+    ContextTls(SelectedContext selected, Hosts hosts, Output output, Supplier<Duration> timeout) {
+        this.selected = selected;
+        this.hosts = hosts;
+        this.output = output;
+        this.timeout = timeout;
     }
 
     /** Does nothing if that node has no TLS, or the context reaches it with TLS already. */
     void follow(NodeEntry node) throws IOException {
-        Context now = invocation.context();
+        Context now = selected.current();
         boolean secure = Endpoint.parse(node.http()).secure();
         if (secure && failure(now, node.http()).filter(Requests::isMistrust).isEmpty()) {
             return;
         }
-        Host host = invocation.hosts().host(node);
-        Path home = invocation.hosts().service(node).settingsDirectory();
+        Host host = hosts.host(node);
+        Path home = hosts.service(node).settingsDirectory();
         RemoteFile file = new RemoteFile(host, home.resolve("config.yaml").toString());
         ConfigFile settings = ConfigFile.read(file.path(), file.bytesIfAny().orElse(new byte[0]));
         if (!settings.value("tls.enabled").equals(Optional.of("true"))) {
@@ -54,7 +63,7 @@ final class ContextTls {
                         new RemoteFile(host, home.resolve(trusted.get()).toString())));
         Context trying =
                 now.withTls(new TlsFiles(ca, now.tls().certificate(), now.tls().key()).absolute());
-        Context stored = Login.stored(invocation);
+        Context stored = selected.stored();
         List<NodeEntry> nodes = stored.nodes().stream()
                 .map(each -> each.at(address(trying, each)))
                 .toList();
@@ -67,24 +76,23 @@ final class ContextTls {
                         endpoints.isEmpty()
                                 ? nodes.stream().map(NodeEntry::http).toList()
                                 : endpoints));
-        invocation.say("context " + now.name() + " now uses HTTPS"
+        output.say("context " + now.name() + " now uses HTTPS"
                 + ca.map(path -> ", and trusts " + path).orElse(""));
     }
 
     /** The file of the context's own CA if the node trusts that one; otherwise a copy of the node's file. */
     private Path authorities(RemoteFile ofNode) throws IOException {
         List<X509Certificate> trusted = PemFiles.certificates(Path.of(ofNode.path()), ofNode.bytes());
-        Path own = new ClusterCertificates(invocation).caFile();
+        Path own = new ClusterCertificates(selected::store, hosts, output, selected.current().name()).caFile();
         if (Files.exists(own) && !Collections.disjoint(PemFiles.certificates(own), trusted)) {
             return own;
         }
-        Path copy = invocation
-                .contextStore()
+        Path copy = selected.store()
                 .writable()
                 .path()
                 .toAbsolutePath()
                 .resolveSibling("trusted")
-                .resolve(invocation.context().name() + ".pem");
+                .resolve(selected.current().name() + ".pem");
         Files.createDirectories(copy.getParent());
         String text = trusted.stream().map(PemFiles::text).collect(Collectors.joining());
         try (SecretFile next = SecretFile.prepare(copy, text.strip())) {
@@ -117,14 +125,14 @@ final class ContextTls {
         }
         String secure = withScheme(url, true);
         Optional<CtlException> failure = failure(trying, secure);
-        failure.ifPresent(why -> invocation.warn(url
+        failure.ifPresent(why -> output.warn(url
                 + " was removed from the context's endpoints because it does not work with TLS: " + why.getMessage()));
         return failure.isPresent() ? Optional.empty() : Optional.of(secure);
     }
 
     private Optional<CtlException> failure(Context context, String url) {
         try (AgentClient agent =
-                AgentClient.of(context.withEndpoints(List.of(url)), Optional.empty(), invocation.timeout())) {
+                AgentClient.of(context.withEndpoints(List.of(url)), Optional.empty(), timeout.get())) {
             agent.health();
             return Optional.empty();
         } catch (CtlException e) {
@@ -134,7 +142,7 @@ final class ContextTls {
 
     /** Back to http, and without the token, which would cross the network unencrypted. Its file stays. */
     void giveUp() {
-        Context stored = Login.stored(invocation);
+        Context stored = selected.stored();
         UnaryOperator<String> plain = url -> withScheme(url, false);
         Context open = new Context(
                 stored.name(),
@@ -149,13 +157,13 @@ final class ContextTls {
                 stored.prometheus());
         if (!open.equals(stored)) {
             save(open);
-            invocation.say("context " + open.name() + " now uses HTTP without a token");
+            output.say("context " + open.name() + " now uses HTTP without a token");
         }
     }
 
     private void save(Context context) {
-        invocation.contextStore().writable().with(context).save();
-        invocation.readContextAgain();
+        selected.store().writable().with(context).save();
+        selected.reload();
     }
 
     private static String withScheme(String url, boolean secure) {

@@ -1,7 +1,6 @@
 package io.raftkv.ctl.access;
 
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.Role;
 import io.raftkv.api.TokenApi.CreateRequest;
 import io.raftkv.api.TokenApi.Grant;
@@ -9,23 +8,25 @@ import io.raftkv.api.TokenApi.RotateRequest;
 import io.raftkv.api.TokenApi.Token;
 import io.raftkv.api.TokenApi.WhoAmI;
 import io.raftkv.api.TokenSecret;
-import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.AgentException;
-import io.raftkv.ctl.context.Context;
+import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.context.SecretFile;
+import io.raftkv.ctl.hosts.Hosts;
 import io.raftkv.ctl.hosts.Software;
 import io.raftkv.ctl.journal.Operator;
 import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.output.Output;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** Gives the context of an invocation a token, and stores it there together with the files for TLS that were given. */
 public final class Login {
@@ -38,34 +39,30 @@ public final class Login {
     private static final List<Grant> ADMIN = List.of(Grant.of(Role.ADMIN));
     private static final int NAME_CHARS_MAX = 64;
 
-    private final Invocation invocation;
+    private final SelectedContext selected;
+    private final Hosts hosts;
+    private final Output output;
+    private final Supplier<Duration> timeout;
+    private final Map<String, String> environment;
 
     /** @throws CtlException if the context is in no file */
-    public Login(Invocation invocation) {
-        this.invocation = invocation;
-        stored(invocation);
-    }
-
-    static Context stored(Invocation invocation) {
-        String name = invocation.context().name();
-        return invocation.contextStore().contexts().stream()
-                .filter(context -> context.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> new CtlException(
-                        ExitCode.USAGE,
-                        "tokens are stored per context, but no context is selected",
-                        "raftkvctl context add NAME --endpoints URL"));
+    public Login(SelectedContext selected, Hosts hosts, Output output, Supplier<Duration> timeout, Map<String, String> environment) {
+        this.selected = selected;
+        this.hosts = hosts;
+        this.output = output;
+        this.timeout = timeout;
+        this.environment = environment;
+        selected.stored();
     }
 
     /** Where the token is kept. */
     public Path file() {
-        return invocation
-                .contextStore()
+        return selected.store()
                 .writable()
                 .path()
                 .toAbsolutePath()
                 .resolveSibling("tokens")
-                .resolve(invocation.context().name());
+                .resolve(selected.current().name());
     }
 
     /** @return who the cluster takes its holder for; if that is anybody, nothing was stored */
@@ -77,38 +74,13 @@ public final class Login {
      * The same with an administrator's token, which root on the host of that node vouches for. If that node has TLS, the context
      * learns of it first.
      */
-    public WhoAmI throughHostOf(String node) throws IOException {
-        new ContextTls(invocation).follow(NodeArgument.entry(invocation.context(), node));
-        return store(signedOnHost(node), true);
-    }
-
-    /** Logs in through that host, unless this command has an administrator's token that is not about to end. */
-    void ensureAdministrator(String node) throws IOException {
-        if (isAdministrator()) {
-            return;
-        }
-        WhoAmI who = throughHostOf(node);
-        invocation.readContextAgain();
-        if (!isAdministrator()) {
-            throw new CtlException(
-                    ExitCode.ACCESS_DENIED,
-                    "the token that you specified would be rejected after the next rolling restart",
-                    "the context now has a valid token: omit --token-file, and unset"
-                            + " RAFTKVCTL_TOKEN_FILE and RAFTKVCTL_TOKEN");
-        }
-        invocation.say("you are logged in as " + who.name() + ", " + Lifetime.until(who.expiresMs()));
-    }
-
-    private boolean isAdministrator() {
-        if (!invocation.hasToken()) {
-            return false;
-        }
-        WhoAmI who = invocation.client().whoAmI();
-        return !who.isAnybody() && who.isAdministrator() && !who.superseded();
+    public WhoAmI throughHostOf(NodeEntry node) throws IOException {
+        new ContextTls(selected, hosts, output, timeout).follow(node);
+        return store(signedOnHost(selected.current().node(node.id()).orElse(node)), true);
     }
 
     private WhoAmI store(String token, boolean exchange) throws IOException {
-        try (AgentClient agents = AgentClient.of(invocation.context(), Optional.of(token), invocation.timeout())) {
+        try (AgentClient agents = AgentClient.of(selected.current(), Optional.of(token), timeout.get())) {
             WhoAmI who = agents.whoAmI();
             if (who.isAnybody()) {
                 return who;
@@ -121,23 +93,21 @@ public final class Login {
                     secret.putInPlace();
                 }
             }
-            invocation
-                    .contextStore()
+            selected.store()
                     .writable()
-                    .with(stored(invocation)
+                    .with(selected.stored()
                             .withTokenFile(file)
-                            .withTls(invocation.context().tls().absolute()))
+                            .withTls(selected.current().tls().absolute()))
                     .save();
             return personal.orElse(who);
         }
     }
 
-    private String signedOnHost(String node) {
-        Software agent = invocation
-                .hosts()
-                .service(NodeArgument.entry(invocation.context(), node))
+    private String signedOnHost(NodeEntry node) {
+        Software agent = hosts
+                .service(node)
                 .software();
-        Operator self = Operator.of(invocation.environment());
+        Operator self = Operator.of(environment);
         String name = ((self.sudoUser() == null ? self.user() : self.sudoUser()) + "@" + self.host())
                 .replaceAll("[^A-Za-z0-9._@-]", "_")
                 .replaceFirst("^[^A-Za-z0-9]+", "");
@@ -159,7 +129,7 @@ public final class Login {
         boolean known = administrators.stream().anyMatch(token -> token.name().equals(name));
         try (SecretFile next = SecretFile.prepare(file, secret)) {
             Spread.of(
-                    invocation,
+                    selected.current(),
                     agents,
                     () -> known
                             ? agents.rotateToken(new RotateRequest(name, hash, 0L, end))
@@ -169,7 +139,7 @@ public final class Login {
             if (!NO_TOKENS_NOW.contains(e.errorCode())) {
                 throw e;
             }
-            invocation.warn("using a JWT that is valid for " + MEANWHILE.toHours()
+            output.warn("using a JWT that is valid for " + MEANWHILE.toHours()
                     + " hours, because the cluster cannot store a token now: " + e.getMessage());
             return Optional.empty();
         }
@@ -178,7 +148,7 @@ public final class Login {
                 .filter(other -> !other.equals(name))
                 .toList();
         if (!others.isEmpty()) {
-            invocation.say("other administrators: " + String.join(", ", others)
+            output.say("other administrators: " + String.join(", ", others)
                     + ". If one of these tokens is lost: raftkvctl token revoke NAME");
         }
         return Optional.of(new WhoAmI(name, "token", ADMIN, end, false));

@@ -6,6 +6,7 @@ import io.raftkv.ctl.cli.BearerToken;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
 import java.io.IOException;
@@ -37,8 +38,8 @@ public final class LoginCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
-        Login login = new Login(invocation);
-        WhoAmI who = node == null ? login.with(given(invocation)) : login.throughHostOf(node);
+        Login login = Credentials.login(invocation);
+        WhoAmI who = node == null ? login.with(given(invocation)) : login.throughHostOf(NodeArgument.entry(invocation.context(), node));
         Report report = WhoAmICommand.report(invocation, who);
         invocation.print(
                 who.isAnybody()

@@ -28,8 +28,7 @@ final class RestartPlan {
             return;
         }
         for (Member member : cluster.members()) {
-            NodeFile file = NodeFile.ofConfiguration(
-                    invocation, member.id(), member.config().file());
+            NodeFile file = NodeFile.ofConfiguration(invocation.hosts(), id -> NodeArgument.entry(invocation.context(), id), member.id(), member.config().file());
             Host host = invocation.hosts().host(NodeArgument.entry(invocation.context(), member.id()));
             String text = new RemoteFile(host, file.path()).text();
             Protection now = member.protection();
@@ -50,11 +49,10 @@ final class RestartPlan {
     /** @return false after a dry run */
     static boolean isPermitted(Invocation invocation, ChangeOptions change, ClusterAccess cluster, Plan plan)
             throws IOException {
-        RollingChange rolling = RollingChange.plan(invocation, cluster.status(), cluster.ids());
+        RollingChange rolling = RollingChange.plan(invocation.context().name(), invocation.cluster(), invocation.client(), invocation::hasToken, cluster.status(), cluster.ids());
         List<String> consequences = new ArrayList<>(plan.consequences());
         consequences.addAll(rolling.consequences(StageChange.TRIAL));
-        if (!rolling.isPermitted(
-                new Confirmation(invocation, change), new Plan(plan.title(), plan.steps(), consequences))) {
+        if (!new Confirmation(invocation, change).permits(new Plan(plan.title(), plan.steps(), consequences), rolling.nameToConfirm(invocation.context()))) {
             return false;
         }
         ClusterAccess.storeContext(invocation);

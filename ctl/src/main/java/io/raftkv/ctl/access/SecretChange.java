@@ -91,7 +91,7 @@ public final class SecretChange extends FileRollout<SecretChange.Parameters> {
         List<NodeFile> files = behind.stream()
                 .map(node -> NodeFile.of(node, fileOf(node).file()))
                 .toList();
-        RollingChange rolling = RollingChange.plan(invocation, cluster.status(), behind);
+        RollingChange rolling = RollingChange.plan(invocation.context().name(), invocation.cluster(), invocation.client(), invocation::hasToken, cluster.status(), behind);
         RestartPlan.carryOutRound(invocation, this, procedure(new Parameters(turn, number, cluster.ids(), rolling, files)));
     }
 
@@ -136,7 +136,7 @@ public final class SecretChange extends FileRollout<SecretChange.Parameters> {
         private String fresh;
 
         Files(Parameters parameters) {
-            super(invocation, parameters.files());
+            super(invocation.hosts(), id -> NodeArgument.entry(invocation.context(), id), parameters.files());
             this.parameters = parameters;
         }
 

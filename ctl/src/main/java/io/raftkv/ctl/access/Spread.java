@@ -4,13 +4,14 @@ import io.raftkv.api.ClusterApi.NodesResponse.NodeView;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.TokenApi.TokenChange;
-import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.AgentException;
 import io.raftkv.ctl.client.Deadline;
 import io.raftkv.ctl.cluster.AtOnce;
+import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.output.Output;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,8 +36,8 @@ record Spread(List<String> inForce, List<String> behind) {
      *
      * @param agents with a token that was valid before the change; it may be the one that the change ends
      */
-    static Spread of(Invocation invocation, AgentClient agents, Supplier<TokenChange> request) {
-        Map<String, Optional<AgentClient>> nodes = nodes(invocation, agents);
+    static Spread of(Context context, AgentClient agents, Supplier<TokenChange> request) {
+        Map<String, Optional<AgentClient>> nodes = nodes(context, agents);
         TokenChange change = repeated(request);
         List<String> ids = List.copyOf(nodes.keySet());
         List<Boolean> applied = AtOnce.each(
@@ -49,10 +50,10 @@ record Spread(List<String> inForce, List<String> behind) {
     }
 
     /** Every member by its id, at the address that the context has for it, or else at its own; empty if it has none. */
-    static Map<String, Optional<AgentClient>> nodes(Invocation invocation, AgentClient agents) {
+    static Map<String, Optional<AgentClient>> nodes(Context context, AgentClient agents) {
         Map<String, Optional<AgentClient>> nodes = new TreeMap<>();
         for (NodeView member : agents.nodes().nodes()) {
-            Optional<String> url = invocation.context().node(member.id()).map(NodeEntry::http);
+            Optional<String> url = context.node(member.id()).map(NodeEntry::http);
             nodes.put(
                     member.id(),
                     url.or(() -> Optional.ofNullable(member.http()))
@@ -95,9 +96,9 @@ record Spread(List<String> inForce, List<String> behind) {
      *
      * @param ends whether the change ends a secret, which those nodes go on taking
      */
-    ExitCode conclude(Invocation invocation, boolean ends) {
+    ExitCode conclude(Output output, boolean ends) {
         for (String node : behind) {
-            invocation.warn(node + " is unreachable or has not applied the change yet. "
+            output.warn(node + " is unreachable or has not applied the change yet. "
                     + (ends
                             ? "Until it has caught up, it may accept the old secret for stale reads. To"
                                     + " prevent that: raftkvctl node stop " + node

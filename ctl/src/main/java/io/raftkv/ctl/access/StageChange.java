@@ -57,11 +57,10 @@ public final class StageChange extends FileRollout<StageChange.Parameters> {
             if (!round.after(now).equals(now)) {
                 Certificates certificates = outfit.certificatesOf(invocation, member.id());
                 moves.put(member.id(), new Move(round.edits(member, now, certificates), round.after(now)));
-                files.add(NodeFile.ofConfiguration(
-                        invocation, member.id(), member.config().file()));
+                files.add(NodeFile.ofConfiguration(invocation.hosts(), id -> NodeArgument.entry(invocation.context(), id), member.id(), member.config().file()));
             }
         }
-        RollingChange rolling = RollingChange.plan(invocation, cluster.status(), List.copyOf(moves.keySet()));
+        RollingChange rolling = RollingChange.plan(invocation.context().name(), invocation.cluster(), invocation.client(), invocation::hasToken, cluster.status(), List.copyOf(moves.keySet()));
         RestartPlan.carryOutRound(invocation, this, procedure(new Parameters(round, outfit, rolling, files, moves)));
     }
 
@@ -128,7 +127,7 @@ public final class StageChange extends FileRollout<StageChange.Parameters> {
         private final Parameters parameters;
 
         Files(Parameters parameters) {
-            super(invocation, parameters.files());
+            super(invocation.hosts(), id -> NodeArgument.entry(invocation.context(), id), parameters.files());
             this.parameters = parameters;
         }
 

@@ -103,7 +103,7 @@ public final class TokenCommand extends GroupCommand {
             String secret = TokenSecret.random();
             Spread spread;
             try (SecretFile file = out == null ? null : SecretFile.prepare(out, secret)) {
-                spread = Spread.of(invocation, invocation.client(), () -> request.apply(TokenSecret.hash(secret)));
+                spread = Spread.of(invocation.context(), invocation.client(), () -> request.apply(TokenSecret.hash(secret)));
                 if (file != null) {
                     file.putInPlace();
                 }
@@ -113,7 +113,7 @@ public final class TokenCommand extends GroupCommand {
             Report report = Report.of("Token", new Issued(name, shown, out, end, spread.inForce(), spread.behind()));
             invocation.print(
                     (out == null ? report.line(secret) : report.line("the secret was written to ", out)).name(name));
-            return spread.conclude(invocation, endsAnother);
+            return spread.conclude(invocation.output(), endsAnother);
         }
     }
 
@@ -299,11 +299,11 @@ public final class TokenCommand extends GroupCommand {
                 return ExitCode.OK;
             }
             Spread spread = Spread.of(
-                    invocation, invocation.client(), () -> invocation.client().revokeToken(name, jwt));
+                    invocation.context(), invocation.client(), () -> invocation.client().revokeToken(name, jwt));
             invocation.print(Report.of("TokenRevoked", new Revoked(name, jwt, spread.inForce(), spread.behind()))
                     .line(what, " is revoked; ", spread.words())
                     .name(name));
-            return spread.conclude(invocation, true);
+            return spread.conclude(invocation.output(), true);
         }
     }
 }

@@ -40,7 +40,7 @@ final class TokenListCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) {
         List<TokensResponse> answers =
                 new ArrayList<>(List.of(invocation.client().tokens(false)));
-        Map<String, Optional<AgentClient>> nodes = Spread.nodes(invocation, invocation.client());
+        Map<String, Optional<AgentClient>> nodes = Spread.nodes(invocation.context(), invocation.client());
         AtOnce.each(nodes.keySet(), id -> nodes.get(id).flatMap(node -> answer(invocation, id, node)))
                 .forEach(answer -> answer.ifPresent(answers::add));
         Tokens all = merged(answers);

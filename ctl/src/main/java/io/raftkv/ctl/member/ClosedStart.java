@@ -2,9 +2,11 @@ package io.raftkv.ctl.member;
 
 import io.raftkv.ctl.access.ClusterSecret;
 import io.raftkv.ctl.access.Login;
+import io.raftkv.ctl.access.SelectedContext;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.InitialAccess;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.context.NodeEntry;
@@ -32,7 +34,7 @@ final class ClosedStart {
         this.invocation = invocation;
         this.change = change;
         this.operation = operation;
-        this.certificates = new ClusterCertificates(invocation, change.cluster());
+        this.certificates = new ClusterCertificates(invocation::contextStore, invocation.hosts(), invocation.output(), change.cluster());
     }
 
     Step authority() {
@@ -196,7 +198,7 @@ final class ClosedStart {
 
         @Override
         public void act(ProgressListener listener) throws IOException {
-            new Login(invocation).throughHostOf(node);
+            new Login(new SelectedContext(invocation::context, invocation::contextStore, invocation::readContextAgain), invocation.hosts(), invocation.output(), invocation::timeout, invocation.environment()).throughHostOf(NodeArgument.entry(invocation.context(), node));
             invocation.readContextAgain();
         }
 

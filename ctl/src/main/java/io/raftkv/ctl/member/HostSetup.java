@@ -13,6 +13,7 @@ import io.raftkv.ctl.member.MemberChange.Installation;
 import io.raftkv.ctl.member.MemberChange.JoiningNode;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.setup.ConfigEdit;
+import io.raftkv.ctl.tls.ClusterCertificates;
 import io.raftkv.ctl.tls.FirstCertificate;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -102,7 +103,7 @@ final class HostSetup implements NodeSetup {
         text = marked(ConfigEdit.apply(entry.id() + ": " + CONFIGURATION, text, outfit.edits()));
         if (outfit.source() != null) {
             ConfigFile settings = ConfigFile.read(CONFIGURATION, text.getBytes(StandardCharsets.UTF_8));
-            FirstCertificate.of(invocation, NodeArgument.entry(invocation.context(), outfit.source()), settings, entry)
+            FirstCertificate.of(new ClusterCertificates(invocation::contextStore, invocation.hosts(), invocation.output(), invocation.context().name()), NodeArgument.entry(invocation.context(), outfit.source()), settings, entry)
                     .ifPresent(certificate -> certificate.put(settings, mark));
         }
         List<String> problems = configuration.problemsWith(
@@ -131,7 +132,7 @@ final class HostSetup implements NodeSetup {
     public void takeConfigurationBack() {
         run(TAKE_BACK, "roll back the configuration");
         host.require(host.privileged(
-                "sh", "-c", TAKE_BACK, "roll back the certificate", mark, FirstCertificate.path(invocation, entry)));
+                "sh", "-c", TAKE_BACK, "roll back the certificate", mark, FirstCertificate.path(invocation.hosts(), entry)));
     }
 
     /** @param what it does, for messages */

@@ -81,7 +81,7 @@ public class JoinCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) throws IOException {
         String address = NewMachine.raftAddress(host);
         requireFit();
-        return DueCertificates.of(invocation).renewAfter(() -> join(invocation, address), change);
+        return DueCertificates.of(invocation::contextStore, invocation.hosts(), invocation.output(), invocation.context()).renewAfter(() -> join(invocation, address), change.dryRun());
     }
 
     private ExitCode join(Invocation invocation, String address) throws IOException {

@@ -29,6 +29,7 @@ import io.raftkv.ctl.output.Progress;
 import io.raftkv.ctl.playground.PlaygroundService;
 import io.raftkv.ctl.restore.StartInstructions;
 import io.raftkv.ctl.setup.ConfigEdit;
+import io.raftkv.ctl.tls.ClusterCertificates;
 import io.raftkv.ctl.tls.FirstCertificate;
 import io.raftkv.move.DataPlace;
 import java.io.IOException;
@@ -143,7 +144,7 @@ final class MemberPlanner {
                     addresses(status.members().stream().filter(NodeStatus::isUp).toList()));
             requireWayFromMembers(List.of(address, authority(complete.http())));
             survey.requireSameTime(modelHost);
-            if (FirstCertificate.of(invocation, model.entry(), model.configuration(), complete)
+            if (FirstCertificate.of(new ClusterCertificates(invocation::contextStore, invocation.hosts(), invocation.output(), invocation.context().name()), model.entry(), model.configuration(), complete)
                     .isEmpty()) {
                 survey.requireCertificates(
                         modelHost,

@@ -4,8 +4,9 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.NodeApi.ConfigResponse;
 import io.raftkv.api.Problem;
 import io.raftkv.api.TokenApi.WhoAmI;
-import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.cluster.AtOnce;
+import io.raftkv.ctl.cluster.Cluster;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.output.CtlException;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /** What a node would lose with its process, or would find changed by somebody else when it starts again. */
 final class RestartGate {
@@ -25,15 +27,15 @@ final class RestartGate {
     private RestartGate() {}
 
     /** @throws CtlException when one of these nodes must not be restarted */
-    static void require(Invocation invocation, ClusterStatus status, List<String> ids) {
+    static void require(Cluster cluster, AgentClient client, BooleanSupplier hasToken, ClusterStatus status, List<String> ids) {
         List<NodeStatus> up = status.nodes().stream().filter(NodeStatus::isUp).toList();
         List<NodeStatus> chosen =
                 up.stream().filter(node -> ids.contains(node.id())).toList();
         chosen.forEach(RestartGate::requireFiles);
-        if (!invocation.hasToken()) {
+        if (!hasToken.getAsBoolean()) {
             return;
         }
-        List<ConfigResponse> running = AtOnce.each(up, node -> settingsOf(invocation, node)).stream()
+        List<ConfigResponse> running = AtOnce.each(up, node -> settingsOf(client, node)).stream()
                 .flatMap(Optional::stream)
                 .toList();
         List<ConfigResponse> closed = running.stream()
@@ -42,22 +44,21 @@ final class RestartGate {
                 .toList();
         AtOnce.each(
                         closed,
-                        now -> invocation
-                                .cluster()
+                        now -> cluster
                                 .node(now.nodeId())
                                 .software()
                                 .settings(now.file()))
                 .forEach(next -> next.ifPresent(settings -> {
                     requireSecrets(settings, running);
-                    requireOwnToken(invocation, settings);
+                    requireOwnToken(client, settings);
                 }));
     }
 
     /** Empty for a node that does not tell: it may be the very one that needs a restart. */
-    private static Optional<ConfigResponse> settingsOf(Invocation invocation, NodeStatus node) {
+    private static Optional<ConfigResponse> settingsOf(AgentClient client, NodeStatus node) {
         try {
             return Optional.of(
-                    invocation.client().at(node.http()).withTimeout(ANSWER_MAX).config());
+                    client.at(node.http()).withTimeout(ANSWER_MAX).config());
         } catch (CtlException silent) {
             return Optional.empty();
         }
@@ -88,8 +89,8 @@ final class RestartGate {
     }
 
     /** The operation would lose its own access half way. */
-    private static void requireOwnToken(Invocation invocation, ConfigResponse next) {
-        if (next.value(JWT_SECRET + SECOND).isEmpty() && isSignedWithSecondSecret(invocation)) {
+    private static void requireOwnToken(AgentClient client, ConfigResponse next) {
+        if (next.value(JWT_SECRET + SECOND).isEmpty() && isSignedWithSecondSecret(client)) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "your token is signed with the old secret, which " + next.nodeId() + " would no longer accept",
@@ -97,9 +98,9 @@ final class RestartGate {
         }
     }
 
-    private static boolean isSignedWithSecondSecret(Invocation invocation) {
+    private static boolean isSignedWithSecondSecret(AgentClient client) {
         try {
-            WhoAmI who = invocation.client().whoAmI();
+            WhoAmI who = client.whoAmI();
             return who.kind().equals("jwt") && who.superseded();
         } catch (CtlException ofAnEarlierVersion) {
             return false;

@@ -3,25 +3,25 @@ package io.raftkv.ctl.node;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
-import io.raftkv.ctl.cli.Confirmation;
-import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationKind.LeaseCover;
-import io.raftkv.ctl.cli.Plan;
+import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.cluster.Cluster;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.ClusterStatus.Verdict;
 import io.raftkv.ctl.cluster.NodeStatus;
+import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.journal.Step;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
-import java.io.IOException;
+import io.raftkv.ctl.output.Output;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /**
  * Nodes changed one after another while the cluster serves, as a journal has it: a restart, another program, another
@@ -61,14 +61,12 @@ public record RollingChange(
      *
      * @throws CtlException when the first of them could not be touched
      */
-    public static RollingChange plan(Invocation invocation, ClusterStatus status, List<String> ids) {
-        String context = invocation.context().name();
+    public static RollingChange plan(String context, Cluster cluster, AgentClient client, BooleanSupplier hasToken, ClusterStatus status, List<String> ids) {
         if (status.clusterId() == null || !status.hasLeader()) {
             throw withoutLeader(context, status);
         }
-        Cluster cluster = invocation.cluster();
         ids.forEach(id -> cluster.node(id).service()); // all are in the inventory, before any is touched
-        RestartGate.require(invocation, status, ids);
+        RestartGate.require(cluster, client, hasToken, status, ids);
         List<ChangedNode> nodes = order(status, ids).stream()
                 .map(node -> RestartProgress.asItsServiceSays(cluster, node))
                 .toList();
@@ -125,15 +123,15 @@ public record RollingChange(
     }
 
     /** Ids of the nodes that were asked for, or of all members: whoever else answers is named, and left alone. */
-    public static List<String> chosen(Invocation invocation, ClusterStatus status, List<String> only) {
+    public static List<String> chosen(String context, Output output, ClusterStatus status, List<String> only) {
         only.forEach(status::require);
         if (status.verdict() == Verdict.UNREACHABLE) {
-            throw withoutLeader(invocation.context().name(), status);
+            throw withoutLeader(context, status);
         }
         List<String> ids = new ArrayList<>();
         for (NodeStatus node : status.nodes()) {
             if (only.isEmpty() && node.suffrage() == null) {
-                invocation.warn(node.id() + " is not a member of the cluster and is skipped");
+                output.warn(node.id() + " is not a member of the cluster and is skipped");
             } else if (only.isEmpty() || only.contains(node.id())) {
                 ids.add(node.id());
             }
@@ -156,8 +154,8 @@ public record RollingChange(
     }
 
     /** Where too few voters leave no choice but to stop serving for a while, its name has to be typed. */
-    public boolean isPermitted(Confirmation confirmation, Plan plan) throws IOException {
-        return outageAccepted ? confirmation.permits(plan, cluster) : confirmation.permits(plan);
+    public String nameToConfirm(Context context) {
+        return outageAccepted || context.isProtected() ? cluster : null;
     }
 
     /** A step for each node. */

@@ -4,7 +4,9 @@ import io.raftkv.ctl.access.ClusterSecret;
 import io.raftkv.ctl.access.Login;
 import io.raftkv.ctl.access.Protection;
 import io.raftkv.ctl.access.Protection.Certificates;
+import io.raftkv.ctl.access.SelectedContext;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.journal.Step.ProgressListener;
 import io.raftkv.ctl.playground.PlaygroundPlan.PlaygroundNode;
@@ -52,7 +54,7 @@ record ClosedPlayground(Invocation invocation, Playground playground) {
     /** Once it serves, and has its context: that gets the CA and an administrator's token. */
     void logIn() throws IOException {
         invocation.useContext(invocation.contextStore().require(playground.name()));
-        new Login(invocation).throughHostOf(playground.nodes().get(0).id());
+        new Login(new SelectedContext(invocation::context, invocation::contextStore, invocation::readContextAgain), invocation.hosts(), invocation.output(), invocation::timeout, invocation.environment()).throughHostOf(NodeArgument.entry(invocation.context(), playground.nodes().get(0).id()));
     }
 
     /** What its context trusts. */
@@ -61,6 +63,6 @@ record ClosedPlayground(Invocation invocation, Playground playground) {
     }
 
     private ClusterCertificates certificates() {
-        return new ClusterCertificates(invocation, playground.name());
+        return new ClusterCertificates(invocation::contextStore, invocation.hosts(), invocation.output(), playground.name());
     }
 }

@@ -52,8 +52,7 @@ public final class ConfigApply extends FileRollout<ConfigApply.Parameters> {
      */
     Procedure procedure(RollingChange rolling, List<ConfigEdit> edits) {
         List<NodeFile> files = rolling.ids().stream()
-                .map(node -> NodeFile.ofConfiguration(
-                        invocation,
+                .map(node -> NodeFile.ofConfiguration(invocation.hosts(), this::entry,
                         node,
                         invocation.client().at(entry(node).http()).config().file()))
                 .toList();
@@ -100,7 +99,7 @@ public final class ConfigApply extends FileRollout<ConfigApply.Parameters> {
         private final Parameters parameters;
 
         Files(Parameters parameters) {
-            super(invocation, parameters.files());
+            super(invocation.hosts(), ConfigApply.this::entry, parameters.files());
             this.parameters = parameters;
         }
 

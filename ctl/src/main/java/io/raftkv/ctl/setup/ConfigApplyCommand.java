@@ -71,17 +71,17 @@ final class ConfigApplyCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         ClusterStatus status = invocation.survey().take();
-        List<String> ids = RollingChange.chosen(invocation, status, nodes);
+        List<String> ids = RollingChange.chosen(invocation.context().name(), invocation.output(), status, nodes);
         requireUp(status, ids);
         List<ConfigEdit> edits = edits(invocation, status, ids);
         if (edits.isEmpty()) {
             invocation.done("there is nothing to change");
             return ExitCode.OK;
         }
-        RollingChange rolling = RollingChange.plan(invocation, status, ids);
+        RollingChange rolling = RollingChange.plan(invocation.context().name(), invocation.cluster(), invocation.client(), invocation::hasToken, status, ids);
         ConfigApply kind = new ConfigApply(invocation);
         Procedure procedure = kind.procedure(rolling, edits);
-        if (!rolling.isPermitted(new Confirmation(invocation, change), Plan.of(procedure))) {
+        if (!new Confirmation(invocation, change).permits(Plan.of(procedure), rolling.nameToConfirm(invocation.context()))) {
             return ExitCode.OK;
         }
         new Operations(invocation).carryOutAndPrint(kind, procedure);

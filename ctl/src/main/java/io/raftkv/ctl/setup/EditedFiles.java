@@ -2,25 +2,27 @@ package io.raftkv.ctl.setup;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.check.Sha256;
-import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cluster.AtOnce;
 import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.hosts.Hosts;
 import io.raftkv.ctl.hosts.RemoteFile;
 import io.raftkv.ctl.hosts.Software;
 import io.raftkv.ctl.node.NodeEdit;
 import io.raftkv.ctl.output.CtlException;
 import java.util.List;
+import java.util.function.Function;
 
 /** One file of each node gets another text while the node is down. The text of before is kept beside it. */
 public abstract class EditedFiles implements NodeEdit {
     public static final String BEFORE = ".before";
 
-    private final Invocation invocation;
+    private final Hosts hosts;
+    private final Function<String, NodeEntry> inventory;
     private final List<NodeFile> files;
 
-    protected EditedFiles(Invocation invocation, List<NodeFile> files) {
-        this.invocation = invocation;
+    protected EditedFiles(Hosts hosts, Function<String, NodeEntry> inventory, List<NodeFile> files) {
+        this.hosts = hosts;
+        this.inventory = inventory;
         this.files = files;
     }
 
@@ -39,7 +41,7 @@ public abstract class EditedFiles implements NodeEdit {
          *
          * @param path as the node tells it; {@code null} if it has none
          */
-        public static NodeFile ofConfiguration(Invocation invocation, String node, String path) {
+        public static NodeFile ofConfiguration(Hosts hosts, Function<String, NodeEntry> inventory, String node, String path) {
             if (path == null) {
                 throw new CtlException(
                         ExitCode.REFUSED,
@@ -48,7 +50,7 @@ public abstract class EditedFiles implements NodeEdit {
             }
             return of(
                     node,
-                    new RemoteFile(invocation.hosts().host(NodeArgument.entry(invocation.context(), node)), path));
+                    new RemoteFile(hosts.host(inventory.apply(node)), path));
         }
     }
 
@@ -67,14 +69,14 @@ public abstract class EditedFiles implements NodeEdit {
 
     private List<String> problems(String node) {
         RemoteFile file = file(node);
-        Software agent = invocation.hosts().service(entry(node)).software();
+        Software agent = hosts.service(entry(node)).software();
         return file.problemsWith(changed(begunWith(node), file.text()), file.rights(), agent).stream()
                 .map(problem -> node + " would not start with this change: " + problem)
                 .toList();
     }
 
     private NodeEntry entry(String node) {
-        return NodeArgument.entry(invocation.context(), node);
+        return inventory.apply(node);
     }
 
     private NodeFile begunWith(String node) {
@@ -86,7 +88,7 @@ public abstract class EditedFiles implements NodeEdit {
 
     private RemoteFile file(String node) {
         return new RemoteFile(
-                invocation.hosts().host(entry(node)), begunWith(node).path());
+                hosts.host(entry(node)), begunWith(node).path());
     }
 
     private boolean isOfBefore(String node, byte[] saved) {

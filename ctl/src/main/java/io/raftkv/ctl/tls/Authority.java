@@ -2,9 +2,10 @@ package io.raftkv.ctl.tls;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.check.ProblemWords;
-import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.context.ContextStore;
 import io.raftkv.ctl.context.SecretFile;
 import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.output.Output;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.pem.CertificateMaker;
 import io.raftkv.pem.CertificateMaker.Issued;
@@ -39,6 +40,8 @@ record Authority(Path directory, Issued own, List<X509Certificate> chain) {
     /** Each CA of the context, signed by the one before it. */
     static final String CROSS = "cross.pem";
 
+    static final String ROTATE_COMMAND = "raftkvctl tls renew --new-ca";
+
     /** Java refuses a chain of more than ten certificates. */
     private static final int CHAIN_MAX = 4;
 
@@ -50,12 +53,8 @@ record Authority(Path directory, Issued own, List<X509Certificate> chain) {
     /** For machines whose clocks are behind. */
     private static final Duration BACKDATED = Duration.ofHours(1);
 
-    static Path directory(Invocation invocation) {
-        return directory(invocation, invocation.context().name());
-    }
-
-    static Path directory(Invocation invocation, String context) {
-        Path contexts = invocation.contextStore().writable().path().toAbsolutePath();
+    static Path directory(ContextStore store, String context) {
+        Path contexts = store.writable().path().toAbsolutePath();
         return contexts.resolveSibling("ca").resolve(context);
     }
 
@@ -124,12 +123,8 @@ record Authority(Path directory, Issued own, List<X509Certificate> chain) {
     }
 
     /** @throws CtlException when there is none, or it cannot sign */
-    static Authority of(Invocation invocation) {
-        return of(invocation, invocation.context().name());
-    }
-
-    static Authority of(Invocation invocation, String context) {
-        Path directory = directory(invocation, context);
+    static Authority of(ContextStore store, String context, Output output) {
+        Path directory = directory(store, context);
         if (!Files.exists(directory)) {
             throw new CtlException(
                     ExitCode.NOT_FOUND,
@@ -145,7 +140,7 @@ record Authority(Path directory, Issued own, List<X509Certificate> chain) {
             requireUsable(own);
             if (!PosixFilePermissions.toString(Files.getPosixFilePermissions(key))
                     .endsWith("------")) {
-                invocation.warn("other users can read the CA's private key: chmod 600 " + key);
+                output.warn("other users can read the CA's private key: chmod 600 " + key);
             }
             return new Authority(
                     directory, own, chainOf(own.certificate(), certificatesIfAny(directory.resolve(CROSS))));

@@ -20,8 +20,7 @@ import java.util.List;
  * have to be changed in between, the operation ends there and a second one does the rest, so that nothing is locked for days.
  */
 public final class AuthorityChange implements OperationKind {
-    static final String COMMAND = "raftkvctl tls renew --new-ca";
-    static final String GO_ON = COMMAND + " --clients-ready";
+    static final String GO_ON = Authority.ROTATE_COMMAND + " --clients-ready";
 
     private final Invocation invocation;
 
@@ -120,7 +119,7 @@ public final class AuthorityChange implements OperationKind {
     }
 
     private Path caFile() {
-        return new ClusterCertificates(invocation).caFile();
+        return ContextAuthority.certificates(invocation).caFile();
     }
 
     @Override

@@ -35,7 +35,7 @@ final class AuthorityPlanner {
     /** A change that was begun goes on with the CA that it has made. */
     AuthorityPlanner(Invocation invocation) throws IOException {
         this.invocation = invocation;
-        this.authority = Authority.of(invocation);
+        this.authority = ContextAuthority.load(invocation);
         List<X509Certificate> begun = new Succession(authority.directory()).former();
         this.makes = begun.isEmpty();
         this.former = makes ? List.of(authority.own().certificate()) : begun;
@@ -44,8 +44,8 @@ final class AuthorityPlanner {
     /** @param clientsReady whether the operator says that clients have what they need */
     Parameters plan(boolean clientsReady) throws IOException {
         ClusterStatus status = invocation.survey().withPatience(ANSWER_MAX).take();
-        RollingChange rolling =
-                RollingChange.plan(invocation, status, RollingChange.chosen(invocation, status, List.of()));
+        List<String> ids = RollingChange.chosen(invocation.context().name(), invocation.output(), status, List.of());
+        RollingChange rolling = RollingChange.plan(invocation.context().name(), invocation.cluster(), invocation.client(), invocation::hasToken, status, ids);
         boolean clientCertificates =
                 AtOnce.each(rolling.ids(), id -> examine(status.require(id))).contains(true);
         boolean crossSigned = makes || former.stream().allMatch(authority::isCrossSignedBy);
@@ -67,7 +67,7 @@ final class AuthorityPlanner {
 
     /** @return whether the node asks clients for a certificate of a CA in its {@code ca.pem} */
     private boolean examine(NodeStatus node) {
-        TlsDirectory there = new TlsDirectory(invocation, NodeArgument.entry(invocation.context(), node.id()));
+        TlsDirectory there = new TlsDirectory(invocation.hosts(), NodeArgument.entry(invocation.context(), node.id()));
         if (there.own().isEmpty()) {
             throw there.lacksCertificate();
         }

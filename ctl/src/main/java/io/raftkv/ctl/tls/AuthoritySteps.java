@@ -30,7 +30,7 @@ final class AuthoritySteps {
     AuthoritySteps(Invocation invocation, Parameters change) {
         this.invocation = invocation;
         this.change = change;
-        this.succession = new Succession(Authority.directory(invocation));
+        this.succession = new Succession(ContextAuthority.directory(invocation));
     }
 
     Step making() {
@@ -63,11 +63,11 @@ final class AuthoritySteps {
     }
 
     private TlsDirectory on(String id) {
-        return new TlsDirectory(invocation, NodeArgument.entry(invocation.context(), id));
+        return new TlsDirectory(invocation.hosts(), NodeArgument.entry(invocation.context(), id));
     }
 
     private Authority authority() {
-        return Authority.of(invocation);
+        return ContextAuthority.load(invocation);
     }
 
     private boolean isFormer(X509Certificate authority) {
@@ -236,7 +236,7 @@ final class AuthoritySteps {
                                 ExitCode.REFUSED,
                                 member.id() + " has no certificate from the new CA, and would be cut off",
                                 "end this operation with raftkvctl op abort --as-it-stands ID; then: "
-                                        + AuthorityChange.COMMAND);
+                                        + Authority.ROTATE_COMMAND);
                     });
         }
 

@@ -1,30 +1,33 @@
 package io.raftkv.ctl.tls;
 
-import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.context.ContextStore;
 import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.hosts.Hosts;
 import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.output.Output;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The certificates of the nodes of one context, for commands that do more than that. No agent has to run. */
 public final class ClusterCertificates {
     /** In the certificate of every node and of no client: the value for {@code raft.tls.peer_name}. */
     public static final String PEER_NAME = Authority.MEMBER;
 
-    private final Invocation invocation;
+    private final Supplier<ContextStore> store;
+    private final Hosts hosts;
+    private final Output output;
     private final String context;
 
-    public ClusterCertificates(Invocation invocation) {
-        this(invocation, invocation.context().name());
-    }
-
     /** @param context its name; it need not be stored yet */
-    public ClusterCertificates(Invocation invocation, String context) {
-        this.invocation = invocation;
+    public ClusterCertificates(Supplier<ContextStore> store, Hosts hosts, Output output, String context) {
+        this.store = store;
+        this.hosts = hosts;
+        this.output = output;
         this.context = context;
     }
 
@@ -102,14 +105,14 @@ public final class ClusterCertificates {
     }
 
     private Path directory() {
-        return Authority.directory(invocation, context);
+        return Authority.directory(store.get(), context);
     }
 
-    private Authority authority() {
-        return Authority.of(invocation, context);
+    Authority authority() {
+        return Authority.of(store.get(), context, output);
     }
 
-    private TlsDirectory on(NodeEntry node) {
-        return new TlsDirectory(invocation, node);
+    TlsDirectory on(NodeEntry node) {
+        return new TlsDirectory(hosts, node);
     }
 }

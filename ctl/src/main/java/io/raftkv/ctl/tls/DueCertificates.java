@@ -1,53 +1,58 @@
 package io.raftkv.ctl.tls;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.cli.ChangeOptions;
-import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.cluster.AtOnce;
+import io.raftkv.ctl.context.Context;
+import io.raftkv.ctl.context.ContextStore;
 import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.hosts.Hosts;
 import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.output.Output;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The nodes whose certificate is from the context's CA and has less than a third of its life left. Commands that are run now
  * and then renew them on the way, and nothing here makes such a command fail.
  */
 public final class DueCertificates {
-    private final Invocation invocation;
+    private final ClusterCertificates certificates;
+    private final Output output;
     private final List<NodeEntry> nodes;
 
-    private DueCertificates(Invocation invocation, List<NodeEntry> nodes) {
-        this.invocation = invocation;
+    private DueCertificates(ClusterCertificates certificates, Output output, List<NodeEntry> nodes) {
+        this.certificates = certificates;
+        this.output = output;
         this.nodes = nodes;
     }
 
     /** Without a CA on this machine, no host is asked. One that cannot be asked is left out. */
-    public static DueCertificates of(Invocation invocation) {
-        if (!new ClusterCertificates(invocation).hasAuthority()) {
-            return new DueCertificates(invocation, List.of());
+    public static DueCertificates of(Supplier<ContextStore> store, Hosts hosts, Output output, Context context) {
+        ClusterCertificates certificates = new ClusterCertificates(store, hosts, output, context.name());
+        if (!certificates.hasAuthority()) {
+            return new DueCertificates(certificates, output, List.of());
         }
         try {
-            Authority authority = Authority.of(invocation);
+            Authority authority = certificates.authority();
             List<Optional<NodeEntry>> due = AtOnce.each(
-                    invocation.context().nodes(),
-                    node -> Optional.of(node).filter(each -> isDue(invocation, authority, each)));
-            return new DueCertificates(
-                    invocation, due.stream().flatMap(Optional::stream).toList());
+                    context.nodes(),
+                    node -> Optional.of(node).filter(each -> isDue(hosts, authority, each)));
+            return new DueCertificates(certificates, output, due.stream().flatMap(Optional::stream).toList());
         } catch (CtlException e) {
-            invocation.warn("no certificate can be renewed: " + e.getMessage());
-            return new DueCertificates(invocation, List.of());
+            output.warn("no certificate can be renewed: " + e.getMessage());
+            return new DueCertificates(certificates, output, List.of());
         }
     }
 
-    private static boolean isDue(Invocation invocation, Authority authority, NodeEntry node) {
+    private static boolean isDue(Hosts hosts, Authority authority, NodeEntry node) {
         try {
-            return new TlsDirectory(invocation, node)
+            return new TlsDirectory(hosts, node)
                     .own()
                     .filter(own -> authority.hasSigned(own) && authority.wouldProlong(own, Instant.now()))
                     .isPresent();
@@ -63,10 +68,10 @@ public final class DueCertificates {
     }
 
     /** Says above that plan what is due, and renews it once the change was made. */
-    public ExitCode renewAfter(Change change, ChangeOptions options) throws IOException {
-        words().ifPresent(invocation::say);
+    public ExitCode renewAfter(Change change, boolean dryRun) throws IOException {
+        words().ifPresent(output::say);
         ExitCode code = change.carryOut();
-        if (!options.dryRun()) {
+        if (!dryRun) {
             renew();
         }
         return code;
@@ -89,10 +94,10 @@ public final class DueCertificates {
     public void renew() {
         for (NodeEntry node : nodes) {
             try {
-                new ClusterCertificates(invocation).give(node, List.of());
-                invocation.done(node.id() + " has a new certificate");
+                certificates.give(node, List.of());
+                output.done(node.id() + " has a new certificate");
             } catch (CtlException | UncheckedIOException e) {
-                invocation.warn("the certificate of " + node.id() + " was not renewed: " + e.getMessage()
+                output.warn("the certificate of " + node.id() + " was not renewed: " + e.getMessage()
                         + ". Try again: raftkvctl tls renew " + node.id());
             }
         }

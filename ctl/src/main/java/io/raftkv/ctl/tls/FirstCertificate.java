@@ -1,10 +1,9 @@
 package io.raftkv.ctl.tls;
 
 import io.raftkv.config.ConfigFile;
-import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.hosts.Hosts;
 import io.raftkv.ctl.hosts.RemoteFile.Rights;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,15 +26,15 @@ public final class FirstCertificate {
      * @return empty if the newcomer needs none, has one, or needs files that this CA does not give
      */
     public static Optional<FirstCertificate> of(
-            Invocation invocation, NodeEntry member, ConfigFile configuration, NodeEntry newcomer) {
-        TlsDirectory model = new TlsDirectory(invocation, member);
-        TlsDirectory there = new TlsDirectory(invocation, newcomer);
-        if (!Files.exists(Authority.directory(invocation))
+            ClusterCertificates certificates, NodeEntry member, ConfigFile configuration, NodeEntry newcomer) {
+        TlsDirectory model = certificates.on(member);
+        TlsDirectory there = certificates.on(newcomer);
+        if (!certificates.hasAuthority()
                 || !namesOnlyOurFiles(configuration, model)
                 || there.exists(there.nodeFile())) {
             return Optional.empty();
         }
-        Authority authority = Authority.of(invocation);
+        Authority authority = certificates.authority();
         return model.own().filter(authority::hasSigned).map(signed -> new FirstCertificate(authority, model, there));
     }
 
@@ -51,8 +50,8 @@ public final class FirstCertificate {
     }
 
     /** Where it is put on the host of a node. */
-    public static String path(Invocation invocation, NodeEntry node) {
-        return new TlsDirectory(invocation, node).nodeFile().path();
+    public static String path(Hosts hosts, NodeEntry node) {
+        return new TlsDirectory(hosts, node).nodeFile().path();
     }
 
     /**

@@ -87,7 +87,7 @@ final class TlsAddCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         checkUsage();
-        Authority authority = Authority.of(invocation);
+        Authority authority = ContextAuthority.load(invocation);
         return out == null ? onHost(invocation, authority) : inFile(invocation, authority);
     }
 
@@ -141,7 +141,7 @@ final class TlsAddCommand extends CtlCommand {
     }
 
     private ExitCode onHost(Invocation invocation, Authority authority) throws IOException {
-        TlsDirectory there = new TlsDirectory(invocation, NodeArgument.entry(invocation.context(), node));
+        TlsDirectory there = new TlsDirectory(invocation.hosts(), NodeArgument.entry(invocation.context(), node));
         List<String> hosts = completed(there.names(there.configuration(), there.replaced(authority)));
         Uptake uptake = new Uptake(invocation, there);
         String file = there.nodeFile().path();

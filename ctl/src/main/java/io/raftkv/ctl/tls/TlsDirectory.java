@@ -3,10 +3,10 @@ package io.raftkv.ctl.tls;
 import io.raftkv.api.ExitCode;
 import io.raftkv.check.ProblemWords;
 import io.raftkv.config.ConfigFile;
-import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.Host;
 import io.raftkv.ctl.hosts.HostCommand;
+import io.raftkv.ctl.hosts.Hosts;
 import io.raftkv.ctl.hosts.RemoteFile;
 import io.raftkv.ctl.hosts.RemoteFile.Rights;
 import io.raftkv.ctl.hosts.Service;
@@ -33,17 +33,17 @@ final class TlsDirectory {
             List.of("server.advertise_http", "server.http_addr", "raft.advertise_addr", "raft.raft_addr");
     private static final String MAKE = "[ -d \"$1\" ] || { mkdir -m 755 -- \"$1\" && sync -- \"$1/..\"; }";
 
-    private final Invocation invocation;
+    private final Hosts hosts;
     private final NodeEntry node;
     private final Host host;
     private final boolean playground;
     private final Path home;
 
-    TlsDirectory(Invocation invocation, NodeEntry node) {
-        this.invocation = invocation;
+    TlsDirectory(Hosts hosts, NodeEntry node) {
+        this.hosts = hosts;
         this.node = node;
-        this.host = invocation.hosts().host(node);
-        this.home = invocation.hosts().service(node).settingsDirectory();
+        this.host = hosts.host(node);
+        this.home = hosts.service(node).settingsDirectory();
         this.playground = !home.equals(Service.PACKAGED_SETTINGS);
     }
 
@@ -108,7 +108,7 @@ final class TlsDirectory {
                     node.id() + ": " + nodeFile().path() + " is signed by " + CertificateNames.issuer(own.get())
                             + ", which is not the CA in " + authority.directory(),
                     signers().stream().anyMatch(new Succession(authority.directory()).known()::contains)
-                            ? "continue the CA rotation: " + AuthorityChange.COMMAND
+                            ? "continue the CA rotation: " + Authority.ROTATE_COMMAND
                             : "renew it with the CA that issued it, or switch to a new CA: raftkvctl tls"
                                     + " init --replace");
         }
@@ -116,7 +116,7 @@ final class TlsDirectory {
     }
 
     private String setAside(RemoteFile file) {
-        return invocation.hosts().byHand(node, "mv " + file.path() + " " + file.path() + ".damaged")
+        return hosts.byHand(node, "mv " + file.path() + " " + file.path() + ".damaged")
                 + "; then: raftkvctl tls add " + node.id();
     }
 

@@ -55,7 +55,7 @@ final class TlsInitCommand extends CtlCommand {
                     "a CA belongs to a context, but no context is selected",
                     "raftkvctl context add NAME --endpoints URL");
         }
-        Path directory = Authority.directory(invocation);
+        Path directory = ContextAuthority.directory(invocation);
         if (replace) {
             replace(invocation, new Succession(directory));
             return ExitCode.OK;
@@ -63,7 +63,7 @@ final class TlsInitCommand extends CtlCommand {
         boolean creates = !Files.exists(directory);
         Plan plan = new Plan("Create a CA for " + context, List.of("write it to " + directory), List.of());
         if (!creates || new Confirmation(invocation, change).permitsUnasked(plan)) {
-            Authority authority = creates ? Authority.create(directory, context) : Authority.of(invocation);
+            Authority authority = creates ? Authority.create(directory, context) : ContextAuthority.load(invocation);
             invocation.print(report(context, authority, creates));
         }
         return ExitCode.OK;
@@ -87,7 +87,7 @@ final class TlsInitCommand extends CtlCommand {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "the CA key of " + context + " is not lost, so you can rotate the CA without affecting clients",
-                    AuthorityChange.COMMAND);
+                    Authority.ROTATE_COMMAND);
         }
         if (creates) {
             List<X509Certificate> replaced = List.copyOf(former);
@@ -97,8 +97,8 @@ final class TlsInitCommand extends CtlCommand {
             Authority.makeDirectory(succession.directory());
             succession.begin(Authority.successor(context, replaced), replaced, Optional.empty());
         }
-        invocation.print(report(context, Authority.of(invocation), creates)
-                .line("the nodes still use the old CA; continue with: ", AuthorityChange.COMMAND));
+        invocation.print(report(context, ContextAuthority.load(invocation), creates)
+                .line("the nodes still use the old CA; continue with: ", Authority.ROTATE_COMMAND));
     }
 
     /** Where the whole directory is lost, only the nodes still have the certificate of their CA. */
@@ -106,7 +106,7 @@ final class TlsInitCommand extends CtlCommand {
         List<X509Certificate> signers = new ArrayList<>();
         for (NodeEntry node : invocation.context().nodes()) {
             try {
-                signers.addAll(new TlsDirectory(invocation, node).signers());
+                signers.addAll(new TlsDirectory(invocation.hosts(), node).signers());
             } catch (CtlException e) {
                 invocation.warn("cannot determine which CA " + node.id() + " uses: " + e.getMessage());
             }
@@ -116,7 +116,7 @@ final class TlsInitCommand extends CtlCommand {
 
     private static boolean isUsable(Invocation invocation) {
         try {
-            Authority.of(invocation);
+            ContextAuthority.load(invocation);
             return true;
         } catch (CtlException lost) {
             return false;

@@ -87,7 +87,7 @@ final class TlsRenewCommand extends CtlCommand {
                     newCa
                             ? "--new-ca applies to all nodes, so you cannot select nodes"
                             : "--clients-ready requires --new-ca",
-                    newCa ? AuthorityChange.COMMAND : AuthorityChange.GO_ON);
+                    newCa ? Authority.ROTATE_COMMAND : AuthorityChange.GO_ON);
         }
         return newCa ? changeAuthority(invocation) : renew(invocation);
     }
@@ -99,7 +99,7 @@ final class TlsRenewCommand extends CtlCommand {
         Confirmation confirmation = new Confirmation(invocation, change);
         Plan plan = Plan.of(procedure);
         if (wanted.reach() == Reach.END
-                ? wanted.rolling().isPermitted(confirmation, plan)
+                ? confirmation.permits(plan, wanted.rolling().nameToConfirm(invocation.context()))
                 : confirmation.permits(plan)) {
             new Operations(invocation).carryOutAndPrint(kind, procedure);
         }
@@ -107,7 +107,7 @@ final class TlsRenewCommand extends CtlCommand {
     }
 
     private ExitCode renew(Invocation invocation) throws IOException {
-        Authority authority = Authority.of(invocation);
+        Authority authority = ContextAuthority.load(invocation);
         List<Due> due = new ArrayList<>();
         List<Outcome> outcomes = new ArrayList<>();
         List<NodeEntry> nodes = ids.isEmpty()
@@ -136,7 +136,7 @@ final class TlsRenewCommand extends CtlCommand {
     }
 
     private static Due examine(Invocation invocation, Authority authority, NodeEntry node) {
-        TlsDirectory there = new TlsDirectory(invocation, node);
+        TlsDirectory there = new TlsDirectory(invocation.hosts(), node);
         Optional<X509Certificate> replaced = there.replaced(authority);
         if (replaced.isEmpty()) {
             throw there.lacksCertificate();

@@ -86,7 +86,7 @@ final class TlsShowCommand extends CtlCommand {
         try {
             return entry.isEmpty()
                     ? new NodeCertificates(id, null, List.of(), problem)
-                    : new NodeCertificates(id, "files", inFiles(new TlsDirectory(invocation, entry.get())), problem);
+                    : new NodeCertificates(id, "files", inFiles(new TlsDirectory(invocation.hosts(), entry.get())), problem);
         } catch (CtlException | IOException e) {
             return new NodeCertificates(id, null, List.of(), problem + "; " + e.getMessage());
         }

@@ -80,7 +80,7 @@ public final class UpgradeCommand extends GroupCommand {
             AgentPackage agent = subject.agent();
             ClusterStatus status = invocation.survey().take();
             RollingChange rolling =
-                    RollingChange.plan(invocation, status, RollingChange.chosen(invocation, status, subject.nodes));
+                    planRestarts(invocation, status, subject.nodes);
             Findings findings = new ProgramSurvey(invocation, status).ofPackage(rolling.ids(), agent);
             Table table =
                     Table.of(Column.left("NODE"), Column.left("RUNS"), Column.left("WOULD RUN"), Column.left("CHANGE"));
@@ -90,7 +90,7 @@ public final class UpgradeCommand extends GroupCommand {
                             each.running(),
                             each.version() + " (" + each.revision() + ")",
                             each.isNeeded() ? "yes" : "no, already installed"));
-            Plan steps = DueCertificates.of(invocation)
+            Plan steps = dueCertificates(invocation)
                     .addedTo(Plan.of(new UpgradeKind(invocation).procedure(rolling, findings)));
             Report report = Report.of("UpgradePlan", new NodePlan(findings.exchanges(), steps))
                     .table(table)
@@ -133,13 +133,13 @@ public final class UpgradeCommand extends GroupCommand {
             AgentPackage agent = subject.agent();
             ClusterStatus status = invocation.survey().take();
             RollingChange rolling =
-                    RollingChange.plan(invocation, status, RollingChange.chosen(invocation, status, subject.nodes));
+                    planRestarts(invocation, status, subject.nodes);
             Optional<FreshBackup.Need> need = backup.need(invocation, status);
             Findings findings = new ProgramSurvey(invocation, status).ofPackage(rolling.ids(), agent);
             if (findings.exchanges().stream().noneMatch(Exchange::isNeeded)) {
                 invocation.say("this build is already installed on every node; the nodes are restarted anyway");
             }
-            return carryOut(invocation, change, rolling, findings, need, Optional.of(DueCertificates.of(invocation)));
+            return carryOut(invocation, change, rolling, findings, need, Optional.of(dueCertificates(invocation)));
         }
     }
 
@@ -171,7 +171,7 @@ public final class UpgradeCommand extends GroupCommand {
             }
             ClusterStatus status = invocation.survey().take();
             RollingChange rolling =
-                    RollingChange.plan(invocation, status, RollingChange.chosen(invocation, status, nodes));
+                    planRestarts(invocation, status, nodes);
             Findings findings = new ProgramSurvey(invocation, status).ofPrevious(rolling.ids());
             return carryOut(invocation, change, rolling, findings, Optional.empty(), Optional.empty());
         }
@@ -226,7 +226,7 @@ public final class UpgradeCommand extends GroupCommand {
         Procedure procedure = kind.procedure(rolling, findings);
         Plan own = backup.map(need -> need.before(Plan.of(procedure))).orElseGet(() -> Plan.of(procedure));
         Plan plan = certificates.map(due -> due.addedTo(own)).orElse(own);
-        if (!rolling.isPermitted(new Confirmation(invocation, change), plan)) {
+        if (!new Confirmation(invocation, change).permits(plan, rolling.nameToConfirm(invocation.context()))) {
             return ExitCode.OK;
         }
         if (backup.isPresent()) {
@@ -235,5 +235,14 @@ public final class UpgradeCommand extends GroupCommand {
         certificates.ifPresent(DueCertificates::renew);
         new Operations(invocation).carryOutAndPrint(kind, procedure);
         return ExitCode.OK;
+    }
+
+    private static RollingChange planRestarts(Invocation invocation, ClusterStatus status, List<String> only) {
+        List<String> ids = RollingChange.chosen(invocation.context().name(), invocation.output(), status, only);
+        return RollingChange.plan(invocation.context().name(), invocation.cluster(), invocation.client(), invocation::hasToken, status, ids);
+    }
+
+    private static DueCertificates dueCertificates(Invocation invocation) {
+        return DueCertificates.of(invocation::contextStore, invocation.hosts(), invocation.output(), invocation.context());
     }
 }

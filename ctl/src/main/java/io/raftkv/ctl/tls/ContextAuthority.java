@@ -1,0 +1,22 @@
+package io.raftkv.ctl.tls;
+
+import io.raftkv.ctl.cli.Invocation;
+import java.nio.file.Path;
+
+/** Locates and loads the selected context's CA for the TLS commands. */
+final class ContextAuthority {
+    private ContextAuthority() {}
+
+    static Path directory(Invocation invocation) {
+        String context = invocation.context().name();
+        return Authority.directory(invocation.contextStore(), context);
+    }
+
+    static Authority load(Invocation invocation) {
+        return certificates(invocation).authority();
+    }
+
+    static ClusterCertificates certificates(Invocation invocation) {
+        return new ClusterCertificates(invocation::contextStore, invocation.hosts(), invocation.output(), invocation.context().name());
+    }
+}
