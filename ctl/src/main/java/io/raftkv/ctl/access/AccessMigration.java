@@ -51,7 +51,7 @@ record AccessMigration(
             for (String id : cluster.ids()) {
                 NodeEntry node = invocation.context().node(id).orElseThrow();
                 if (!Endpoint.parse(node.http()).secure()) {
-                    Credentials.contextTls(invocation).follow(node);
+                    invocation.contextTls().follow(node);
                 }
             }
         }

@@ -45,7 +45,7 @@ class AccessOpenCommand extends CtlCommand {
         }
         for (Round round : rounds) {
             if (round.stage() == Stage.OPEN) {
-                Credentials.contextTls(invocation).giveUp();
+                invocation.contextTls().giveUp();
             }
             new StageChange(invocation).carryOut(ClusterAccess.toChange(invocation), round, Outfit.NONE);
         }

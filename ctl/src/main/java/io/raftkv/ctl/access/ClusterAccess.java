@@ -90,7 +90,7 @@ record ClusterAccess(ClusterStatus status, List<Member> members, List<String> si
     private ClusterAccess requireHosts(Invocation invocation) {
         Context context = invocation.context();
         if (!context.name().equals(Context.LOCAL.name()) || isStored(invocation)) {
-            if (!Credentials.context(invocation).stored().endpoints().equals(context.endpoints())) {
+            if (!invocation.selectedContext().stored().endpoints().equals(context.endpoints())) {
                 throw new CtlException(
                         ExitCode.USAGE,
                         "this command updates the endpoints of context " + context.name()
@@ -124,8 +124,8 @@ record ClusterAccess(ClusterStatus status, List<Member> members, List<String> si
     /** Writes down the host of a single node, so that an operation can be resumed, and a token be stored. */
     static void storeContext(Invocation invocation) {
         Context context = invocation.context();
-        if (!isStored(invocation) || Credentials.context(invocation).stored().nodes().isEmpty()) {
-            Context known = isStored(invocation) ? Credentials.context(invocation).stored() : context;
+        if (!isStored(invocation) || invocation.selectedContext().stored().nodes().isEmpty()) {
+            Context known = isStored(invocation) ? invocation.selectedContext().stored() : context;
             invocation
                     .contextStore()
                     .writable()

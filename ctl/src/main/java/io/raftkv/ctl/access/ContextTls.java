@@ -29,13 +29,13 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /** Makes a stored context follow its cluster to https and back. Whom to trust, it learns over ssh, never over HTTP. */
-final class ContextTls {
+public final class ContextTls {
     private final SelectedContext selected;
     private final Hosts hosts;
     private final Output output;
     private final Supplier<Duration> timeout;
 
-    ContextTls(SelectedContext selected, Hosts hosts, Output output, Supplier<Duration> timeout) {
+public     ContextTls(SelectedContext selected, Hosts hosts, Output output, Supplier<Duration> timeout) {
         this.selected = selected;
         this.hosts = hosts;
         this.output = output;

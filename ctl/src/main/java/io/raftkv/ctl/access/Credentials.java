@@ -8,29 +8,17 @@ import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.tls.ClusterCertificates;
 import java.io.IOException;
 
-/** Connects the access commands to the services that manage tokens and certificates. */
+/** Obtains an administrator token that remains valid during an access migration or a secret rotation. */
 final class Credentials {
     private Credentials() {}
 
-    static SelectedContext context(Invocation invocation) {
-        return new SelectedContext(invocation::context, invocation::contextStore, invocation::readContextAgain);
-    }
 
-    static Login login(Invocation invocation) {
-        return new Login(context(invocation), invocation.hosts(), invocation.output(), invocation::timeout, invocation.environment());
-    }
 
-    static ContextTls contextTls(Invocation invocation) {
-        return new ContextTls(context(invocation), invocation.hosts(), invocation.output(), invocation::timeout);
-    }
 
-    static ClusterCertificates certificates(Invocation invocation) {
-        return new ClusterCertificates(invocation::contextStore, invocation.hosts(), invocation.output(), invocation.context().name());
-    }
 
     /** Logs in through that host, unless this command has an administrator's token that is not about to end. */
     static void ensureAdministrator(Invocation invocation, String node) throws IOException {
-        Login login = login(invocation);
+        Login login = invocation.login();
         if (isAdministrator(invocation)) {
             return;
         }

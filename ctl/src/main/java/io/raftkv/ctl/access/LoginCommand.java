@@ -38,7 +38,7 @@ public final class LoginCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
-        Login login = Credentials.login(invocation);
+        Login login = invocation.login();
         WhoAmI who = node == null ? login.with(given(invocation)) : login.throughHostOf(NodeArgument.entry(invocation.context(), node));
         Report report = WhoAmICommand.report(invocation, who);
         invocation.print(

@@ -33,7 +33,7 @@ record Outfit(List<String> certified, List<String> moreNames, String peerName, L
             return new Outfit(List.of(), List.of(), NONE.peerName, withSecret);
         }
         List<NodeEntry> entries = cluster.entries(invocation);
-        ClusterCertificates certificates = Credentials.certificates(invocation);
+        ClusterCertificates certificates = invocation.certificates();
         List<Boolean> foreign = AtOnce.each(entries, certificates::hasForeign);
         if (!foreign.contains(true)) {
             return new Outfit(cluster.ids(), balancers(invocation), peerName.orElse(NONE.peerName), withSecret);
@@ -80,14 +80,14 @@ record Outfit(List<String> certified, List<String> moreNames, String peerName, L
 
     Certificates certificatesOf(Invocation invocation, String node) {
         NodeEntry entry = NodeArgument.entry(invocation.context(), node);
-        ClusterCertificates certificates = Credentials.certificates(invocation);
+        ClusterCertificates certificates = invocation.certificates();
         return new Certificates(certificates.nodeFile(entry), certificates.caFile(entry), peerName);
     }
 
     List<Step> steps(Invocation invocation) {
         List<Step> steps = new ArrayList<>();
         if (!certified.isEmpty()) {
-            steps.add(new Certify(Credentials.certificates(invocation), entries(invocation, certified), moreNames));
+            steps.add(new Certify(invocation.certificates(), entries(invocation, certified), moreNames));
         }
         if (!withSecret.isEmpty()) {
             steps.add(ClusterSecret.forAll(invocation.hosts(), entries(invocation, withSecret)));

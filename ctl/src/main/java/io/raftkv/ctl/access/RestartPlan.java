@@ -52,7 +52,7 @@ final class RestartPlan {
         RollingChange rolling = RollingChange.plan(invocation.context().name(), invocation.cluster(), invocation.client(), invocation::hasToken, cluster.status(), cluster.ids());
         List<String> consequences = new ArrayList<>(plan.consequences());
         consequences.addAll(rolling.consequences(StageChange.TRIAL));
-        if (!new Confirmation(invocation, change).permits(new Plan(plan.title(), plan.steps(), consequences), rolling.nameToConfirm(invocation.context()))) {
+        if (!new Confirmation(invocation, change).permitsRolling(new Plan(plan.title(), plan.steps(), consequences), rolling)) {
             return false;
         }
         ClusterAccess.storeContext(invocation);

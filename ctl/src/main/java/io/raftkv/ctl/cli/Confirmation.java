@@ -1,5 +1,6 @@
 package io.raftkv.ctl.cli;
 
+import io.raftkv.ctl.node.RollingChange;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.output.CtlException;
@@ -42,6 +43,11 @@ public final class Confirmation {
         Context context = invocation.context();
         return permits(plan, context.isProtected() ? context.name() : null);
     }
+
+/** Confirms a rolling change. If the change causes an outage, the user must type the cluster's name. */
+public boolean permitsRolling(Plan plan, RollingChange rolling) throws IOException {
+return rolling.outageAccepted() ? permits(plan, rolling.cluster()) : permits(plan);
+}
 
     /** For everyday changes: asks only if the context is protected. */
     public boolean permitsEveryday(Plan plan) throws IOException {

@@ -1,5 +1,9 @@
 package io.raftkv.ctl.cli;
 
+import io.raftkv.ctl.tls.ClusterCertificates;
+import io.raftkv.ctl.access.ContextTls;
+import io.raftkv.ctl.access.Login;
+import io.raftkv.ctl.access.SelectedContext;
 import picocli.CommandLine;
 import io.raftkv.ctl.past.Recall;
 import io.raftkv.api.ExitCode;
@@ -277,6 +281,17 @@ return CommandLine.populateCommand(registry.commands().get(name).get(), argument
 public Recall history(ClusterStatus status, boolean useHosts) {
 return new Recall(status, this::agentOf, context(), useHosts ? Optional.of(hosts()) : Optional.empty());
 }
+
+public SelectedContext selectedContext() { return new SelectedContext(this::context, this::contextStore, this::readContextAgain); }
+
+public Login login() { return new Login(selectedContext(), hosts(), output, this::timeout, environment); }
+
+public ContextTls contextTls() { return new ContextTls(selectedContext(), hosts(), output, this::timeout); }
+
+public ClusterCertificates certificates() { return certificates(context().name()); }
+
+/** Returns the CA and node certificates of a context that may not exist yet. */
+public ClusterCertificates certificates(String contextName) { return new ClusterCertificates(this::contextStore, hosts(), output, contextName); }
 
     public ClusterSurvey survey() {
         return new ClusterSurvey(client(), context(), timeout(), addresses);

@@ -34,7 +34,7 @@ final class ClosedStart {
         this.invocation = invocation;
         this.change = change;
         this.operation = operation;
-        this.certificates = new ClusterCertificates(invocation::contextStore, invocation.hosts(), invocation.output(), change.cluster());
+        this.certificates = invocation.certificates(change.cluster());
     }
 
     Step authority() {
@@ -198,7 +198,7 @@ final class ClosedStart {
 
         @Override
         public void act(ProgressListener listener) throws IOException {
-            new Login(new SelectedContext(invocation::context, invocation::contextStore, invocation::readContextAgain), invocation.hosts(), invocation.output(), invocation::timeout, invocation.environment()).throughHostOf(NodeArgument.entry(invocation.context(), node));
+            invocation.login().throughHostOf(NodeArgument.entry(invocation.context(), node));
             invocation.readContextAgain();
         }
 

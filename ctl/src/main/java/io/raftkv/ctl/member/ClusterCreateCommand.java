@@ -202,7 +202,7 @@ final class ClusterCreateCommand extends CtlCommand {
                     "the cluster is unsecured: any client that can reach port " + HTTP_PORT + " can read and write");
             return remarks;
         }
-        ClusterCertificates certificates = new ClusterCertificates(invocation::contextStore, invocation.hosts(), invocation.output(), name);
+        ClusterCertificates certificates = invocation.certificates(name);
         for (NodeEntry node : nodes) {
             if (certificates.hasForeign(node)) {
                 remarks.add(node.id() + ": " + certificates.nodeFile(node)
@@ -284,7 +284,7 @@ final class ClusterCreateCommand extends CtlCommand {
             if (founds) {
                 requireClosable(software, mark);
             }
-            ClusterCertificates certificates = new ClusterCertificates(invocation::contextStore, invocation.hosts(), invocation.output(), name);
+            ClusterCertificates certificates = invocation.certificates(name);
             edits.addAll(Protection.OPEN.editsTo(
                     Protection.CLOSED,
                     new Certificates(

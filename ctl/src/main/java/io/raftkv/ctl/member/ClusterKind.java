@@ -78,7 +78,7 @@ public final class ClusterKind extends MembershipKind {
         if (creates(change)) {
             ContextStep context = contextStep(change);
             if (change.closed() != null) {
-                new ClusterCertificates(invocation::contextStore, invocation.hosts(), invocation.output(), change.cluster()).ensureAuthority(); // the context names its file
+                invocation.certificates(change.cluster()).ensureAuthority(); // the context names its file
             }
             if (change.closed() != null || !context.isProven()) { // the token of an earlier cluster is of no use
                 context.act(Step.ProgressListener.NONE);
@@ -113,7 +113,7 @@ public final class ClusterKind extends MembershipKind {
         if (creates(change)) {
             report.line(change.cluster(), " is running with nodes " + String.join(", ", change.come()), time);
             if (change.closed() != null) {
-                Path ca = new ClusterCertificates(invocation::contextStore, invocation.hosts(), invocation.output(), change.cluster()).caFile();
+                Path ca = invocation.certificates(change.cluster()).caFile();
                 report.line("  the cluster is secured: a client needs " + ca
                                 + " and a token from raftkvctl token create")
                         .line("  keep a copy of " + ca.getParent()
@@ -132,7 +132,7 @@ public final class ClusterKind extends MembershipKind {
     private ContextStep contextStep(MemberChange change) {
         Context context = context(change.cluster(), change.places());
         if (change.closed() != null) {
-            Path ca = new ClusterCertificates(invocation::contextStore, invocation.hosts(), invocation.output(), change.cluster()).caFile();
+            Path ca = invocation.certificates(change.cluster()).caFile();
             context = context.withTls(new TlsFiles(Optional.of(ca), Optional.empty(), Optional.empty()));
         }
         return new ContextStep("write the context " + change.cluster(), invocation, context);

@@ -103,7 +103,7 @@ final class HostSetup implements NodeSetup {
         text = marked(ConfigEdit.apply(entry.id() + ": " + CONFIGURATION, text, outfit.edits()));
         if (outfit.source() != null) {
             ConfigFile settings = ConfigFile.read(CONFIGURATION, text.getBytes(StandardCharsets.UTF_8));
-            FirstCertificate.of(new ClusterCertificates(invocation::contextStore, invocation.hosts(), invocation.output(), invocation.context().name()), NodeArgument.entry(invocation.context(), outfit.source()), settings, entry)
+            FirstCertificate.of(invocation.certificates(), NodeArgument.entry(invocation.context(), outfit.source()), settings, entry)
                     .ifPresent(certificate -> certificate.put(settings, mark));
         }
         List<String> problems = configuration.problemsWith(

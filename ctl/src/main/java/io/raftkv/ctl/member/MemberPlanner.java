@@ -144,7 +144,7 @@ final class MemberPlanner {
                     addresses(status.members().stream().filter(NodeStatus::isUp).toList()));
             requireWayFromMembers(List.of(address, authority(complete.http())));
             survey.requireSameTime(modelHost);
-            if (FirstCertificate.of(new ClusterCertificates(invocation::contextStore, invocation.hosts(), invocation.output(), invocation.context().name()), model.entry(), model.configuration(), complete)
+            if (FirstCertificate.of(invocation.certificates(), model.entry(), model.configuration(), complete)
                     .isEmpty()) {
                 survey.requireCertificates(
                         modelHost,

@@ -50,7 +50,7 @@ final class NodeRestartCommand extends CtlCommand {
         RollingChange rolling = RollingChange.plan(invocation.context().name(), invocation.cluster(), invocation.client(), invocation::hasToken, status, ids);
         RestartKind kind = new RestartKind(invocation);
         Procedure procedure = kind.procedure(rolling);
-        if (new Confirmation(invocation, change).permits(Plan.of(procedure), rolling.nameToConfirm(invocation.context()))) {
+        if (new Confirmation(invocation, change).permitsRolling(Plan.of(procedure), rolling)) {
             new Operations(invocation).carryOutAndPrint(kind, procedure);
         }
         return ExitCode.OK;

@@ -153,10 +153,6 @@ public record RollingChange(
         return nodes.stream().map(ChangedNode::id).toList();
     }
 
-    /** Where too few voters leave no choice but to stop serving for a while, its name has to be typed. */
-    public String nameToConfirm(Context context) {
-        return outageAccepted || context.isProtected() ? cluster : null;
-    }
 
     /** A step for each node. */
     public List<Step> steps(Cluster live, NodeEdit edit) {

@@ -54,7 +54,7 @@ record ClosedPlayground(Invocation invocation, Playground playground) {
     /** Once it serves, and has its context: that gets the CA and an administrator's token. */
     void logIn() throws IOException {
         invocation.useContext(invocation.contextStore().require(playground.name()));
-        new Login(new SelectedContext(invocation::context, invocation::contextStore, invocation::readContextAgain), invocation.hosts(), invocation.output(), invocation::timeout, invocation.environment()).throughHostOf(NodeArgument.entry(invocation.context(), playground.nodes().get(0).id()));
+        invocation.login().throughHostOf(NodeArgument.entry(invocation.context(), playground.nodes().get(0).id()));
     }
 
     /** What its context trusts. */
@@ -63,6 +63,6 @@ record ClosedPlayground(Invocation invocation, Playground playground) {
     }
 
     private ClusterCertificates certificates() {
-        return new ClusterCertificates(invocation::contextStore, invocation.hosts(), invocation.output(), playground.name());
+        return invocation.certificates(playground.name());
     }
 }

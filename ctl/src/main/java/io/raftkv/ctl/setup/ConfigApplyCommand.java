@@ -81,7 +81,7 @@ final class ConfigApplyCommand extends CtlCommand {
         RollingChange rolling = RollingChange.plan(invocation.context().name(), invocation.cluster(), invocation.client(), invocation::hasToken, status, ids);
         ConfigApply kind = new ConfigApply(invocation);
         Procedure procedure = kind.procedure(rolling, edits);
-        if (!new Confirmation(invocation, change).permits(Plan.of(procedure), rolling.nameToConfirm(invocation.context()))) {
+        if (!new Confirmation(invocation, change).permitsRolling(Plan.of(procedure), rolling)) {
             return ExitCode.OK;
         }
         new Operations(invocation).carryOutAndPrint(kind, procedure);

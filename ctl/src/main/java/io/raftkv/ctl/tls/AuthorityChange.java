@@ -119,7 +119,7 @@ public final class AuthorityChange implements OperationKind {
     }
 
     private Path caFile() {
-        return ContextAuthority.certificates(invocation).caFile();
+        return invocation.certificates().caFile();
     }
 
     @Override

@@ -13,10 +13,7 @@ final class ContextAuthority {
     }
 
     static Authority load(Invocation invocation) {
-        return certificates(invocation).authority();
+        return invocation.certificates().authority();
     }
 
-    static ClusterCertificates certificates(Invocation invocation) {
-        return new ClusterCertificates(invocation::contextStore, invocation.hosts(), invocation.output(), invocation.context().name());
-    }
 }

@@ -99,7 +99,7 @@ final class TlsRenewCommand extends CtlCommand {
         Confirmation confirmation = new Confirmation(invocation, change);
         Plan plan = Plan.of(procedure);
         if (wanted.reach() == Reach.END
-                ? confirmation.permits(plan, wanted.rolling().nameToConfirm(invocation.context()))
+                ? confirmation.permitsRolling(plan, wanted.rolling())
                 : confirmation.permits(plan)) {
             new Operations(invocation).carryOutAndPrint(kind, procedure);
         }

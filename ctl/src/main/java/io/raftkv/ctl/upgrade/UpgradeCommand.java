@@ -226,7 +226,7 @@ public final class UpgradeCommand extends GroupCommand {
         Procedure procedure = kind.procedure(rolling, findings);
         Plan own = backup.map(need -> need.before(Plan.of(procedure))).orElseGet(() -> Plan.of(procedure));
         Plan plan = certificates.map(due -> due.addedTo(own)).orElse(own);
-        if (!new Confirmation(invocation, change).permits(plan, rolling.nameToConfirm(invocation.context()))) {
+        if (!new Confirmation(invocation, change).permitsRolling(plan, rolling)) {
             return ExitCode.OK;
         }
         if (backup.isPresent()) {

@@ -181,20 +181,20 @@ final class TlsCommandTest {
             NodeEntry member = invocation.context().nodes().get(0);
             NodeEntry newcomer = invocation.context().nodes().get(1);
             ConfigFile ours = configuration(WITH_TLS);
-            assertThat(FirstCertificate.of(ContextAuthority.certificates(invocation), member, ours, newcomer)).isEmpty();
+            assertThat(FirstCertificate.of(invocation.certificates(), member, ours, newcomer)).isEmpty();
             succeed("tls add node1");
             for (String other : List.of("", WITH_TLS.replace("ca.pem", "company.pem"))) {
-                assertThat(FirstCertificate.of(ContextAuthority.certificates(invocation), member, configuration(other), newcomer))
+                assertThat(FirstCertificate.of(invocation.certificates(), member, configuration(other), newcomer))
                         .isEmpty();
             }
 
-            FirstCertificate.of(ContextAuthority.certificates(invocation), member, ours, newcomer)
+            FirstCertificate.of(invocation.certificates(), member, ours, newcomer)
                     .orElseThrow()
                     .put(ours, "# a mark");
 
             assertThat(CertificateNames.of(own("host2")).names()).contains("node2", "member.raftkv");
             assertThat(home.resolve("host2/tls/ca.pem")).hasSameTextualContentAs(ca.resolve("ca.pem"));
-            assertThat(FirstCertificate.of(ContextAuthority.certificates(invocation), member, ours, newcomer))
+            assertThat(FirstCertificate.of(invocation.certificates(), member, ours, newcomer))
                     .as("it has one now")
                     .isEmpty();
         }
@@ -291,7 +291,7 @@ final class TlsCommandTest {
 
             due.renew();
 
-            assertThat(invocation.context().nodes()).allMatch(ContextAuthority.certificates(invocation)::has);
+            assertThat(invocation.context().nodes()).allMatch(invocation.certificates()::has);
         }
         assertThat(CertificateNames.of(own("host1")).names()).contains("kv.example.com");
         assertThat(own("host2")).isEqualTo(young);
