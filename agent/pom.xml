@@ -267,6 +267,8 @@
                     <include name="librocksdbjni-${rocksdb.classifier}.so"/>
                   </patternset>
                 </unzip>
+                <copy file="${basedir}/core/src/main/dist/lib/launcher.sh"
+                      todir="${project.build.directory}/dist/lib"/>
                 <copy todir="${project.build.directory}/dist/bin">
                   <fileset dir="${basedir}/src/main/dist/bin"/>
                 </copy>

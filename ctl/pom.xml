@@ -201,6 +201,8 @@
                 <!-- As the agent's build has compiled it. -->
                 <copy file="${basedir}/../agent/target/dist/lib/picocli-${picocli.version}.jar"
                       todir="${project.build.directory}/dist/lib" overwrite="true"/>
+                <copy file="${basedir}/../agent/core/src/main/dist/lib/launcher.sh"
+                      todir="${project.build.directory}/dist/lib"/>
                 <copy todir="${project.build.directory}/dist/bin">
                   <fileset dir="${basedir}/src/main/dist/bin"/>
                 </copy>

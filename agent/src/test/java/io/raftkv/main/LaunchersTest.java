@@ -95,12 +95,11 @@ final class LaunchersTest {
     }
 
     /** Java 25.0.3 would take the cache, and run the classes of the program that was there before. */
-    @Test
-    void shouldUseACacheOnlyForTheProgramThatItWasMadeOf() throws Exception {
+    @ParameterizedTest @ValueSource(strings = {"raftkv-agent-1.2.0.jar", "raftkv-core-1.2.0.jar"}) void shouldUseACacheOnlyForTheProgramThatItWasMadeOf(String jarName) throws Exception {
         Path launcher = Path.of("src/main/dist/bin/raftkv-agent");
         Files.writeString(
                 Files.createDirectories(directory.resolve("jdk")).resolve("release"), "JAVA_VERSION=\"25.0.3\"\n");
-        Path jar = Files.createDirectories(directory.resolve("here/dist/lib")).resolve("raftkv-agent-1.2.0.jar");
+        Path jar = Files.createDirectories(directory.resolve("here/dist/lib")).resolve(jarName);
         FileTime packaged = Files.getLastModifiedTime(Files.writeString(jar, "first"));
         assertThat(start(launcher, "JAVA_OPTS", "")).contains("raftkv-agent.jsa");
 
@@ -129,6 +128,7 @@ final class LaunchersTest {
             throws Exception {
         Path bin = Files.createDirectories(directory.resolve("here/dist/bin"));
         Files.copy(launcher, bin.resolve("launcher"), StandardCopyOption.REPLACE_EXISTING);
+Files.copy(Path.of("core/src/main/dist/lib/launcher.sh"), Files.createDirectories(bin.resolveSibling("lib")).resolve("launcher.sh"), StandardCopyOption.REPLACE_EXISTING);
         Path program = Files.createDirectories(directory.resolve("jdk/bin")).resolve("java");
         Files.writeString(program, java);
         assertThat(program.toFile().setExecutable(true)).isTrue();
@@ -150,7 +150,7 @@ final class LaunchersTest {
     @Test
     void shouldLetNoScriptSearchCdpath() throws IOException {
         List<Path> scripts = new ArrayList<>();
-        for (String root : List.of("../packaging", "src/main", "docs", "../ctl/src/main")) {
+        for (String root : List.of("../packaging", "src/main", "core/src/main", "docs", "../ctl/src/main")) {
             try (Stream<Path> files = Files.walk(Path.of(root))) {
                 files.filter(Files::isRegularFile)
                         .filter(LaunchersTest::isScript)

@@ -84,6 +84,8 @@ final class EveryJavaIT {
         Files.createSymbolicLink(copyOf(AGENT).resolve("native"), AGENT.resolve("native"));
     }
 
+private Path ctlArchive() throws Exception { return Path.of(ctl("__archive").strip()); }
+
     private Path copyOf(Path dist) {
         return home.resolve(dist.equals(CTL) ? "ctl" : "agent");
     }
@@ -98,8 +100,7 @@ final class EveryJavaIT {
     void shouldSayNothingThatIsNotItsOwn(Path found) throws Exception {
         java = found;
         requireQuietStart();
-        Files.writeString(copyOf(CTL).resolve("lib/raftkvctl.jsa"), "made by another Java");
-        Files.writeString(copyOf(CTL).resolve("lib/raftkvctl.aot"), "made by another Java");
+        Files.writeString(ctlArchive(), "made by another Java");
         Files.writeString(copyOf(AGENT).resolve("lib/raftkv-agent.jsa"), "made by another Java");
         requireQuietStart();
 
@@ -128,7 +129,7 @@ final class EveryJavaIT {
                 Path.of("/bin/sh"),
                 Path.of("src/main/packaging/class-archive").toAbsolutePath().toString(),
                 "ctl");
-        Path archive = lib.resolve(version(java) >= 25 ? "raftkvctl.aot" : "raftkvctl.jsa");
+        Path archive = ctlArchive();
 
         options = "-Xlog:class+load";
         assertThat(ctl("version", "--help")).contains("picocli.CommandLine source: shared objects file");
@@ -147,7 +148,7 @@ final class EveryJavaIT {
         options = "";
         byte[] whole = Files.readAllBytes(archive);
         Files.delete(archive);
-        Files.write(archive, Arrays.copyOf(whole, whole.length / 2));
+        Files.write(ctlArchive(), Arrays.copyOf(whole, whole.length / 2));
         requireOnlyTheVersion();
     }
 

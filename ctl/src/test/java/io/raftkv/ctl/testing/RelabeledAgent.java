@@ -20,7 +20,7 @@ public final class RelabeledAgent {
         Path bin = Files.createDirectories(directory.resolve("bin"));
         Files.copy(MortalProgram.AGENT.resolve("bin/raftkv-agent"), bin.resolve("raftkv-agent"));
         Files.createSymbolicLink(directory.resolve("native"), MortalProgram.AGENT.resolve("native"));
-        try (DirectoryStream<Path> jars = Files.newDirectoryStream(OWN_JAR.getParent(), "*.jar")) {
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(OWN_JAR.getParent(), "*.{jar,sh}")) {
             for (Path jar : jars) {
                 if (!jar.equals(OWN_JAR)) {
                     Files.createSymbolicLink(lib.resolve(jar.getFileName()), jar);
