@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.raftkv.check.Check.InvariantViolation;
+import io.raftkv.check.InvariantViolation;
 import java.nio.charset.StandardCharsets;
 
 /** The one JSON mapping of the product: snake case, unknown fields ignored, absent optional fields left out. */

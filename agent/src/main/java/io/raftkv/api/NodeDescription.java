@@ -15,33 +15,4 @@ public record NodeDescription(
     public NodeDescription {
         reads = reads == null ? Formats.NOT_ANNOUNCED : reads;
     }
-
-    /** A message or a record about a node. Its JSON has the fields of the description among its own. */
-    public interface OfNode {
-        NodeDescription node();
-
-        default String nodeId() {
-            return node().nodeId();
-        }
-
-        default String address() {
-            return node().address();
-        }
-
-        default String http() {
-            return node().http();
-        }
-
-        default String instanceId() {
-            return node().instanceId();
-        }
-
-        default long bootId() {
-            return node().bootId();
-        }
-
-        default String version() {
-            return node().version();
-        }
-    }
 }

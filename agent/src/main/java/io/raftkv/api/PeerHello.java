@@ -1,7 +1,6 @@
 package io.raftkv.api;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.raftkv.api.NodeDescription.OfNode;
 
 /**
  * {@code POST /cluster/hello}, exchanged between agents at the start and every five seconds: who the sender is, and in
@@ -28,11 +27,11 @@ public record PeerHello(
         Boolean knowsYou,
         Boolean removed,
         Boolean drained,
-        Recorded you,
+        RecordedPeerState you,
         String leaderAddress,
-        Storage storage,
+        PeerStorageStatus storage,
         Long uptimeMillis)
-        implements OfNode {
+        implements HasNodeDescription {
     /** The state of a node that takes no part yet. Others answer it, and do not record it. */
     public static final String STARTING = "Starting";
 
@@ -41,37 +40,4 @@ public record PeerHello(
         return new PeerHello(
                 node, clusterId, epoch, STARTING, appliedIndex, null, null, null, false, false, null, null, null, null);
     }
-
-    /**
-     * What the replicated state of one member says about another node. It may be out of date. It is final only if it
-     * comes from the leader, or from a member that is at least as far as the asking node.
-     *
-     * @param instanceId of the data directory that became a member, {@code null} if none was recorded
-     * @param bootId highest one seen, {@code null} if none was recorded
-     * @param removed whether there is a tombstone for the node id
-     * @param reached what the log says about the asking node's own log, {@code null} if nothing. Never out of date,
-     *     because a log does not get shorter
-     */
-    public record Recorded(String instanceId, Long bootId, boolean removed, Reached reached) {}
-
-    /**
-     * @param stalled whether a write to the sender's disk does not return
-     * @param compacting whether the sender is compacting its data, and so needs new log entries for its snapshots
-     * @param filesDeleted whether the sender's files are gone, and its process alone still has them
-     */
-    public record Storage(
-            long freeBytes, long reserveBytes, boolean filesDeleted, boolean stalled, boolean compacting) {
-        /** Whether it can keep what clients write. */
-        public boolean hasRoom() {
-            return !filesDeleted && freeBytes >= reserveBytes;
-        }
-
-        /** Whether it has enough room to lead in place of one that has none. */
-        public boolean hasPlenty() {
-            return hasRoom() && freeBytes / 2 >= reserveBytes;
-        }
-    }
-
-    /** The log of the data directory {@code instanceId} has held this committed entry, and everything before it. */
-    public record Reached(String instanceId, long index) {}
 }

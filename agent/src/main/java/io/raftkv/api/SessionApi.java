@@ -1,7 +1,6 @@
 package io.raftkv.api;
 
 import java.time.Duration;
-import java.util.List;
 
 /** What {@code /sessions} answers, and what answers about keys say of their lifetimes. */
 public final class SessionApi {
@@ -19,18 +18,4 @@ public final class SessionApi {
     public static final int WAITING_VALUE_BYTES_MAX = 4096;
 
     private SessionApi() {}
-
-    /**
-     * One session. Opening and renewing answer with the first two fields.
-     *
-     * @param session its id; a string, so that no language rounds it
-     * @param by who opened it; absent for somebody without credentials
-     * @param keys only for a single session: the first thousand that the caller may read, percent-encoded if not UTF-8
-     * @param hasMore whether it has more keys than these
-     */
-    public record SessionResponse(
-            String session, long ttlMs, String name, String by, Long expiresInMs, List<String> keys, Boolean hasMore) {}
-
-    /** @param hasMore if so, pass the last id as {@code after} */
-    public record SessionsResponse(List<SessionResponse> sessions, boolean hasMore) {}
 }

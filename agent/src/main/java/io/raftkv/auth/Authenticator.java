@@ -2,13 +2,11 @@ package io.raftkv.auth;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Grant;
 import io.raftkv.api.Role;
-import io.raftkv.api.TokenApi.Grant;
-import io.raftkv.api.TokenApi.SecretHash;
-import io.raftkv.api.TokenApi.Token;
+import io.raftkv.api.SecretHash;
+import io.raftkv.api.StoredToken;
 import io.raftkv.api.TokenSecret;
-import io.raftkv.auth.AuthException.AuthFailure;
-import io.raftkv.auth.Caller.Kind;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Clock;
@@ -74,7 +72,7 @@ public final class Authenticator {
         if (TokenSecret.looksLikeOne(credential)) {
             return owner(TokenSecret.hash(credential));
         }
-        Jwts.Verified jwt = jwts.get().verify(credential);
+        VerifiedJwt jwt = jwts.get().verify(credential);
         if (jwt.issuedMillis() <= stored.deniedBefore(jwt.caller().name())) {
             throw AuthException.notValid();
         }
@@ -82,7 +80,7 @@ public final class Authenticator {
     }
 
     private Caller owner(String sha256) throws AuthException {
-        Optional<Token> found = stored.find(sha256);
+        Optional<StoredToken> found = stored.find(sha256);
         if (found.isEmpty()) {
             if (!stored.isCurrent()) {
                 throw new ApiException(
@@ -92,7 +90,7 @@ public final class Authenticator {
             }
             throw AuthException.notValid();
         }
-        Token token = found.get();
+        StoredToken token = found.get();
         long now = clock.millis();
         SecretHash secret = token.secrets().get(token.secrets().get(0).sha256().equals(sha256) ? 0 : 1);
         boolean superseded = secret.untilMs() != null;
@@ -105,7 +103,11 @@ public final class Authenticator {
         stored.used(token.name(), now);
         boolean endsFirst = superseded && (token.expiresMs() == null || secret.untilMs() < token.expiresMs());
         return new Caller(
-                token.name(), Kind.TOKEN, token.grants(), endsFirst ? secret.untilMs() : token.expiresMs(), superseded);
+                token.name(),
+                CallerKind.TOKEN,
+                token.grants(),
+                endsFirst ? secret.untilMs() : token.expiresMs(),
+                superseded);
     }
 
     /** Whether this node has caught up since its start. */
@@ -140,10 +142,10 @@ public final class Authenticator {
 
     /** The refusal of a caller who lacks this role. */
     public static AuthException lacking(Caller caller, Role required) {
-        if (caller.kind() == Kind.NONE) {
+        if (caller.kind() == CallerKind.NONE) {
             return new AuthException(AuthFailure.MISSING, "this request needs a token: Authorization: Bearer TOKEN");
         }
-        String has = caller.kind() == Kind.CLUSTER_TOKEN
+        String has = caller.kind() == CallerKind.CLUSTER_TOKEN
                 ? "cluster member"
                 : caller.grants().stream().map(Grant::words).collect(Collectors.joining(", "));
         return new AuthException(

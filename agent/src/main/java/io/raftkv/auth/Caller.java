@@ -1,7 +1,7 @@
 package io.raftkv.auth;
 
+import io.raftkv.api.Grant;
 import io.raftkv.api.Role;
-import io.raftkv.api.TokenApi.Grant;
 import java.util.List;
 
 /**
@@ -11,28 +11,19 @@ import java.util.List;
  * @param expiresMillis {@code null} for never
  * @param superseded whether it came with the older one of two secrets
  */
-public record Caller(String name, Kind kind, List<Grant> grants, Long expiresMillis, boolean superseded) {
+public record Caller(String name, CallerKind kind, List<Grant> grants, Long expiresMillis, boolean superseded) {
     /** Somebody without credentials. */
-    public static final Caller ANONYMOUS = new Caller("anonymous", Kind.NONE, List.of(), null, false);
+    public static final Caller ANONYMOUS = new Caller("anonymous", CallerKind.NONE, List.of(), null, false);
 
     /** Everybody, while access control is off. */
-    static final Caller UNRESTRICTED = new Caller("anonymous", Kind.NONE, List.of(Grant.of(Role.ADMIN)), null, false);
+    static final Caller UNRESTRICTED =
+            new Caller("anonymous", CallerKind.NONE, List.of(Grant.of(Role.ADMIN)), null, false);
 
     /** Somebody without valid credentials, while {@code auth.anonymous} is {@code admin}. */
     public static final Caller TOLERATED =
-            new Caller("anonymous", Kind.TOLERATED, List.of(Grant.of(Role.ADMIN)), null, false);
+            new Caller("anonymous", CallerKind.TOLERATED, List.of(Grant.of(Role.ADMIN)), null, false);
 
-    static final Caller MEMBER = new Caller("cluster", Kind.CLUSTER_TOKEN, List.of(), null, false);
-
-    /** How it proved who it is. */
-    public enum Kind {
-        NONE,
-        /** Not at all, which a closed node would refuse. */
-        TOLERATED,
-        TOKEN,
-        JWT,
-        CLUSTER_TOKEN
-    }
+    static final Caller MEMBER = new Caller("cluster", CallerKind.CLUSTER_TOKEN, List.of(), null, false);
 
     public Caller {
         grants = List.copyOf(grants);

@@ -12,9 +12,8 @@ import com.auth0.jwt.exceptions.TokenExpiredException;
 import com.auth0.jwt.interfaces.DecodedJWT;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.raftkv.api.Grant;
 import io.raftkv.api.Role;
-import io.raftkv.api.TokenApi.Grant;
-import io.raftkv.auth.AuthException.AuthFailure;
 import io.raftkv.check.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
@@ -49,13 +48,10 @@ public final class Jwts {
     private final Optional<String> audience;
     private final Clock clock;
     /** By the hash of the token. To verify one takes longer than to serve a read, and clients send the same for months. */
-    private final Cache<String, Verified> verified = Caffeine.newBuilder()
+    private final Cache<String, VerifiedJwt> verified = Caffeine.newBuilder()
             .maximumSize(REMEMBERED_MAX)
             .executor(Runnable::run)
             .build();
-
-    /** @param issuedMillis 0 for a token that does not say it */
-    record Verified(Caller caller, long issuedMillis) {}
 
     /**
      * @param secrets of at least 32 bytes: the first one signs, and all are accepted
@@ -112,12 +108,12 @@ public final class Jwts {
         return Sha256.of(token.getBytes(StandardCharsets.UTF_8));
     }
 
-    Verified verify(String token) throws AuthException {
+    VerifiedJwt verify(String token) throws AuthException {
         if (token.length() > TOKEN_CHARS_MAX || !hasThreeParts(token)) {
             throw AuthException.notValid();
         }
         String hash = hash(token);
-        Verified known = verified.getIfPresent(hash);
+        VerifiedJwt known = verified.getIfPresent(hash);
         if (known == null || clock.millis() >= known.caller().expiresMillis()) {
             known = verifyAnew(token);
             verified.put(hash, known);
@@ -125,12 +121,12 @@ public final class Jwts {
         return known;
     }
 
-    private Verified verifyAnew(String token) throws AuthException {
+    private VerifiedJwt verifyAnew(String token) throws AuthException {
         for (int secret = 0; secret < verifiers.size(); secret++) {
             try {
                 DecodedJWT decoded = verifiers.get(secret).verify(token);
                 Instant issued = decoded.getIssuedAtAsInstant();
-                return new Verified(owner(decoded, secret > 0), issued == null ? 0 : millis(issued));
+                return new VerifiedJwt(owner(decoded, secret > 0), issued == null ? 0 : millis(issued));
             } catch (SignatureVerificationException ofAnotherSecret) {
                 continue;
             } catch (TokenExpiredException e) {
@@ -171,6 +167,6 @@ public final class Jwts {
                 .orElseThrow(() -> new AuthException(
                         AuthFailure.FORBIDDEN, "the token's role claim must be admin, write or read"));
         return new Caller(
-                subject, Caller.Kind.JWT, List.of(Grant.of(role)), millis(decoded.getExpiresAtAsInstant()), superseded);
+                subject, CallerKind.JWT, List.of(Grant.of(role)), millis(decoded.getExpiresAtAsInstant()), superseded);
     }
 }

@@ -1,6 +1,6 @@
 package io.raftkv.auth;
 
-import io.raftkv.api.TokenApi.Token;
+import io.raftkv.api.StoredToken;
 import java.util.Optional;
 
 /** The tokens of the cluster, as far as this node has applied them. Asked for every request, so nothing here may wait. */
@@ -9,7 +9,7 @@ public interface StoredAccess {
     StoredAccess NONE = sha256 -> Optional.empty();
 
     /** The token that has a secret with this hash, expired or not. */
-    Optional<Token> find(String sha256);
+    Optional<StoredToken> find(String sha256);
 
     /** JWTs of this {@code sub} that were issued up to then are revoked; {@link Long#MIN_VALUE} if none is. */
     default long deniedBefore(String subject) {

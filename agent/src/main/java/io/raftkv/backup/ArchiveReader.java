@@ -1,17 +1,10 @@
 package io.raftkv.backup;
 
-import io.raftkv.backup.BackupInvalidException.BackupUnreadableException;
-import io.raftkv.backup.EncryptingOutput.EncryptionHeader;
-import io.raftkv.backup.TarReader.TarEntry;
-import io.raftkv.check.Check.InvariantViolation;
-import io.raftkv.check.Sha256;
+import io.raftkv.check.InvariantViolation;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,44 +18,11 @@ import java.util.zip.ZipException;
 
 /** Reads a {@code tar.gz} or a {@code tar} from front to back, whoever made it. Every entry is checked before its content is read. */
 public final class ArchiveReader {
-    private static final int BUFFER_BYTES = 256 << 10;
+    static final int BUFFER_BYTES = 256 << 10;
     private static final int TAR_MAGIC_OFFSET = 257;
 
     /** A data directory has thousands of files; the names are kept in memory. */
     private static final int ENTRIES_MAX = 200_000;
-
-    /** Hears every regular file. */
-    interface FileVisitor {
-        /** @param content the visitor may read as much of it as it wants */
-        void file(TarEntry entry, Content content) throws IOException;
-
-        /**
-         * Plain {@code tar} writes a file with several names once, and then a link for each other name.
-         *
-         * @param target a file that came before
-         * @return whether such an archive may have links
-         */
-        default boolean link(String path, String target) throws IOException {
-            return false;
-        }
-    }
-
-    /** The content of one file, in pieces. */
-    interface Content {
-        /** @return the bytes read, -1 at the end */
-        int read(byte[] target) throws IOException;
-
-        /** @return the SHA-256 of what was copied, 64 hexadecimal digits */
-        default String copyTo(OutputStream target) throws IOException {
-            Sha256 digest = new Sha256();
-            byte[] buffer = new byte[BUFFER_BYTES];
-            for (int count = read(buffer); count >= 0; count = read(buffer)) {
-                digest.update(buffer, count);
-                target.write(buffer, 0, count);
-            }
-            return digest.hex();
-        }
-    }
 
     private final Path archive;
     private final Optional<BackupKey> key;
@@ -81,22 +41,22 @@ public final class ArchiveReader {
      * @throws BackupInvalidException if the archive is incomplete, damaged, or contains something that no backup
      * contains
      */
-    void read(FileVisitor visitor) throws IOException {
+    void read(ArchiveVisitor visitor) throws IOException {
         read(visitor, Long.MAX_VALUE);
     }
 
     /** Reads only up to the first file. */
-    void readFirst(FileVisitor visitor) throws IOException {
+    void readFirst(ArchiveVisitor visitor) throws IOException {
         read(visitor, 1);
     }
 
-    private void read(FileVisitor visitor, long filesMax) throws IOException {
+    private void read(ArchiveVisitor visitor, long filesMax) throws IOException {
         if (Files.isDirectory(archive)) {
             throw new BackupInvalidException(archive, "it is a directory; pack it into an archive with tar -czf");
         }
         long totalBytes = Files.size(archive);
         Optional<EncryptionHeader> header = EncryptionHeader.of(archive);
-        try (ArchiveInput counted = ArchiveInput.open(archive);
+        try (ArchiveInputStream counted = ArchiveInputStream.open(archive);
                 InputStream stored = decrypted(new BufferedInputStream(counted, BUFFER_BYTES), header);
                 InputStream unpacked = header.isEmpty() && isBareTar(stored) ? stored : new WholeGzip(stored);
                 InputStream input = new ReadAhead(unpacked)) {
@@ -128,7 +88,7 @@ public final class ArchiveReader {
     }
 
     /** The names of files that were read are harmless, so a target that leads elsewhere is none of them. */
-    private void link(FileVisitor visitor, String path, String target) throws IOException {
+    private void link(ArchiveVisitor visitor, String path, String target) throws IOException {
         if (!files.contains(target) || !visitor.link(path, target)) {
             throw new BackupInvalidException(
                     archive,
@@ -194,47 +154,6 @@ public final class ArchiveReader {
                 next = in.read();
             }
             return next > 0;
-        }
-    }
-
-    /** The bytes of an archive, counted. */
-    public static final class ArchiveInput extends FilterInputStream {
-        private final Path archive;
-        private long count;
-
-        private ArchiveInput(Path archive, InputStream input) {
-            super(input);
-            this.archive = archive;
-        }
-
-        /** @throws java.nio.file.NoSuchFileException if there is none */
-        public static ArchiveInput open(Path archive) throws IOException {
-            return new ArchiveInput(archive, Files.newInputStream(archive));
-        }
-
-        long count() {
-            return count;
-        }
-
-        /** @throws BackupUnreadableException if the disk does not give it */
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-        }
-
-        /** @throws BackupUnreadableException if the disk does not give it */
-        @Override
-        public int read(byte[] target, int offset, int length) throws IOException {
-            try {
-                int read = super.read(target, offset, length);
-                count += Math.max(0, read);
-                return read;
-            } catch (ClosedChannelException closedByReader) {
-                throw closedByReader;
-            } catch (IOException e) {
-                throw new BackupUnreadableException(archive, count, e);
-            }
         }
     }
 

@@ -1,8 +1,5 @@
 package io.raftkv.backup;
 
-import io.raftkv.backup.BackupManifest.FileEntry;
-import io.raftkv.backup.BackupVerifier.VerifiedBackup;
-import io.raftkv.backup.TarReader.TarEntry;
 import io.raftkv.disk.Disk;
 import io.raftkv.snapshot.SnapshotStore;
 import java.io.IOException;
@@ -10,12 +7,9 @@ import java.io.OutputStream;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Function;
 
 /** Creates a data directory from archives, and only from verified data. */
 public final class BackupExtractor {
@@ -114,7 +108,7 @@ public final class BackupExtractor {
                 new JoinedExtraction(disk, key, point, target, newClusterId.orElse(point.clusterId()));
         fill(target, asItIs ? point.sizeBytes() : joined.neededBytes(), () -> {
             if (asItIs) {
-                new ArchiveUnpacking(
+                new ArchiveUnpacker(
                                 disk, key, point.archives().get(0), file -> Optional.of(target.resolve(file.path())))
                         .run(progress);
                 disk.syncDirectory(target);
@@ -157,68 +151,6 @@ public final class BackupExtractor {
         }
     }
 
-    /** Writes files of one verified archive, forced with their directories, and computes every digest again. */
-    static final class ArchiveUnpacking implements ArchiveReader.FileVisitor {
-        private final Optional<BackupKey> key;
-        private final VerifiedBackup backup;
-        private final Function<FileEntry, Optional<Path>> places;
-        private final Map<String, FileEntry> wanted = new HashMap<>();
-        private final NewFiles files;
-
-        /** @param places where a file goes; empty for one that is not wanted */
-        ArchiveUnpacking(
-                Disk disk, Optional<BackupKey> key, VerifiedBackup backup, Function<FileEntry, Optional<Path>> places) {
-            this.key = key;
-            this.backup = backup;
-            this.places = places;
-            this.files = new NewFiles(disk);
-            for (VerifiedBackup.ArchivedFile file : backup.files()) {
-                if (places.apply(file.entry()).isPresent()) {
-                    wanted.put(file.pathInArchive(), file.entry());
-                }
-            }
-        }
-
-        /** @throws BackupInvalidException if the archive is no longer what was verified */
-        void run(BackupProgress progress) throws IOException {
-            try {
-                new ArchiveReader(backup.archive(), key, progress).read(this);
-            } finally {
-                files.await();
-            }
-            if (!wanted.isEmpty()) {
-                throw changed(wanted.keySet().iterator().next());
-            }
-            files.finish();
-        }
-
-        /** What a link leads to is wanted under the name of its content. */
-        @Override
-        public boolean link(String path, String target) {
-            return backup.manifest().isEmpty();
-        }
-
-        @Override
-        public void file(TarEntry entry, ArchiveReader.Content content) throws IOException {
-            FileEntry file = wanted.remove(entry.path());
-            if (file == null) {
-                return;
-            }
-            if (file.sizeBytes() != entry.sizeBytes()) {
-                throw changed(entry.path());
-            }
-            try (OutputStream target = files.create(places.apply(file).orElseThrow())) {
-                if (!content.copyTo(target).equals(file.sha256())) {
-                    throw changed(entry.path());
-                }
-            }
-        }
-
-        private BackupInvalidException changed(String path) {
-            return new BackupInvalidException(backup.archive(), path + " changed after it was verified");
-        }
-    }
-
     /** Verifies one of our own archives while unpacking it, so that its bytes are read only once. */
     private final class VerifyingUnpacking {
         private final Path archive;
@@ -253,7 +185,7 @@ public final class BackupExtractor {
             return backup;
         }
 
-        private void file(TarEntry entry, ArchiveReader.Content content) throws IOException {
+        private void file(TarEntry entry, ArchiveEntryContent content) throws IOException {
             if (own == null) {
                 own = OwnArchive.begin(archive, entry, content)
                         .orElseThrow(() -> new BackupInvalidException(archive, "it does not start with its manifest"));

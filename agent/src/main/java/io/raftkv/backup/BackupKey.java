@@ -1,6 +1,6 @@
 package io.raftkv.backup;
 
-import io.raftkv.check.Check.InvariantViolation;
+import io.raftkv.check.InvariantViolation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -153,14 +153,5 @@ public final class BackupKey {
     @Override
     public String toString() {
         return "key " + id();
-    }
-
-    /** The problem is the key, not the archive: it is missing, wrong, or its file cannot be trusted. */
-    public static final class BackupKeyException extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        public BackupKeyException(String message) {
-            super(message);
-        }
     }
 }

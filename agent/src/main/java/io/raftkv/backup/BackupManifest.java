@@ -2,26 +2,15 @@ package io.raftkv.backup;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import io.raftkv.api.Json;
 import io.raftkv.check.Check;
-import io.raftkv.check.Check.InvariantViolation;
 import io.raftkv.command.LogPosition;
-import io.raftkv.snapshot.ManifestFile;
-import io.raftkv.snapshot.SnapshotManifest;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import io.raftkv.snapshot.SnapshotMember;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.regex.Pattern;
 
 /**
  * {@code MANIFEST.json} of an archive, its first file; see {@code agent/docs/formats/backup.md}.
@@ -46,11 +35,11 @@ public record BackupManifest(
         @JsonAlias("snapshot") LogPosition follows,
         LogPosition last,
         long lastStampMillis,
-        List<SnapshotManifest.Member> members,
+        List<SnapshotMember> members,
         long keyCount,
         String stateHash,
         String parent,
-        List<FileEntry> files,
+        List<BackupFileEntry> files,
         long createdMillis,
         String createdBy) {
     public static final int FORMAT_VERSION = 2;
@@ -86,7 +75,7 @@ public record BackupManifest(
         files = List.copyOf(files);
         Set<String> paths = new HashSet<>();
         long contentBytes = 0;
-        for (FileEntry file : files) {
+        for (BackupFileEntry file : files) {
             contentBytes += file.sizeBytes();
             Check.argument(contentBytes >= 0 && contentBytes <= CONTENT_BYTES_MAX, "files of more than 2^60 bytes");
             Check.argument(paths.add(file.path()), "file listed twice: %s", file.path());
@@ -122,85 +111,6 @@ public record BackupManifest(
     /** Bytes of all files but this manifest. */
     @JsonIgnore
     public long sizeBytes() {
-        return files.stream().mapToLong(FileEntry::sizeBytes).sum();
-    }
-
-    /**
-     * @param path a segment, or a file of a snapshot; nothing else can be in an archive
-     * @param sha256 64 hexadecimal digits
-     */
-    public record FileEntry(String path, long sizeBytes, String sha256) {
-        private static final Pattern SEGMENT = Pattern.compile("\\d{10}-\\d{19}\\.wal");
-        private static final Pattern OF_SNAPSHOT =
-                Pattern.compile("snapshots/snapshot-\\d{1,19}/[A-Za-z0-9_-][A-Za-z0-9._-]{0,200}");
-
-        public FileEntry {
-            Check.argument(
-                    path != null
-                            && (isSegment(path) || OF_SNAPSHOT.matcher(path).matches()),
-                    "not a file of a backup: %s",
-                    path);
-            Check.argument(sizeBytes >= 0, "negative size of %s", path);
-            Check.argument(sha256 != null && sha256.matches("[0-9a-f]{64}"), "not a SHA-256: %s", sha256);
-        }
-
-        static boolean isSegment(String path) {
-            return SEGMENT.matcher(path).matches();
-        }
-
-        @JsonIgnore
-        public boolean isSegment() {
-            return isSegment(path);
-        }
-    }
-
-    /** Reads and writes {@link BackupManifest}. The input is not trusted. */
-    static final class BackupManifestCodec {
-        /** Enough for 100,000 files, and far less than would cause problems. */
-        static final int SIZE_BYTES_MAX = 16 << 20;
-
-        private static final ObjectWriter WRITER = Json.mapper().writerWithDefaultPrettyPrinter();
-        private static final ObjectReader READER =
-                Json.mapper().readerFor(BackupManifest.class).with(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
-
-        private BackupManifestCodec() {}
-
-        static byte[] encode(BackupManifest manifest) {
-            try {
-                return (WRITER.writeValueAsString(manifest) + "\n").getBytes(StandardCharsets.UTF_8);
-            } catch (JsonProcessingException e) {
-                throw new InvariantViolation("cannot serialize the manifest", e);
-            }
-        }
-
-        static BackupManifest decode(Path archive, byte[] json) throws BackupInvalidException {
-            try {
-                BackupManifest manifest = READER.readValue(json);
-                if (manifest != null) {
-                    return manifest;
-                }
-            } catch (IOException e) {
-                throw new BackupInvalidException(archive, "its " + FILE_NAME + " " + ManifestFile.fault(e));
-            }
-            throw new BackupInvalidException(archive, "its manifest is empty");
-        }
-    }
-
-    /**
-     * What is known about the state after one entry: enough to check it after a restore.
-     *
-     * @param index of the entry
-     * @param keyCount live keys of the data space
-     * @param stateHash 32 hexadecimal digits, see {@code agent/docs/formats/state.md}
-     */
-    public record ArchivedState(long index, long keyCount, String stateHash) {
-        public ArchivedState {
-            Check.argument(index >= 0 && keyCount >= 0, "negative index or count: %s, %s", index, keyCount);
-            Check.argument(stateHash != null && stateHash.matches("[0-9a-f]{32}"), "not a state hash: %s", stateHash);
-        }
-
-        public static ArchivedState of(SnapshotManifest snapshot) {
-            return new ArchivedState(snapshot.index(), snapshot.keyCount(), snapshot.stateHash());
-        }
+        return files.stream().mapToLong(BackupFileEntry::sizeBytes).sum();
     }
 }

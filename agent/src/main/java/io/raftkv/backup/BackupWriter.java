@@ -1,7 +1,5 @@
 package io.raftkv.backup;
 
-import io.raftkv.backup.NewFiles.BackgroundForce;
-import io.raftkv.backup.PreparedBackup.BackupSource;
 import io.raftkv.check.Sha256;
 import io.raftkv.disk.Disk;
 import java.io.BufferedOutputStream;
@@ -55,8 +53,8 @@ public final class BackupWriter {
      * @param target {@code .tar.gz} that must not exist; its directory must
      * @throws InsufficientSpaceException before anything was written
      * @throws io.raftkv.snapshot.SnapshotInvalidException if the snapshot is not what its manifest says
-     * @throws io.raftkv.wal.WalVerdict.WalCorruptException if the log is damaged at or before {@code upToIndex}
-     * @throws io.raftkv.wal.WalExport.WalGapException if the log does not reach from the snapshot to {@code upToIndex}
+     * @throws io.raftkv.wal.WalCorruptException if the log is damaged at or before {@code upToIndex}
+     * @throws io.raftkv.wal.WalGapException if the log does not reach from the snapshot to {@code upToIndex}
      */
     public WrittenArchive write(BackupSource source, Path target, BackupProgress progress) throws IOException {
         requireAbsent(target);
@@ -177,7 +175,7 @@ public final class BackupWriter {
 
         private final FileChannel channel;
         private final OutputStream file;
-        private final BackgroundForce forcing = new BackgroundForce();
+        private final BackgroundSync forcing = new BackgroundSync();
         private long unforcedBytes;
 
         EarlyForce(FileChannel channel) {
@@ -205,29 +203,5 @@ public final class BackupWriter {
             forcing.await();
             channel.force(true);
         }
-    }
-
-    /**
-     * A complete file, forced to disk, but not yet read back.
-     *
-     * @param sha256 of the file
-     */
-    public record WrittenArchive(Path archive, long sizeBytes, String sha256) {}
-
-    /** The bytes of one archive, wherever they come from. */
-    public interface BackupContent {
-        /** Size of its files before compression. Apart from a few headers, an archive never needs more space. */
-        long sizeBytes();
-
-        /** Writes the archive. If this fails, no reader accepts what was written so far. {@code target} stays open. */
-        void writeTo(OutputStream target, BackupProgress progress) throws IOException;
-
-        /**
-         * Called with the result before the archive gets its name.
-         *
-         * @param sha256 of what {@link #writeTo} has written, 64 hexadecimal digits
-         * @throws IOException if the sender sent something else
-         */
-        default void requireArrived(String sha256) throws IOException {}
     }
 }

@@ -1,9 +1,5 @@
 package io.raftkv.backup;
 
-import io.raftkv.backup.ArchiveReader.ArchiveInput;
-import io.raftkv.backup.BackupKey.BackupKeyException;
-import io.raftkv.backup.EncryptingOutput.EncryptionHeader;
-import io.raftkv.backup.EncryptingOutput.FrameCipher;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -51,7 +47,7 @@ public final class DecryptingInput extends InputStream {
      */
     public static InputStream plain(Path archive, Optional<BackupKey> key) throws IOException {
         Optional<EncryptionHeader> header = EncryptionHeader.of(archive);
-        InputStream stored = ArchiveInput.open(archive);
+        InputStream stored = ArchiveInputStream.open(archive);
         if (header.isEmpty()) {
             return stored;
         }

@@ -1,14 +1,11 @@
 package io.raftkv.backup;
 
-import io.raftkv.backup.BackupExtractor.ArchiveUnpacking;
-import io.raftkv.backup.BackupManifest.FileEntry;
-import io.raftkv.backup.BackupVerifier.VerifiedBackup;
 import io.raftkv.command.LogPosition;
 import io.raftkv.disk.Disk;
 import io.raftkv.snapshot.ManifestFile;
 import io.raftkv.snapshot.SnapshotManifest;
-import io.raftkv.wal.WalExport.ExportedLog;
-import io.raftkv.wal.WalExport.SegmentFiles;
+import io.raftkv.wal.ExportedLog;
+import io.raftkv.wal.FileSegmentSink;
 import io.raftkv.wal.WalJoin;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,13 +54,13 @@ final class JoinedExtraction {
         for (VerifiedBackup archive : point.archives()) {
             totalBytes += Files.size(archive.archive());
         }
-        try (SegmentFiles files = new SegmentFiles(disk, target)) {
+        try (FileSegmentSink files = new FileSegmentSink(disk, target)) {
             WalJoin log = new WalJoin(clusterId, snapshot.index(), snapshot.term(), SEGMENT_BYTES, files);
             long readBytes = 0;
             for (VerifiedBackup archive : point.archives()) {
                 long upTo = Math.min(point.last().index(), archive.last().index());
                 disk.createDirectories(parts);
-                new ArchiveUnpacking(disk, key, archive, file -> place(file, parts))
+                new ArchiveUnpacker(disk, key, archive, file -> place(file, parts))
                         .run(progress.part(readBytes, totalBytes));
                 readBytes += Files.size(archive.archive());
                 log.append(disk, parts, archive.clusterId(), upTo);
@@ -81,7 +78,7 @@ final class JoinedExtraction {
         return !clusterId.equals(point.clusterId());
     }
 
-    private Optional<Path> place(FileEntry file, Path parts) {
+    private Optional<Path> place(BackupFileEntry file, Path parts) {
         if (file.isSegment()) {
             boolean wanted = point.logEntries() > 0;
             return Optional.of(parts.resolve(file.path())).filter(path -> wanted);

@@ -1,22 +1,19 @@
 package io.raftkv.backup;
 
 import io.raftkv.disk.Disk;
-import io.raftkv.disk.Disk.DiskFile;
+import io.raftkv.disk.DiskFile;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 /** The files of a new directory tree: each is forced while the next one is written. */
 final class NewFiles {
     private final Disk disk;
     private final Set<Path> directories = new LinkedHashSet<>();
-    private final BackgroundForce forcing = new BackgroundForce();
+    private final BackgroundSync forcing = new BackgroundSync();
 
     NewFiles(Disk disk) {
         this.disk = disk;
@@ -74,46 +71,6 @@ final class NewFiles {
             } catch (IOException | RuntimeException ofTheOneBefore) {
                 file.close();
                 throw ofTheOneBefore;
-            }
-        }
-    }
-
-    /**
-     * Forces written data to disk while more is being written: one force at a time, on another thread. If a force
-     * fails, the next {@link #await} reports it; it is never repeated.
-     */
-    static final class BackgroundForce {
-        private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
-
-        interface Force {
-            void run() throws IOException;
-        }
-
-        boolean isRunning() {
-            return !running.isDone();
-        }
-
-        /** Waits for the one before. */
-        void begin(Force force) throws IOException {
-            await();
-            running = CompletableFuture.runAsync(() -> {
-                try {
-                    force.run();
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            });
-        }
-
-        /** When this returns, everything that was started is on disk. */
-        void await() throws IOException {
-            try {
-                running.join();
-            } catch (CompletionException e) {
-                if (e.getCause() instanceof UncheckedIOException failed) {
-                    throw failed.getCause();
-                }
-                throw e;
             }
         }
     }

@@ -1,17 +1,14 @@
 package io.raftkv.backup;
 
-import io.raftkv.backup.BackupManifest.BackupManifestCodec;
-import io.raftkv.backup.BackupManifest.FileEntry;
-import io.raftkv.backup.BackupVerifier.VerifiedBackup;
-import io.raftkv.backup.TarReader.TarEntry;
 import io.raftkv.command.LogPosition;
 import io.raftkv.disk.Disk;
 import io.raftkv.snapshot.ManifestFile;
+import io.raftkv.snapshot.SnapshotFileEntry;
 import io.raftkv.snapshot.SnapshotInvalidException;
 import io.raftkv.snapshot.SnapshotManifest;
-import io.raftkv.wal.SegmentHeader.SegmentInfo;
+import io.raftkv.wal.SegmentInfo;
+import io.raftkv.wal.WalReport;
 import io.raftkv.wal.WalScan;
-import io.raftkv.wal.WalScan.WalReport;
 import io.raftkv.wal.WalVerdict;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -29,18 +26,18 @@ final class OwnArchive {
     private final Path archive;
     private final String top;
     private final BackupManifest manifest;
-    private final Map<String, FileEntry> missing;
+    private final Map<String, BackupFileEntry> missing;
 
     private OwnArchive(Path archive, String top, BackupManifest manifest) {
         this.archive = archive;
         this.top = top;
         this.manifest = manifest;
         this.missing = new HashMap<>(
-                manifest.files().stream().collect(Collectors.toMap(FileEntry::path, Function.identity())));
+                manifest.files().stream().collect(Collectors.toMap(BackupFileEntry::path, Function.identity())));
     }
 
     /** @return empty if this is not a manifest but the first file of an archive that plain {@code tar} made */
-    static Optional<OwnArchive> begin(Path archive, TarEntry first, ArchiveReader.Content content) throws IOException {
+    static Optional<OwnArchive> begin(Path archive, TarEntry first, ArchiveEntryContent content) throws IOException {
         if (!isManifest(first.path())) {
             return Optional.empty();
         }
@@ -80,7 +77,7 @@ final class OwnArchive {
 
     /** Before a byte of it is unpacked. */
     void requireExpected(TarEntry entry) throws BackupInvalidException {
-        FileEntry expected = entry.path().startsWith(top) ? missing.get(below(entry)) : null;
+        BackupFileEntry expected = entry.path().startsWith(top) ? missing.get(below(entry)) : null;
         if (expected == null) {
             throw refused(entry.path() + " is not in the manifest");
         }
@@ -90,7 +87,7 @@ final class OwnArchive {
     }
 
     void requireSame(TarEntry entry, String sha256) throws BackupInvalidException {
-        FileEntry expected = missing.remove(below(entry));
+        BackupFileEntry expected = missing.remove(below(entry));
         if (!expected.sha256().equals(sha256)) {
             throw refused(entry.path() + " is corrupt: its SHA-256 differs from the manifest");
         }
@@ -121,8 +118,8 @@ final class OwnArchive {
                 new WalScan(disk, segments).expecting(manifest.clusterId()).run();
         requireLog(log);
         requireEpochAndTime(log, snapshot);
-        List<VerifiedBackup.ArchivedFile> files = manifest.files().stream()
-                .map(file -> new VerifiedBackup.ArchivedFile(top + file.path(), file))
+        List<ArchivedFile> files = manifest.files().stream()
+                .map(file -> new ArchivedFile(top + file.path(), file))
                 .toList();
         return new VerifiedBackup(
                 archive,
@@ -166,15 +163,15 @@ final class OwnArchive {
      * Both manifests must name the same files. The outer digests were checked; the inner ones are what a node checks.
      */
     private void requireFiles(SnapshotManifest snapshot, String directory) throws BackupInvalidException {
-        Map<String, FileEntry> outer = new HashMap<>();
-        for (FileEntry file : manifest.files()) {
+        Map<String, BackupFileEntry> outer = new HashMap<>();
+        for (BackupFileEntry file : manifest.files()) {
             if (!file.isSegment()) {
                 outer.put(file.path(), file);
             }
         }
         outer.remove(directory + SnapshotManifest.FILE_NAME);
-        for (SnapshotManifest.FileEntry inner : snapshot.files()) {
-            FileEntry file = outer.remove(directory + inner.name());
+        for (SnapshotFileEntry inner : snapshot.files()) {
+            BackupFileEntry file = outer.remove(directory + inner.name());
             if (file == null
                     || file.sizeBytes() != inner.sizeBytes()
                     || !file.sha256().equals(inner.sha256())) {

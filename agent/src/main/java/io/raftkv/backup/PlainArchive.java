@@ -1,16 +1,14 @@
 package io.raftkv.backup;
 
-import io.raftkv.backup.BackupManifest.ArchivedState;
-import io.raftkv.backup.BackupManifest.FileEntry;
-import io.raftkv.backup.BackupVerifier.VerifiedBackup;
 import io.raftkv.command.LogPosition;
 import io.raftkv.disk.Disk;
 import io.raftkv.snapshot.ManifestFile;
+import io.raftkv.snapshot.SnapshotFileEntry;
 import io.raftkv.snapshot.SnapshotInvalidException;
 import io.raftkv.snapshot.SnapshotManifest;
-import io.raftkv.wal.SegmentHeader.SegmentInfo;
+import io.raftkv.wal.SegmentInfo;
+import io.raftkv.wal.WalReport;
 import io.raftkv.wal.WalScan;
-import io.raftkv.wal.WalScan.WalReport;
 import io.raftkv.wal.WalVerdict;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -49,7 +47,7 @@ final class PlainArchive {
 
     VerifiedBackup conclude() throws IOException {
         Candidate chosen = highest(candidates());
-        List<VerifiedBackup.ArchivedFile> files = snapshotFiles(chosen);
+        List<ArchivedFile> files = snapshotFiles(chosen);
         WalReport log = new WalScan(disk, seen.segmentsOf(chosen.root()))
                 .expecting(chosen.manifest().clusterId())
                 .run();
@@ -134,8 +132,8 @@ final class PlainArchive {
     }
 
     private void requireFiles(String directory, SnapshotManifest manifest) throws SnapshotInvalidException {
-        for (SnapshotManifest.FileEntry file : manifest.files()) {
-            SeenFiles.Seen found = seen.files().get(directory + file.name());
+        for (SnapshotFileEntry file : manifest.files()) {
+            ScannedArchiveFile found = seen.files().get(directory + file.name());
             if (found == null) {
                 throw new SnapshotInvalidException(archive, "file " + file.name() + " is missing");
             }
@@ -151,27 +149,23 @@ final class PlainArchive {
                 .orElseThrow();
     }
 
-    private List<VerifiedBackup.ArchivedFile> snapshotFiles(Candidate chosen) throws BackupInvalidException {
-        List<VerifiedBackup.ArchivedFile> files = new ArrayList<>();
+    private List<ArchivedFile> snapshotFiles(Candidate chosen) throws BackupInvalidException {
+        List<ArchivedFile> files = new ArrayList<>();
         String below = chosen.directory().substring(chosen.root().length());
         files.add(archived(chosen.root(), below + SnapshotManifest.FILE_NAME));
-        for (SnapshotManifest.FileEntry file : chosen.manifest().files()) {
+        for (SnapshotFileEntry file : chosen.manifest().files()) {
             files.add(archived(chosen.root(), below + file.name()));
         }
-        if (files.stream()
-                        .map(VerifiedBackup.ArchivedFile::pathInArchive)
-                        .distinct()
-                        .count()
-                < files.size()) {
+        if (files.stream().map(ArchivedFile::pathInArchive).distinct().count() < files.size()) {
             throw refused("two files of " + chosen.directory() + " are links to the same one");
         }
         return files;
     }
 
-    private VerifiedBackup.ArchivedFile archived(String root, String below) {
-        SeenFiles.Seen found = seen.files().get(root + below);
-        return new VerifiedBackup.ArchivedFile(
-                seen.content(root + below), new FileEntry(below, found.sizeBytes(), found.sha256()));
+    private ArchivedFile archived(String root, String below) {
+        ScannedArchiveFile found = seen.files().get(root + below);
+        return new ArchivedFile(
+                seen.content(root + below), new BackupFileEntry(below, found.sizeBytes(), found.sha256()));
     }
 
     /** Whether the log brings entries after the snapshot, without a gap and of the same history. */

@@ -1,15 +1,11 @@
 package io.raftkv.backup;
 
-import io.raftkv.backup.BackupManifest.ArchivedState;
-import io.raftkv.backup.BackupManifest.BackupManifestCodec;
-import io.raftkv.backup.BackupStart.Base;
-import io.raftkv.backup.BackupWriter.BackupContent;
 import io.raftkv.check.Sha256;
 import io.raftkv.command.LogPosition;
 import io.raftkv.disk.Disk;
+import io.raftkv.wal.ExportedLog;
+import io.raftkv.wal.SegmentSink;
 import io.raftkv.wal.WalExport;
-import io.raftkv.wal.WalExport.ExportedLog;
-import io.raftkv.wal.WalExport.SegmentTarget;
 import java.io.BufferedOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -50,11 +46,11 @@ public final class PreparedBackup implements BackupContent {
      * @param source stays as it is until {@link #writeTo} has returned
      * @throws io.raftkv.snapshot.SnapshotInvalidException if the snapshot is not what its manifest says
      * @throws BackupInvalidException if the log is of another epoch than the backup to continue, or has not come as far
-     * @throws io.raftkv.wal.WalVerdict.WalCorruptException if the log is damaged at or before the last entry
-     * @throws io.raftkv.wal.WalExport.WalGapException if the log does not reach from where the backup starts to the last entry
+     * @throws io.raftkv.wal.WalCorruptException if the log is damaged at or before the last entry
+     * @throws io.raftkv.wal.WalGapException if the log does not reach from where the backup starts to the last entry
      */
     public static PreparedBackup of(Disk disk, BackupSource source, Instant created) throws IOException {
-        Base base = Base.of(disk, source.start());
+        BackupBase base = BackupBase.of(disk, source.start());
         boolean continues = base.parent().isPresent() && base.position().index() > 0;
         if (continues) {
             requireContinuable(disk, source, (BackupStart.Continuation) source.start());
@@ -67,7 +63,7 @@ public final class PreparedBackup implements BackupContent {
         if (continues && log.epoch() > base.epoch()) {
             throw new BackupInvalidException(source.walDirectory(), "its log continues in epoch " + log.epoch());
         }
-        List<BackupManifest.FileEntry> files = new ArrayList<>(base.files());
+        List<BackupFileEntry> files = new ArrayList<>(base.files());
         files.addAll(segments.entries);
         BackupManifest manifest = new BackupManifest(
                 BackupManifest.FORMAT_VERSION,
@@ -106,8 +102,7 @@ public final class PreparedBackup implements BackupContent {
     }
 
     private static ExportedLog export(
-            Disk disk, BackupSource source, UUID clusterId, LogPosition after, SegmentTarget target)
-            throws IOException {
+            Disk disk, BackupSource source, UUID clusterId, LogPosition after, SegmentSink target) throws IOException {
         return new WalExport(disk, source.walDirectory(), clusterId)
                 .export(after.index(), after.term(), source.end().index(), SEGMENT_BYTES, target);
     }
@@ -136,8 +131,8 @@ public final class PreparedBackup implements BackupContent {
     public void writeTo(OutputStream target, BackupProgress progress) throws IOException {
         ArchiveTar tar = new ArchiveTar(target, name(), created, manifest.sizeBytes(), progress);
         tar.manifest(BackupManifestCodec.encode(manifest));
-        List<BackupManifest.FileEntry> segments = new ArrayList<>();
-        for (BackupManifest.FileEntry file : manifest.files()) {
+        List<BackupFileEntry> segments = new ArrayList<>();
+        for (BackupFileEntry file : manifest.files()) {
             if (file.isSegment()) {
                 segments.add(file);
             } else {
@@ -155,8 +150,8 @@ public final class PreparedBackup implements BackupContent {
     }
 
     /** The first pass: sizes and digests. */
-    private static final class DigestedSegments implements SegmentTarget {
-        private final List<BackupManifest.FileEntry> entries = new ArrayList<>();
+    private static final class DigestedSegments implements SegmentSink {
+        private final List<BackupFileEntry> entries = new ArrayList<>();
         private String name;
         private Sha256 digest;
         private long sizeBytes;
@@ -176,23 +171,23 @@ public final class PreparedBackup implements BackupContent {
 
         @Override
         public void end() {
-            entries.add(new BackupManifest.FileEntry(name, sizeBytes, digest.hex()));
+            entries.add(new BackupFileEntry(name, sizeBytes, digest.hex()));
         }
     }
 
     /** The second pass: writes into the archive; every segment must be the same as in the first pass. */
-    private final class ArchivedSegments implements SegmentTarget {
+    private final class ArchivedSegments implements SegmentSink {
         private final ArchiveTar tar;
-        private final Iterator<BackupManifest.FileEntry> expected;
+        private final Iterator<BackupFileEntry> expected;
 
-        ArchivedSegments(ArchiveTar tar, Iterator<BackupManifest.FileEntry> expected) {
+        ArchivedSegments(ArchiveTar tar, Iterator<BackupFileEntry> expected) {
             this.tar = tar;
             this.expected = expected;
         }
 
         @Override
         public void begin(String fileName) throws IOException {
-            BackupManifest.FileEntry next = expected.hasNext() ? expected.next() : null;
+            BackupFileEntry next = expected.hasNext() ? expected.next() : null;
             if (next == null || !next.path().equals(fileName)) {
                 throw changed();
             }
@@ -240,7 +235,7 @@ public final class PreparedBackup implements BackupContent {
         private String snapshotDirectory = "";
         private long doneBytes;
 
-        private BackupManifest.FileEntry entry;
+        private BackupFileEntry entry;
         private Sha256 digest;
         private long entryBytes;
 
@@ -263,7 +258,7 @@ public final class PreparedBackup implements BackupContent {
         }
 
         /** @throws BackupInvalidException if the file is not what the manifest says of it */
-        void add(BackupManifest.FileEntry file, Path content) throws IOException {
+        void add(BackupFileEntry file, Path content) throws IOException {
             begin(file);
             try (InputStream input = Files.newInputStream(content)) {
                 for (int count = input.read(buffer); count > 0 && entryBytes + count <= file.sizeBytes(); ) {
@@ -275,7 +270,7 @@ public final class PreparedBackup implements BackupContent {
             }
         }
 
-        void begin(BackupManifest.FileEntry file) throws IOException {
+        void begin(BackupFileEntry file) throws IOException {
             if (!file.isSegment()) {
                 snapshotDirectories(file.path().substring(0, file.path().lastIndexOf('/') + 1));
             }
@@ -407,15 +402,4 @@ public final class PreparedBackup implements BackupContent {
             }
         }
     }
-
-    /**
-     * What goes into a backup. The source directories may belong to a running node, as long as nobody deletes the
-     * snapshot in the meantime.
-     *
-     * @param walDirectory directory of the segments
-     * @param end the last entry to include, and the state there: of a running node what it reports of its state. That
-     *     of the snapshot for a backup of the snapshot alone
-     * @param createdBy the node and program, for people
-     */
-    public record BackupSource(BackupStart start, Path walDirectory, ArchivedState end, String createdBy) {}
 }

@@ -1,8 +1,5 @@
 package io.raftkv.backup;
 
-import io.raftkv.backup.BackupManifest.ArchivedState;
-import io.raftkv.backup.BackupVerifier.VerifiedBackup;
-import io.raftkv.backup.RestorePointSearch.ArchiveChain;
 import io.raftkv.command.LogPosition;
 import io.raftkv.snapshot.SnapshotManifest;
 import java.util.List;
@@ -38,7 +35,7 @@ public record RestorePoint(List<VerifiedBackup> archives, LogPosition last, long
      * @throws BackupInvalidException if one does not follow the one before: it names both
      */
     public static RestorePoint endOf(List<VerifiedBackup> archives) throws BackupInvalidException {
-        ArchiveChain chain = ArchiveChain.begin(archives.get(0));
+        ArchiveChainValidator chain = ArchiveChainValidator.begin(archives.get(0));
         for (VerifiedBackup next : archives.subList(1, archives.size())) {
             chain.add(next);
         }

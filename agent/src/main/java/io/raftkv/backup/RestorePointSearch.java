@@ -1,7 +1,5 @@
 package io.raftkv.backup;
 
-import io.raftkv.backup.BackupVerifier.VerifiedBackup;
-import io.raftkv.backup.RestoreTarget.PointOutOfReachException;
 import io.raftkv.command.LogPosition;
 import io.raftkv.disk.Disk;
 import io.raftkv.snapshot.SnapshotManifest;
@@ -29,7 +27,7 @@ public final class RestorePointSearch {
      * Reads the archives in order, every byte of each, up to the one that contains the target.
      *
      * @param archives one with a snapshot, then those that continue it; at least one
-     * @throws PointOutOfReachException if they do not hold the target
+     * @throws TargetNotCoveredException if they do not hold the target
      * @throws BackupInvalidException if one must not be restored, or does not follow the one before
      * @throws BackupKeyException if one is encrypted and the key is missing or another one
      */
@@ -39,13 +37,13 @@ public final class RestorePointSearch {
             totalBytes += Files.size(archive);
         }
         List<VerifiedBackup> verified = new ArrayList<>();
-        ArchiveChain chain = null;
+        ArchiveChainValidator chain = null;
         long readBytes = 0;
         for (Path archive : archives) {
             EntrySearch search = new EntrySearch(disk, target, chain == null ? 0 : chain.stampMillis());
             VerifiedBackup backup = verifier.verify(archive, progress.part(readBytes, totalBytes), search);
             if (chain == null) {
-                chain = ArchiveChain.begin(backup);
+                chain = ArchiveChainValidator.begin(backup);
                 requireNotBefore(backup, target);
             } else {
                 chain.add(backup);
@@ -63,16 +61,16 @@ public final class RestorePointSearch {
         }
         RestorePoint end = RestorePoint.endOf(verified);
         if (!target.isReachedBy(end.last().index(), end.stampMillis())) {
-            throw new PointOutOfReachException(target, "end", end.last().index(), end.stampMillis());
+            throw new TargetNotCoveredException(target, "end", end.last().index(), end.stampMillis());
         }
         return end;
     }
 
-    private static void requireNotBefore(VerifiedBackup first, RestoreTarget target) throws PointOutOfReachException {
+    private static void requireNotBefore(VerifiedBackup first, RestoreTarget target) throws TargetNotCoveredException {
         long index = first.follows().index();
         long stampMillis = first.snapshot().orElseThrow().stampMillis();
         if (target.isPassedBy(index, stampMillis)) {
-            throw new PointOutOfReachException(target, "start", index, stampMillis);
+            throw new TargetNotCoveredException(target, "start", index, stampMillis);
         }
     }
 
@@ -80,7 +78,7 @@ public final class RestorePointSearch {
      * Looks in one archive for the entry at which a restore must end. Reads the log only if the entry is in this
      * archive.
      */
-    static final class EntrySearch implements BackupVerifier.LogVisitor {
+    static final class EntrySearch implements ArchivedLogVisitor {
         /** @param stampMillis leader's time at that entry; entries without a stamp have that of the one before */
         record Found(LogPosition position, long stampMillis) {}
 
@@ -139,64 +137,6 @@ public final class RestorePointSearch {
             } else {
                 last = new Found(new LogPosition(entry.term(), entry.index()), stampMillis);
             }
-        }
-    }
-
-    /** Compares verified archives: each one must continue exactly where the previous one ended. */
-    static final class ArchiveChain {
-        private VerifiedBackup end;
-        private long stampMillis;
-
-        private ArchiveChain(VerifiedBackup first) {
-            this.end = first;
-            this.stampMillis = first.lastStampMillis();
-        }
-
-        /** @throws BackupInvalidException if the archive has no snapshot */
-        static ArchiveChain begin(VerifiedBackup first) throws BackupInvalidException {
-            if (!first.standsAlone()) {
-                throw new BackupInvalidException(
-                        first.archive(),
-                        "it is incremental and continues " + first.parent().orElse("another backup") + " after entry "
-                                + first.follows().index() + "; specify that backup first");
-            }
-            return new ArchiveChain(first);
-        }
-
-        /** @throws BackupInvalidException if the archive does not follow the last one */
-        void add(VerifiedBackup next) throws BackupInvalidException {
-            if (next.standsAlone()) {
-                throw refused(next, "it is a full backup and does not continue another one");
-            }
-            if (!next.clusterId().equals(end.clusterId())) {
-                throw refused(
-                        next, "it is from cluster " + next.clusterId() + ", the other one from " + end.clusterId());
-            }
-            if (next.epoch() != end.epoch()) {
-                throw refused(next, "it is from epoch " + next.epoch() + ", the other one from " + end.epoch());
-            }
-            if (!next.follows().equals(end.last())) {
-                throw refused(
-                        next,
-                        "it continues after " + text(next.follows()) + ", but the other one ends with "
-                                + text(end.last()));
-            }
-            end = next;
-            stampMillis = Math.max(stampMillis, next.lastStampMillis());
-        }
-
-        /** Leader's time at the end. */
-        long stampMillis() {
-            return stampMillis;
-        }
-
-        private BackupInvalidException refused(VerifiedBackup next, String reason) {
-            return new BackupInvalidException(
-                    next.archive(), "it does not continue " + end.archive().getFileName() + ": " + reason);
-        }
-
-        private static String text(LogPosition position) {
-            return "entry " + position.index() + " of term " + position.term();
         }
     }
 }

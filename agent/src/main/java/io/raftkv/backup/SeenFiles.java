@@ -1,6 +1,5 @@
 package io.raftkv.backup;
 
-import io.raftkv.backup.TarReader.TarEntry;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.TemporaryDirectory;
 import java.io.ByteArrayOutputStream;
@@ -18,7 +17,6 @@ import java.util.TreeMap;
  * log. The segments are stored in a temporary directory, because they are checked together.
  */
 final class SeenFiles implements Closeable {
-    record Seen(long sizeBytes, String sha256) {}
 
     private static final long MANIFESTS_BYTES_MAX = 64L << 20;
     /** Space that stays free on the file system of the temporary directory, whatever an archive claims. */
@@ -27,7 +25,7 @@ final class SeenFiles implements Closeable {
     private final Disk disk;
     private final Path archive;
     private final TemporaryDirectory spool;
-    private final Map<String, Seen> files = new TreeMap<>();
+    private final Map<String, ScannedArchiveFile> files = new TreeMap<>();
     private final Map<String, byte[]> manifests = new HashMap<>();
     private final Map<String, Path> spools = new HashMap<>();
     private final Map<String, String> links = new HashMap<>();
@@ -39,7 +37,7 @@ final class SeenFiles implements Closeable {
         this.spool = TemporaryDirectory.create(disk, "raftkv-verify-");
     }
 
-    Map<String, Seen> files() {
+    Map<String, ScannedArchiveFile> files() {
         return files;
     }
 
@@ -58,7 +56,7 @@ final class SeenFiles implements Closeable {
         return spooled;
     }
 
-    Seen see(TarEntry entry, ArchiveReader.Content content) throws IOException {
+    ScannedArchiveFile see(TarEntry entry, ArchiveEntryContent content) throws IOException {
         String name = entry.path().substring(entry.path().lastIndexOf('/') + 1);
         String sha256;
         if (name.equals(BackupManifest.FILE_NAME)) {
@@ -70,12 +68,12 @@ final class SeenFiles implements Closeable {
             }
             sha256 = content.copyTo(bytes);
             manifests.put(entry.path(), bytes.toByteArray());
-        } else if (BackupManifest.FileEntry.isSegment(name)) {
+        } else if (BackupFileEntry.isSegment(name)) {
             sha256 = spool(entry, name, content);
         } else {
             sha256 = content.copyTo(OutputStream.nullOutputStream());
         }
-        Seen seen = new Seen(entry.sizeBytes(), sha256);
+        ScannedArchiveFile seen = new ScannedArchiveFile(entry.sizeBytes(), sha256);
         files.put(entry.path(), seen);
         return seen;
     }
@@ -88,7 +86,7 @@ final class SeenFiles implements Closeable {
     void link(String path, String target) throws BackupInvalidException {
         String name = path.substring(parent(path).length());
         byte[] manifest = manifests.get(target);
-        if (BackupManifest.FileEntry.isSegment(name) || name.equals(BackupManifest.FILE_NAME) && manifest == null) {
+        if (BackupFileEntry.isSegment(name) || name.equals(BackupManifest.FILE_NAME) && manifest == null) {
             throw new BackupInvalidException(archive, path + " is a link to " + target);
         }
         if (name.equals(BackupManifest.FILE_NAME)) {
@@ -103,7 +101,7 @@ final class SeenFiles implements Closeable {
         return links.getOrDefault(path, path);
     }
 
-    private String spool(TarEntry entry, String name, ArchiveReader.Content content) throws IOException {
+    private String spool(TarEntry entry, String name, ArchiveEntryContent content) throws IOException {
         long usable = disk.usableBytes(spool.path());
         if (usable - SPARED_BYTES < entry.sizeBytes()) {
             throw new InsufficientSpaceException(spool.path(), entry.sizeBytes() + SPARED_BYTES, usable);

@@ -7,7 +7,7 @@ import java.time.Instant;
 
 /**
  * The block in front of an entry of a tar archive, in the format "ustar" of POSIX.1-2001 (pax, "ustar Interchange
- * Format"), with owner 0. Archives of ours have short names ({@link BackupManifest.FileEntry}), so that one block is
+ * Format"), with owner 0. Archives of ours have short names ({@link BackupFileEntry}), so that one block is
  * always enough.
  */
 public final class TarHeader {

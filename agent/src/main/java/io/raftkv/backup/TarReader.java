@@ -232,18 +232,6 @@ final class TarReader {
         return new BackupInvalidException(archive, reason);
     }
 
-    /**
-     * A file or directory in an archive, after its name and type were checked.
-     *
-     * @param path relative, without {@code .}, {@code ..} or empty components
-     * @param target of a hard link: the name of the file whose content it has, as the archive says it, unchecked
-     */
-    record TarEntry(String path, boolean directory, long sizeBytes, Optional<String> target) {
-        static TarEntry link(String path, String target) {
-            return new TarEntry(path, false, 0, Optional.of(target.startsWith("./") ? target.substring(2) : target));
-        }
-    }
-
     /** What a pax extended header (POSIX.1-2001) says of the next entry, as far as it matters here. */
     record PaxHeader(Optional<String> path, Optional<String> linkPath, OptionalLong sizeBytes) {
         static final PaxHeader NONE = new PaxHeader(Optional.empty(), Optional.empty(), OptionalLong.empty());

@@ -1,6 +1,5 @@
 package io.raftkv.check;
 
-import io.raftkv.check.Check.InvariantViolation;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;

@@ -1,7 +1,5 @@
 package io.raftkv.command;
 
-import io.raftkv.command.Command.Condition;
-import io.raftkv.command.Command.Mutation;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -339,22 +337,6 @@ public final class CommandCodec {
 
         private static int sized(Bytes bytes) {
             return Math.addExact(COUNT_BYTES, bytes.length());
-        }
-    }
-
-    /**
-     * Bytes that are not an encoded {@link CommandGroup} of a version that this program reads. Of a committed entry it
-     * means that the log was written by a newer version, or not by us: nobody may skip the entry and go on.
-     */
-    public static final class CommandFormatException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        public CommandFormatException(String message) {
-            super(message);
-        }
-
-        public CommandFormatException(String message, Throwable cause) {
-            super(message, cause);
         }
     }
 }

@@ -18,12 +18,6 @@ public sealed interface CommandResult {
     }
 
     /**
-     * @param revision the key's revision after the mutation; 0 after a delete
-     * @param existed whether the key existed before it
-     */
-    record MutationResult(long revision, boolean existed) {}
-
-    /**
      * A condition did not hold; nothing changed.
      *
      * @param index which condition, from 0

@@ -1,7 +1,5 @@
 package io.raftkv.config;
 
-import io.raftkv.config.AgentConfig.ListenAddress;
-import io.raftkv.config.ConfigKeys.ConfigKey;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;

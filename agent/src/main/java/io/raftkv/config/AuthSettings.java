@@ -9,11 +9,7 @@ import static io.raftkv.config.ConfigKeys.JWT_SECRET;
 import static io.raftkv.config.ConfigKeys.JWT_SECRET_ALSO;
 import static io.raftkv.config.ConfigKeys.PUBLIC_STATS;
 
-import io.raftkv.check.Check.InvariantViolation;
-import io.raftkv.config.AgentConfig.Auth;
-import io.raftkv.config.AgentConfig.Secret;
-import io.raftkv.config.AgentConfig.Tls;
-import io.raftkv.config.ConfigKeys.ConfigKey;
+import io.raftkv.check.InvariantViolation;
 import io.raftkv.pem.PemFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +32,7 @@ record AuthSettings(Settings settings, List<String> warnings) {
     private static final String PURPOSE = "raftkv cluster token, version 1";
     private static final String CLOSE_IT = "; secure the cluster with: raftkvctl access enable";
 
-    Auth read() {
+    AuthConfig read() {
         Optional<Secret> jwtSecret = secret(JWT_SECRET);
         Optional<Secret> jwtSecretAlso = secret(JWT_SECRET_ALSO);
         Optional<Secret> token = secret(CLUSTER_TOKEN);
@@ -45,7 +41,7 @@ record AuthSettings(Settings settings, List<String> warnings) {
             token = jwtSecret.map(AuthSettings::clusterTokenOf);
             tokenAlso = tokenAlso.or(() -> jwtSecretAlso.map(AuthSettings::clusterTokenOf));
         }
-        Auth auth = new Auth(
+        AuthConfig auth = new AuthConfig(
                 settings.value(AUTH_ENABLED),
                 settings.value(AUTH_ANONYMOUS).equals("admin"),
                 both(jwtSecret, jwtSecretAlso),
@@ -78,7 +74,7 @@ record AuthSettings(Settings settings, List<String> warnings) {
     /** The ways around access control that the other sections leave open. */
     static List<String> gaps(AgentConfig config) {
         List<String> gaps = new ArrayList<>();
-        Tls members = config.raft().tls();
+        TlsConfig members = config.raft().tls();
         if (config.auth().enabled() && config.raft().enabled() && !members.enabled()) {
             gaps.add(
                     "auth.enabled is true, but raft.tls.enabled is not: anyone who can reach the Raft port can read and"
@@ -106,11 +102,11 @@ record AuthSettings(Settings settings, List<String> warnings) {
         return gaps;
     }
 
-    private static String plain(Tls tls) {
+    private static String plain(TlsConfig tls) {
         return tls.plain().name().toLowerCase(Locale.ROOT);
     }
 
-    private static List<X509Certificate> authorities(Tls tls) {
+    private static List<X509Certificate> authorities(TlsConfig tls) {
         try {
             return tls.ca().isPresent() ? PemFiles.certificates(tls.ca().get()) : List.of();
         } catch (IOException reportedWithItsKey) {

@@ -1,10 +1,5 @@
 package io.raftkv.config;
 
-import io.raftkv.config.ConfigKeys.ConfigKey;
-import io.raftkv.config.EffectiveSettings.EffectiveSetting;
-import io.raftkv.config.InvalidConfigException.ConfigProblem;
-import io.raftkv.config.Settings.Setting;
-import io.raftkv.config.Values.SettingText;
 import io.raftkv.disk.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.Reader;
@@ -58,16 +53,16 @@ public record ConfigFile(List<EffectiveSetting> settings, Set<String> notKnown, 
     public static ConfigFile read(String name, Reader text) {
         List<ConfigProblem> problems = new ArrayList<>();
         YamlSettings read = YamlSettings.written(name, text, problems);
-        Map<String, Setting> known = new HashMap<>(read.settings());
+        Map<String, RawSetting> known = new HashMap<>(read.settings());
         Set<String> notKnown = new HashSet<>(new TreeSet<>(read.unexpanded()));
         known.keySet().removeAll(notKnown);
         for (ConfigKey<?> key : ConfigKeys.all()) {
-            Setting setting = known.get(key.name());
+            RawSetting setting = known.get(key.name());
             try {
                 if (setting != null
                         && !ConfigKeys.LISTS.contains(key.name())
                         && !setting.values().isEmpty()) {
-                    SettingText.of(key, setting.values().get(0));
+                    SettingFormat.of(key, setting.values().get(0));
                 }
             } catch (IllegalArgumentException e) {
                 problems.add(new ConfigProblem(setting.origin(), key.name(), e.getMessage()));

@@ -2,23 +2,6 @@ package io.raftkv.config;
 
 import static io.raftkv.config.ConfigKeys.*;
 
-import io.raftkv.api.NodeApi.ConfigResponse;
-import io.raftkv.config.AgentConfig.Audit;
-import io.raftkv.config.AgentConfig.Cache;
-import io.raftkv.config.AgentConfig.Limits;
-import io.raftkv.config.AgentConfig.ListenAddress;
-import io.raftkv.config.AgentConfig.Log;
-import io.raftkv.config.AgentConfig.Raft;
-import io.raftkv.config.AgentConfig.Server;
-import io.raftkv.config.AgentConfig.Storage;
-import io.raftkv.config.AgentConfig.Tls;
-import io.raftkv.config.AgentConfig.Wal;
-import io.raftkv.config.ConfigKeys.ConfigKey;
-import io.raftkv.config.ConfigKeys.ValueParser;
-import io.raftkv.config.EffectiveSettings.EffectiveSetting;
-import io.raftkv.config.InvalidConfigException.ConfigProblem;
-import io.raftkv.config.Settings.Setting;
-import io.raftkv.config.Settings.SettingSource;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -51,7 +34,7 @@ public final class ConfigLoader {
 
     /** @throws InvalidConfigException naming everything that is wrong */
     public static LoadedConfig load(ConfigSources sources) throws InvalidConfigException {
-        return load(sources, new Host.Local());
+        return load(sources, new LocalHostInfo());
     }
 
     /**
@@ -59,7 +42,7 @@ public final class ConfigLoader {
      * serving after an update, with a warning.
      */
     public static LoadedConfig check(ConfigSources sources) throws InvalidConfigException {
-        return new ConfigLoader(new Host.Local()).loaded(sources, true);
+        return new ConfigLoader(new LocalHostInfo()).loaded(sources, true);
     }
 
     static LoadedConfig load(ConfigSources sources, Host host) throws InvalidConfigException {
@@ -72,7 +55,7 @@ public final class ConfigLoader {
      * @throws InvalidConfigException if what was set cannot be read
      */
     public static long memoryBytes(ConfigSources sources) throws InvalidConfigException {
-        ConfigLoader loader = new ConfigLoader(new Host.Local());
+        ConfigLoader loader = new ConfigLoader(new LocalHostInfo());
         loader.read(sources);
         long bytes = loader.memoryBytes();
         loader.refuseProblems();
@@ -80,7 +63,7 @@ public final class ConfigLoader {
     }
 
     private LoadedConfig loaded(ConfigSources sources, boolean strict) throws InvalidConfigException {
-        Map<String, Setting> byKey = read(sources);
+        Map<String, RawSetting> byKey = read(sources);
         AgentConfig config = config();
         if (strict || !host.hasServed(config.storage().dataDir())) {
             problems.addAll(doubts);
@@ -104,8 +87,8 @@ public final class ConfigLoader {
                 EffectiveSettings.of(byKey, EffectiveSettings.derived(config)));
     }
 
-    private Map<String, Setting> read(ConfigSources sources) {
-        Map<String, Setting> byKey = new HashMap<>();
+    private Map<String, RawSetting> read(ConfigSources sources) {
+        Map<String, RawSetting> byKey = new HashMap<>();
         sources.file().ifPresent(file -> byKey.putAll(YamlSettings.read(file, sources.environment(), problems)));
         byKey.putAll(EnvironmentSettings.read(sources.environment(), problems, doubts));
         byKey.putAll(flags(sources));
@@ -116,7 +99,7 @@ public final class ConfigLoader {
     }
 
     /** A service has no home directory that anybody means, so nothing is put in the place of a tilde. */
-    private void doubtTildes(Map<String, Setting> byKey) {
+    private void doubtTildes(Map<String, RawSetting> byKey) {
         ConfigKeys.PATHS.forEach(key -> Optional.ofNullable(byKey.get(key.name()))
                 .filter(setting ->
                         setting.values().stream().anyMatch(path -> path.equals("~") || path.startsWith("~/")))
@@ -124,9 +107,9 @@ public final class ConfigLoader {
                         setting.origin(), key.name(), "~ is not the home directory here: write the full path"))));
     }
 
-    private void doubtSizes(Map<String, Setting> byKey) {
+    private void doubtSizes(Map<String, RawSetting> byKey) {
         for (ConfigKey<?> key : ConfigKeys.all()) {
-            Setting setting = byKey.get(key.name());
+            RawSetting setting = byKey.get(key.name());
             if (setting != null && (key.isSize() || key == MEMORY)) {
                 setting.values().stream()
                         .flatMap(size -> Values.twoMeanings(size).stream())
@@ -141,12 +124,12 @@ public final class ConfigLoader {
         }
     }
 
-    private Map<String, Setting> flags(ConfigSources sources) {
+    private Map<String, RawSetting> flags(ConfigSources sources) {
         List<String> names = ConfigKeys.all().stream().map(ConfigKey::name).toList();
-        Map<String, Setting> set = new HashMap<>();
+        Map<String, RawSetting> set = new HashMap<>();
         new TreeMap<>(sources.flags()).forEach((key, value) -> {
             if (names.contains(key)) {
-                set.put(key, Setting.of(value, SettingSource.FLAG, FLAGS));
+                set.put(key, RawSetting.of(value, SettingSource.FLAG, FLAGS));
             } else {
                 problems.add(new ConfigProblem(FLAGS, key, "unknown key; nearest: " + NearestName.to(key, names)));
             }
@@ -156,23 +139,23 @@ public final class ConfigLoader {
 
     private AgentConfig config() {
         Addresses addresses = new Addresses(settings, host, warnings);
-        Tls tls = TlsSettings.HTTP.read(settings);
+        TlsConfig tls = TlsSettings.HTTP.read(settings);
         String scheme = tls.scheme();
         ListenAddress httpAddr = addresses.listen(HTTP_ADDR);
         String advertiseHttp = addresses.advertisedHttp(httpAddr, scheme);
-        Storage storage = storage();
+        StorageConfig storage = storage();
         return new AgentConfig(
-                new Server(httpAddr, advertiseHttp, names(), settings.value(IDLE_TIMEOUT)),
+                new ServerConfig(httpAddr, advertiseHttp, names(), settings.value(IDLE_TIMEOUT)),
                 storage,
-                Wal.of(settings),
-                Cache.of(settings),
+                WalConfig.of(settings),
+                CacheConfig.of(settings),
                 raft(addresses, httpAddr, advertiseHttp, scheme),
                 new AuthSettings(settings, warnings).read(),
                 tls,
                 limits(),
-                AgentConfig.Watch.of(settings),
-                Log.of(settings),
-                Audit.of(settings, storage.dataDir()));
+                WatchConfig.of(settings),
+                LoggingConfig.of(settings),
+                AuditConfig.of(settings, storage.dataDir()));
     }
 
     private List<String> names() {
@@ -186,7 +169,7 @@ public final class ConfigLoader {
         return names;
     }
 
-    private Storage storage() {
+    private StorageConfig storage() {
         Path dataDir = settings.value(DATA_DIR).toAbsolutePath().normalize();
         if (dataDir.getParent() == null) {
             settings.problem(DATA_DIR, "the root directory cannot be a data directory");
@@ -194,7 +177,7 @@ public final class ConfigLoader {
             checkWritable(dataDir);
             settings.optional(DATA_DIR).ifPresent(set -> requireNoDataUnder(settings.written(DATA_DIR), dataDir));
         }
-        return Storage.of(settings, dataDir);
+        return StorageConfig.of(settings, dataDir);
     }
 
     /**
@@ -228,11 +211,11 @@ public final class ConfigLoader {
         }
     }
 
-    private Raft raft(Addresses addresses, ListenAddress httpAddr, String advertiseHttp, String scheme) {
+    private RaftConfig raft(Addresses addresses, ListenAddress httpAddr, String advertiseHttp, String scheme) {
         String nodeId = settings.optional(NODE_ID).orElseGet(this::hostAsNodeId);
         ListenAddress listen = addresses.listen(RAFT_ADDR);
         String advertised = addresses.advertisedRaft();
-        Raft raft = new Raft(
+        RaftConfig raft = new RaftConfig(
                 settings.value(RAFT_ENABLED),
                 nodeId,
                 listen,
@@ -272,8 +255,8 @@ public final class ConfigLoader {
         }
     }
 
-    private Limits limits() {
-        return new Limits(
+    private LimitsConfig limits() {
+        return new LimitsConfig(
                 settings.value(MAX_REQUEST_SIZE),
                 Math.toIntExact(settings.value(MAX_KEY_SIZE)),
                 settings.value(MAX_CONNECTIONS),
@@ -292,57 +275,5 @@ public final class ConfigLoader {
             }
         }
         return Math.max(MEMORY_BYTES_MIN, Math.min(host.memoryBytes() / 2, AUTO_MEMORY_BYTES_MAX));
-    }
-
-    /**
-     * Where settings come from, in order of precedence.
-     *
-     * @param flags from the command line, by key ({@code raft.node_id})
-     * @param environment all variables of the process; those that are not ours are ignored
-     * @param file in YAML; without one, everything can still be set by the environment
-     */
-    public record ConfigSources(Map<String, String> flags, Map<String, String> environment, Optional<Path> file) {
-        public ConfigSources {
-            flags = Map.copyOf(flags);
-            environment = Map.copyOf(environment);
-        }
-    }
-
-    /**
-     * A configuration that can be used.
-     *
-     * @param warnings that do not keep an agent from starting
-     * @param doubts those of the warnings that would keep a new node from starting
-     * @param file it was read from, if any
-     * @param settings every key, with its value and where that comes from
-     */
-    public record LoadedConfig(
-            AgentConfig config,
-            List<String> warnings,
-            List<String> doubts,
-            Optional<Path> file,
-            List<EffectiveSetting> settings) {
-        public LoadedConfig {
-            warnings = List.copyOf(warnings);
-            doubts = List.copyOf(doubts);
-            settings = List.copyOf(settings);
-        }
-
-        /** As others may see it: of a secret, only its mark. */
-        public ConfigResponse response() {
-            return new ConfigResponse(
-                    config.raft().nodeId(),
-                    file.map(path -> path.toAbsolutePath().normalize().toString())
-                            .orElse(null),
-                    settings.stream()
-                            .map(setting -> new ConfigResponse.Setting(
-                                    setting.key(),
-                                    setting.value().orElse(null),
-                                    setting.source().name().toLowerCase(Locale.ROOT),
-                                    setting.origin(),
-                                    setting.perNode()))
-                            .toList(),
-                    doubts);
-        }
     }
 }

@@ -1,12 +1,8 @@
 package io.raftkv.config;
 
 import io.raftkv.check.ProblemWords;
-import io.raftkv.config.ConfigKeys.ConfigKey;
-import io.raftkv.config.InvalidConfigException.ConfigProblem;
-import io.raftkv.config.Settings.Setting;
-import io.raftkv.config.Settings.SettingSource;
+import io.raftkv.disk.TextEncodingException;
 import io.raftkv.disk.TextFile;
-import io.raftkv.disk.TextFile.EncodingException;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -35,11 +31,11 @@ final class EnvironmentSettings {
 
     private EnvironmentSettings() {}
 
-    static Map<String, Setting> read(
+    static Map<String, RawSetting> read(
             Map<String, String> environment, List<ConfigProblem> problems, List<ConfigProblem> doubts) {
         Map<String, ConfigKey<?>> byVariable =
                 ConfigKeys.all().stream().collect(Collectors.toMap(ConfigKey::environmentName, Function.identity()));
-        Map<String, Setting> settings = new HashMap<>();
+        Map<String, RawSetting> settings = new HashMap<>();
         new TreeMap<>(environment).forEach((variable, written) -> {
             String value = Values.bare(written);
             if (value.isEmpty() || !ConfigKey.looksLikeEnvironmentName(variable)) {
@@ -64,20 +60,20 @@ final class EnvironmentSettings {
                 return;
             }
             List<String> values = List.of(ConfigKeys.isSecret(key.name()) ? written : value);
-            settings.put(key.name(), new Setting(values, SettingSource.ENVIRONMENT, variable, written));
+            settings.put(key.name(), new RawSetting(values, SettingSource.ENVIRONMENT, variable, written));
         });
         readSecret(environment, settings, problems, doubts);
         String also = environment.getOrDefault(JWT_SECRET_ALSO, "");
         if (!Values.bare(also).isEmpty()) {
             settings.put(
-                    ConfigKeys.JWT_SECRET_ALSO.name(), Setting.of(also, SettingSource.ENVIRONMENT, JWT_SECRET_ALSO));
+                    ConfigKeys.JWT_SECRET_ALSO.name(), RawSetting.of(also, SettingSource.ENVIRONMENT, JWT_SECRET_ALSO));
         }
         return settings;
     }
 
     private static void readSecret(
             Map<String, String> environment,
-            Map<String, Setting> settings,
+            Map<String, RawSetting> settings,
             List<ConfigProblem> problems,
             List<ConfigProblem> doubts) {
         String key = ConfigKeys.JWT_SECRET.name();
@@ -89,11 +85,11 @@ final class EnvironmentSettings {
         if (!value.isEmpty() && !file.isEmpty()) {
             problems.add(new ConfigProblem(JWT_SECRET_FILE, key, JWT_SECRET + " is set too: keep only one of them"));
         } else if (!value.isEmpty()) {
-            settings.put(key, Setting.of(value, SettingSource.ENVIRONMENT, JWT_SECRET));
+            settings.put(key, RawSetting.of(value, SettingSource.ENVIRONMENT, JWT_SECRET));
         } else if (!file.isEmpty()) {
             try {
                 String secret = secretIn(Path.of(file));
-                settings.put(key, Setting.of(secret, SettingSource.ENVIRONMENT, JWT_SECRET_FILE));
+                settings.put(key, RawSetting.of(secret, SettingSource.ENVIRONMENT, JWT_SECRET_FILE));
                 if (secret.lines().anyMatch(line -> NO_SECRET.matcher(line).matches())) {
                     doubts.add(new ConfigProblem(
                             JWT_SECRET_FILE,
@@ -102,7 +98,7 @@ final class EnvironmentSettings {
                                     + " contains comments or variables, which would become part of the secret: put"
                                     + " only the secret in the file"));
                 }
-            } catch (EncodingException e) {
+            } catch (TextEncodingException e) {
                 problems.add(new ConfigProblem(JWT_SECRET_FILE, key, e.getMessage()));
             } catch (IOException | IllegalArgumentException e) {
                 problems.add(new ConfigProblem(JWT_SECRET_FILE, key, unreadable(file, e)));

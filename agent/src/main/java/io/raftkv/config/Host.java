@@ -1,8 +1,6 @@
 package io.raftkv.config;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,42 +23,6 @@ interface Host {
     /** Whether a node has been a member of a cluster with this data directory. */
     default boolean hasServed(Path dataDirectory) {
         return Files.isDirectory(dataDirectory.resolve("raft"));
-    }
-
-    /** The machine that this runs on. */
-    final class Local implements Host {
-        private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
-
-        @Override
-        public String name() {
-            try {
-                String name = Files.readString(HOST_NAME).strip();
-                if (!name.isEmpty()) {
-                    return name;
-                }
-            } catch (IOException notLinux) {
-                // The resolver knows it too, but is slower.
-            }
-            try {
-                return InetAddress.getLocalHost().getHostName();
-            } catch (UnknownHostException e) {
-                return "localhost";
-            }
-        }
-
-        @Override
-        public Optional<Boolean> isLoopback(String host) {
-            try {
-                return Optional.of(InetAddress.getByName(host).isLoopbackAddress());
-            } catch (UnknownHostException e) {
-                return Optional.empty();
-            }
-        }
-
-        @Override
-        public long memoryBytes() {
-            return MachineMemory.usableBytes(Path.of("/"));
-        }
     }
 
     /** How much memory there is: RAM, or less where a control group (version 1 or 2) says so. */

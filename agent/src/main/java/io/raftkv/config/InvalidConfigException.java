@@ -1,6 +1,5 @@
 package io.raftkv.config;
 
-import io.raftkv.check.InvisibleCharacters;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -17,18 +16,5 @@ public final class InvalidConfigException extends Exception {
 
     public List<ConfigProblem> problems() {
         return problems;
-    }
-
-    /**
-     * One thing that is wrong.
-     *
-     * @param origin where it was written: {@code config.yaml:12}, the name of a variable, or {@code command line}
-     * @param key that it is about, empty when it is about the whole file
-     */
-    public record ConfigProblem(String origin, String key, String message) {
-        @Override
-        public String toString() {
-            return origin + ": " + InvisibleCharacters.reveal((key.isEmpty() ? "" : key + ": ") + message);
-        }
     }
 }

@@ -1,6 +1,5 @@
 package io.raftkv.config;
 
-import io.raftkv.config.AgentConfig.Tls;
 import io.raftkv.pem.CertificateUsage;
 import io.raftkv.pem.PortFiles;
 import java.io.IOException;
@@ -43,7 +42,7 @@ public final class TlsPorts {
         return warnings.stream().distinct().toList();
     }
 
-    private static Optional<PortFiles> files(Tls tls, CertificateUsage usage) {
+    private static Optional<PortFiles> files(TlsConfig tls, CertificateUsage usage) {
         return tls.enabled()
                 ? Optional.of(
                         new PortFiles(tls.certificate().orElseThrow(), tls.key().orElseThrow(), tls.ca(), usage))

@@ -1,9 +1,7 @@
 package io.raftkv.config;
 
-import io.raftkv.config.AgentConfig.Tls;
-import io.raftkv.config.ConfigKeys.ConfigKey;
 import io.raftkv.pem.CertificateChain;
-import io.raftkv.pem.CertificateDefect;
+import io.raftkv.pem.CertificateDefectSeverity;
 import io.raftkv.pem.CertificateValidation;
 import io.raftkv.pem.PeerName;
 import io.raftkv.pem.PemFiles;
@@ -43,8 +41,8 @@ record TlsSettings(
             ConfigKeys.RAFT_TLS_CLIENT_AUTH,
             ConfigKeys.RAFT_TLS_PLAIN);
 
-    Tls read(Settings settings) {
-        Tls tls = new Tls(
+    TlsConfig read(Settings settings) {
+        TlsConfig tls = new TlsConfig(
                 settings.value(enabled),
                 settings.optional(certificate),
                 settings.optional(key),
@@ -113,7 +111,7 @@ record TlsSettings(
     /** Reports fatal defects under their keys. Warnings depend on the whole configuration: see {@link TlsPorts}. */
     private void checkCertificate(
             Settings settings,
-            Tls tls,
+            TlsConfig tls,
             List<X509Certificate> unsorted,
             Optional<PrivateKey> secret,
             Optional<List<X509Certificate>> authorities) {
@@ -128,7 +126,7 @@ record TlsSettings(
                 : PortFiles.ofHttp(file, keyFile, tls.ca());
         CertificateChain chain = matching.orElseGet(() -> CertificateChain.of(unsorted));
         CertificateValidation.defects(files, chain, authorities.orElse(List.of())).stream()
-                .filter(defect -> defect.severity() == CertificateDefect.Severity.FATAL)
+                .filter(defect -> defect.severity() == CertificateDefectSeverity.FATAL)
                 .forEach(defect -> settings.problem(certificate, defect.message()));
     }
 

@@ -1,6 +1,5 @@
 package io.raftkv.config;
 
-import io.raftkv.config.AgentConfig.ListenAddress;
 import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
@@ -14,7 +13,7 @@ public final class UnresolvedAddress {
 
     /** Returns the cause and the remedy, or empty if the start failed for another reason. */
     public static Optional<String> explain(AgentConfig config, Throwable failure) {
-        return explain(config, failure, new Host.Local());
+        return explain(config, failure, new LocalHostInfo());
     }
 
     static Optional<String> explain(AgentConfig config, Throwable failure, Host host) {

@@ -2,11 +2,6 @@ package io.raftkv.config;
 
 import static java.util.Map.entry;
 
-import io.raftkv.check.Sha256;
-import io.raftkv.config.AgentConfig.ListenAddress;
-import io.raftkv.config.AgentConfig.Secret;
-import io.raftkv.config.ConfigKeys.ConfigKey;
-import io.raftkv.config.ConfigKeys.ValueParser;
 import io.raftkv.pem.CertificateNames;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
@@ -282,45 +277,5 @@ public final class Values {
             throw new IllegalArgumentException(number + " is not between " + min + " and " + max);
         }
         return number;
-    }
-
-    /** Values as text, the same text for the same value however it was written. */
-    static final class SettingText {
-        private static final int SECRET_MARK_BYTES = 2;
-        private static final String AUTO = "auto";
-
-        private SettingText() {}
-
-        /** @throws IllegalArgumentException saying what would be valid */
-        static <T> String of(ConfigKey<T> key, String written) {
-            if (key == ConfigKeys.MEMORY) {
-                return written.equals(AUTO)
-                        ? AUTO
-                        : Values.shownSize(Values.size(0, Long.MAX_VALUE).parse(written));
-            }
-            return of(key.parser().parse(written), key.isSize());
-        }
-
-        private static String of(Object value, boolean isSize) {
-            if (value instanceof Duration duration) {
-                return Values.shownDuration(duration);
-            }
-            if (value instanceof ListenAddress address) {
-                return address.host() + ":" + address.port();
-            }
-            if (value instanceof Secret secret) {
-                return mark(secret);
-            }
-            return isSize ? Values.shownSize((Long) value) : String.valueOf(value);
-        }
-
-        /**
-         * Tells secrets apart without revealing them. Somebody who guesses can learn only sixteen bits of a digest. Two
-         * different secrets look equal once in 65536 times.
-         */
-        static String mark(Secret secret) {
-            return "***"
-                    + Sha256.of(secret.value().getBytes(StandardCharsets.UTF_8)).substring(0, 2 * SECRET_MARK_BYTES);
-        }
     }
 }

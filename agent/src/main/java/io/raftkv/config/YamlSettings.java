@@ -2,12 +2,8 @@ package io.raftkv.config;
 
 import io.raftkv.check.InvisibleCharacters;
 import io.raftkv.check.ProblemWords;
-import io.raftkv.config.ConfigKeys.ConfigKey;
-import io.raftkv.config.InvalidConfigException.ConfigProblem;
-import io.raftkv.config.Settings.Setting;
-import io.raftkv.config.Settings.SettingSource;
+import io.raftkv.disk.TextEncodingException;
 import io.raftkv.disk.TextFile;
-import io.raftkv.disk.TextFile.EncodingException;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;
@@ -45,7 +41,7 @@ final class YamlSettings {
     private final String file;
     private final Optional<Map<String, String>> environment;
     private final List<ConfigProblem> problems;
-    private final Map<String, Setting> settings = new HashMap<>();
+    private final Map<String, RawSetting> settings = new HashMap<>();
     private final Set<String> keys =
             ConfigKeys.all().stream().map(ConfigKey::name).collect(Collectors.toCollection(TreeSet::new));
     private final Set<String> sections = new TreeSet<>();
@@ -63,11 +59,11 @@ final class YamlSettings {
     }
 
     /** @param problems gets whatever is wrong with the file */
-    static Map<String, Setting> read(Path file, Map<String, String> environment, List<ConfigProblem> problems) {
+    static Map<String, RawSetting> read(Path file, Map<String, String> environment, List<ConfigProblem> problems) {
         YamlSettings reading = new YamlSettings(file.toString(), Optional.of(environment), problems);
         try {
             reading.read(TextFile.read(file));
-        } catch (EncodingException e) {
+        } catch (TextEncodingException e) {
             problems.add(new ConfigProblem(file.toString(), "", e.reason()));
         } catch (NoSuchFileException e) {
             problems.add(new ConfigProblem(file.toString(), "", "no such file"));
@@ -86,7 +82,7 @@ final class YamlSettings {
             StringWriter whole = new StringWriter();
             text.transferTo(whole);
             reading.read(whole.toString());
-        } catch (EncodingException e) {
+        } catch (TextEncodingException e) {
             problems.add(new ConfigProblem(name, "", e.reason()));
         } catch (IOException e) {
             problems.add(new ConfigProblem(name, "", "cannot be read: " + ProblemWords.reason(e)));
@@ -94,7 +90,7 @@ final class YamlSettings {
         return reading;
     }
 
-    Map<String, Setting> settings() {
+    Map<String, RawSetting> settings() {
         return settings;
     }
 
@@ -181,7 +177,7 @@ final class YamlSettings {
         }
         boolean isExpanded = environment.isPresent() && node instanceof ScalarNode && !values.isEmpty();
         String written = isExpanded ? expanded((ScalarNode) node, UnaryOperator.identity()) : "";
-        settings.put(key, new Setting(values, SettingSource.FILE, origin(node), written));
+        settings.put(key, new RawSetting(values, SettingSource.FILE, origin(node), written));
     }
 
     private String expanded(ScalarNode scalar, UnaryOperator<String> reading) {

@@ -1,7 +1,6 @@
 package io.raftkv.disk;
 
 import io.raftkv.check.Check;
-import io.raftkv.disk.Disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;

@@ -1,8 +1,6 @@
 package io.raftkv.disk;
 
-import java.io.Closeable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
@@ -52,54 +50,10 @@ public interface Disk {
     /**
      * Forces the entries of a directory: what was created, renamed or deleted in it.
      *
-     * @throws ForceFailedException if that failed; final, as for {@link DiskFile#force}
+     * @throws FsyncFailedException if that failed; final, as for {@link DiskFile#force}
      */
     void syncDirectory(Path directory) throws IOException;
 
     /** Bytes that this process may still write on the file system that holds {@code path}. */
     long usableBytes(Path path) throws IOException;
-
-    /** An open file. Positioned reads may run beside each other and beside one writer. */
-    public interface DiskFile extends Closeable {
-        /** Reads into {@code target} from {@code position}; returns the bytes read, -1 at the end of the file. */
-        int read(ByteBuffer target, long position) throws IOException;
-
-        /** Writes all of {@code source} at {@code position}, extending the file where needed. */
-        void write(ByteBuffer source, long position) throws IOException;
-
-        /**
-         * Forces content and size to stable storage (fdatasync).
-         *
-         * @throws ForceFailedException if that failed; final: the caller must stop using the file
-         */
-        void force() throws IOException;
-
-        void truncate(long sizeBytes) throws IOException;
-
-        long size() throws IOException;
-    }
-
-    /**
-     * A force failed. From now on, nobody knows which parts of the file are on disk: the kernel may treat data that it
-     * could not write as written, so a second force would succeed and prove nothing. The caller must stop, and must not
-     * try again.
-     */
-    public final class ForceFailedException extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        /** @param path the file or directory that was forced */
-        public ForceFailedException(Path path, IOException cause) {
-            super("could not fsync " + path + ": " + cause.getMessage(), cause);
-        }
-
-        /** Whether a failure was caused by a failed force. */
-        public static boolean isBehind(Throwable failure) {
-            for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-                if (cause instanceof ForceFailedException) {
-                    return true;
-                }
-            }
-            return false;
-        }
-    }
 }

@@ -1,7 +1,5 @@
 package io.raftkv.disk;
 
-import io.raftkv.disk.Disk.DiskFile;
-import io.raftkv.disk.Disk.ForceFailedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
@@ -268,7 +266,7 @@ public final class LocalDisk implements Disk {
             try {
                 channel.force(withMetadata);
             } catch (IOException e) {
-                throw new ForceFailedException(path, e);
+                throw new FsyncFailedException(path, e);
             }
         }
 

@@ -17,7 +17,7 @@ import java.nio.file.Path;
 
 /**
  * Text as people save it. A byte order mark is dropped. One of UTF-16 says that the text is in UTF-16; any other text
- * must be UTF-8. Nothing is ever replaced or guessed: what cannot be read is an {@link EncodingException}.
+ * must be UTF-8. Nothing is ever replaced or guessed: what cannot be read is an {@link TextEncodingException}.
  *
  * <p>Line breaks stay as they are. Use this class whenever a user's file is read whole, because it limits the size.
  */
@@ -30,7 +30,7 @@ public final class TextFile {
     /**
      * The whole text of a small file, such as a configuration. Pipes work too.
      *
-     * @throws EncodingException if it is not text
+     * @throws TextEncodingException if it is not text
      * @throws IOException if it cannot be read, or has more than {@link #SMALL_BYTES_MAX}
      */
     public static String read(Path file) throws IOException {
@@ -78,7 +78,7 @@ public final class TextFile {
      *
      * @param name of their file, for messages
      */
-    public static String decode(String name, byte[] bytes) throws EncodingException {
+    public static String decode(String name, byte[] bytes) throws TextEncodingException {
         try (Reader reader = reader(name, new ByteArrayInputStream(bytes))) {
             StringBuilder text = new StringBuilder(bytes.length);
             char[] part = new char[8192];
@@ -86,7 +86,7 @@ public final class TextFile {
                 text.append(part, 0, count);
             }
             return text.toString();
-        } catch (EncodingException e) {
+        } catch (TextEncodingException e) {
             throw e;
         } catch (IOException e) {
             throw new IllegalStateException("unexpected I/O error on an in-memory buffer", e);
@@ -101,36 +101,6 @@ public final class TextFile {
      */
     public static Reader reader(String name, InputStream in) {
         return new DecodingReader(name, in);
-    }
-
-    /** Text that is not in the encoding that it should have. */
-    public static final class EncodingException extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        private final String file;
-        private final long line;
-        private final String reason;
-
-        EncodingException(String file, long line, String reason) {
-            super(file + ": " + reason);
-            this.file = file;
-            this.line = line;
-            this.reason = reason;
-        }
-
-        public String file() {
-            return file;
-        }
-
-        /** Counted from 1. */
-        public long line() {
-            return line;
-        }
-
-        /** What is wrong, in which line, and the remedy; for a message that names the file itself. */
-        public String reason() {
-            return reason;
-        }
     }
 
     private static final class DecodingReader extends Reader {
@@ -224,9 +194,9 @@ public final class TextFile {
                 bytes.position(2);
                 charset = StandardCharsets.UTF_16BE;
             } else if (startsWith(0x1F, 0x8B)) {
-                throw new EncodingException(name, 1, "it is compressed with gzip: unpack it first, with gunzip");
+                throw new TextEncodingException(name, 1, "it is compressed with gzip: unpack it first, with gunzip");
             } else if (startsWith('P', 'K', 3)) {
-                throw new EncodingException(
+                throw new TextEncodingException(
                         name, 1, "it is a zip archive or a spreadsheet, not text: unpack it, or save it as text");
             }
             return charset.newDecoder()
@@ -255,11 +225,11 @@ public final class TextFile {
         }
 
         /** Ends at a zero character, which no text has. */
-        private void countLines(char[] text, int offset, int count) throws EncodingException {
+        private void countLines(char[] text, int offset, int count) throws TextEncodingException {
             for (int i = offset; i < offset + count; i++) {
                 char each = text[i];
                 if (each == 0) {
-                    throw new EncodingException(
+                    throw new TextEncodingException(
                             name,
                             line,
                             "line " + line
@@ -274,15 +244,15 @@ public final class TextFile {
             }
         }
 
-        private EncodingException fault(int length) {
+        private TextEncodingException fault(int length) {
             String charset = decoder.charset().equals(StandardCharsets.UTF_8) ? "UTF-8" : "UTF-16";
             String start = "line " + line + " is not " + charset;
             if (ended && bytes.remaining() <= length && (beyondAscii || !isSingleByteText())) {
-                return new EncodingException(
+                return new TextEncodingException(
                         name, line, start + "; it ends in the middle of a character: the file may be incomplete");
             }
             boolean windows = charset.equals("UTF-8") && isSingleByteText();
-            return new EncodingException(
+            return new TextEncodingException(
                     name,
                     line,
                     start + (windows ? "; it looks like Windows-1252 (Latin-1)" : "") + ": save the file as UTF-8");

@@ -6,7 +6,7 @@ import io.raftkv.api.Role;
 import io.raftkv.auth.AuthException;
 import io.raftkv.auth.Authenticator;
 import io.raftkv.auth.Caller;
-import io.raftkv.http.Admission.RateLimiter;
+import io.raftkv.auth.CallerKind;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -24,9 +24,10 @@ final class AccessControl {
     private final Authenticator authenticator;
     private final boolean anonymousAdmin;
     private final BrowserGuard browsers;
-    private final RateLimiter failures;
+    private final ClientRateLimiter failures;
 
-    AccessControl(Authenticator authenticator, boolean anonymousAdmin, BrowserGuard browsers, RateLimiter failures) {
+    AccessControl(
+            Authenticator authenticator, boolean anonymousAdmin, BrowserGuard browsers, ClientRateLimiter failures) {
         this.authenticator = authenticator;
         this.anonymousAdmin = anonymousAdmin;
         this.browsers = browsers;
@@ -44,13 +45,13 @@ final class AccessControl {
         String authorization = exchange.header(HttpHeader.AUTHORIZATION);
         long changes = authenticator.changes();
         Caller caller = authenticate(exchange, authorization);
-        if (caller.kind() == Caller.Kind.TOLERATED) {
+        if (caller.kind() == CallerKind.TOLERATED) {
             browsers.check(exchange.method(), exchange.request().getHeaders());
         }
         exchange.caller(caller);
         if (authenticator.enabled()
                 && !anonymousAdmin
-                && (route.effect() == Route.Effect.READS || exchange.isParked())) {
+                && (route.effect() == RouteEffect.READS || exchange.isParked())) {
             exchange.showsOnlyIf(new Standing(authorization, caller, changes));
         }
         boolean allowed = switch (route.audience()) {
@@ -59,7 +60,7 @@ final class AccessControl {
                 caller.has(route.role()) || !caller.prefixesOf(route.role()).isEmpty();
             case MEMBERS_TOO -> {
                 exchange.fromMember(authenticator.isMember(authorization));
-                yield caller.has(route.role()) || caller.kind() == Caller.Kind.CLUSTER_TOKEN;
+                yield caller.has(route.role()) || caller.kind() == CallerKind.CLUSTER_TOKEN;
             }
         };
         if (!allowed) {
@@ -125,7 +126,7 @@ final class AccessControl {
     private Caller provenOrTolerated(String authorization) {
         try {
             Caller caller = authenticator.authenticate(authorization);
-            return caller.kind() == Caller.Kind.NONE ? Caller.TOLERATED : caller;
+            return caller.kind() == CallerKind.NONE ? Caller.TOLERATED : caller;
         } catch (AuthException wrong) {
             return Caller.TOLERATED;
         }

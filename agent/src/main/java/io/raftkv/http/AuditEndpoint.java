@@ -2,8 +2,8 @@ package io.raftkv.http;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkv.api.ApiException;
+import io.raftkv.api.AuditEntry;
 import io.raftkv.api.AuditResponse;
-import io.raftkv.api.AuditResponse.AuditEntry;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
 import io.raftkv.audit.AuditReader;

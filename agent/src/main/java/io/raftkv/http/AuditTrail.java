@@ -1,21 +1,17 @@
 package io.raftkv.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.api.AuditResponse.AuditEntry;
+import io.raftkv.api.AuditEntry;
 import io.raftkv.api.Json;
 import io.raftkv.api.Problem;
 import io.raftkv.api.Role;
 import io.raftkv.audit.AuditFiles;
 import io.raftkv.check.ProblemWords;
 import io.raftkv.check.ServiceSandbox;
-import io.raftkv.config.AgentConfig;
-import io.raftkv.http.ClusterEndpoints.LeaseEndpoints;
-import io.raftkv.http.LeaderClient.ForwardedBy;
-import io.raftkv.http.LeaderClient.ForwardingMark;
-import io.raftkv.http.RequestRecorder.AccessLog;
+import io.raftkv.config.AuditConfig;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.metrics.MetricsCatalogue;
-import io.raftkv.node.write.RequestTrace.Part;
+import io.raftkv.node.write.RequestPhase;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -62,7 +58,7 @@ final class AuditTrail {
     private volatile boolean unforced;
 
     /** @param mark by which members prove who they are */
-    AuditTrail(AgentConfig.Audit config, String nodeId, ForwardingMark mark, Metrics metrics, LongSupplier nanoTime) {
+    AuditTrail(AuditConfig config, String nodeId, ForwardingMark mark, Metrics metrics, LongSupplier nanoTime) {
         this.files = new AuditFiles(config.dir(), config.maxSizeBytes(), config.keep());
         this.nodeId = nodeId;
         this.mark = mark;
@@ -111,7 +107,7 @@ final class AuditTrail {
                 AccessLog.remote(exchange),
                 forwarder.node(),
                 forwarder.address(),
-                exchange.trace().has(Part.FORWARD) ? Boolean.TRUE : null,
+                exchange.trace().has(RequestPhase.FORWARD) ? Boolean.TRUE : null,
                 exchange.method() + " " + exchange.route().template(),
                 AuditTarget.of(exchange),
                 lease(exchange),

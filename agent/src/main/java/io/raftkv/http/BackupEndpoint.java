@@ -6,10 +6,11 @@ import io.raftkv.check.Daemon;
 import io.raftkv.check.Sha256;
 import io.raftkv.command.LogPosition;
 import io.raftkv.metrics.BackupMetrics;
-import io.raftkv.node.KvService.Consistency;
+import io.raftkv.metrics.RunningBackup;
 import io.raftkv.node.NodeService;
-import io.raftkv.node.OutgoingBackups.BackupEnd;
-import io.raftkv.node.OutgoingBackups.OutgoingBackup;
+import io.raftkv.node.OutgoingBackup;
+import io.raftkv.node.ParentBackup;
+import io.raftkv.node.ReadConsistency;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -81,7 +82,7 @@ final class BackupEndpoint implements AutoCloseable {
         }
         try {
             threads.execute(() -> {
-                try (BackupMetrics.Running ignored = metrics.running()) {
+                try (RunningBackup ignored = metrics.running()) {
                     serve(exchange, source, stall, bytesPerSecond);
                 } finally {
                     places.release();
@@ -99,8 +100,8 @@ final class BackupEndpoint implements AutoCloseable {
     }
 
     private Source source(Exchange exchange) {
-        Consistency consistency = KeyEndpoints.consistency(exchange);
-        Optional<BackupEnd> continued = ContinuedBackup.of(exchange.parameters());
+        ReadConsistency consistency = KeyEndpoints.consistency(exchange);
+        Optional<ParentBackup> continued = ContinuedBackup.of(exchange.parameters());
         Optional<String> from = exchange.parameters().text(FROM);
         if (from.isEmpty()) {
             return () -> node.backup(consistency, continued);
@@ -202,7 +203,7 @@ final class BackupEndpoint implements AutoCloseable {
 
         private ContinuedBackup() {}
 
-        static Optional<BackupEnd> of(QueryParameters parameters) {
+        static Optional<ParentBackup> of(QueryParameters parameters) {
             List<String> missing = new ArrayList<>(NAMES);
             missing.removeIf(name -> parameters.text(name).isPresent());
             if (missing.size() == NAMES.size()) {
@@ -218,7 +219,7 @@ final class BackupEndpoint implements AutoCloseable {
             }
             LogPosition last = new LogPosition(count(parameters, AFTER_TERM), count(parameters, AFTER_INDEX));
             try {
-                return Optional.of(new BackupEnd(
+                return Optional.of(new ParentBackup(
                         parameters.text(PARENT).orElseThrow(),
                         UUID.fromString(parameters.text(CLUSTER_ID).orElseThrow()),
                         count(parameters, EPOCH),

@@ -1,8 +1,8 @@
 package io.raftkv.http;
 
-import io.raftkv.api.KeysApi.BatchRequest;
+import io.raftkv.api.BatchCondition;
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Command.Condition;
+import io.raftkv.command.Condition;
 import io.raftkv.store.StoredValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,14 +25,11 @@ final class BatchConditions {
     /** @param value {@code null} unless the key must have this one; {@code condition} is then a part of that */
     private record Wanted(String name, Condition condition, Bytes value) {}
 
-    /** @param index of the condition. @param revision of its key, 0 if that is absent */
-    record Unmet(int index, long revision) {}
-
     /** @param unmet the first value that is another one; the conditions then mean nothing */
-    record Checkable(List<Condition> conditions, Optional<Unmet> unmet) {}
+    record Checkable(List<Condition> conditions, Optional<UnmetBatchCondition> unmet) {}
 
-    BatchConditions(List<BatchRequest.Condition> asked, int keySizeBytesMax) {
-        for (BatchRequest.Condition condition : Objects.requireNonNullElse(asked, List.<BatchRequest.Condition>of())) {
+    BatchConditions(List<BatchCondition> asked, int keySizeBytesMax) {
+        for (BatchCondition condition : Objects.requireNonNullElse(asked, List.<BatchCondition>of())) {
             all.add(wanted(condition, "conditions[" + all.size() + "]", keySizeBytesMax));
         }
         if (all.stream().filter(wanted -> wanted.value() != null).count() > VALUES_MAX) {
@@ -41,7 +38,7 @@ final class BatchConditions {
         }
     }
 
-    private static Wanted wanted(BatchRequest.Condition asked, String field, int keySizeBytesMax) {
+    private static Wanted wanted(BatchCondition asked, String field, int keySizeBytesMax) {
         if (asked == null
                 || Stream.of(asked.revision(), asked.exists(), asked.value())
                                 .filter(Objects::nonNull)
@@ -71,18 +68,19 @@ final class BatchConditions {
     /** With the revisions that the named values have now. */
     CompletableFuture<Checkable> checkable(Function<Bytes, CompletableFuture<Optional<StoredValue>>> read) {
         List<Condition> conditions = new ArrayList<>(withoutValues());
-        CompletableFuture<Optional<Unmet>> firstUnmet = CompletableFuture.completedFuture(Optional.empty());
+        CompletableFuture<Optional<UnmetBatchCondition>> firstUnmet =
+                CompletableFuture.completedFuture(Optional.empty());
         for (int i = 0; i < all.size(); i++) {
             if (namesValue(i)) {
                 int index = i;
-                CompletableFuture<Optional<Unmet>> unmet = read.apply(key(index))
+                CompletableFuture<Optional<UnmetBatchCondition>> unmet = read.apply(key(index))
                         .thenApply(found -> {
                             long revision = found.map(StoredValue::revision).orElse(0L);
                             conditions.set(index, new Condition.RevisionIs(key(index), revision));
                             return found.map(StoredValue::value)
                                             .equals(Optional.of(all.get(index).value()))
                                     ? Optional.empty()
-                                    : Optional.of(new Unmet(index, revision));
+                                    : Optional.of(new UnmetBatchCondition(index, revision));
                         });
                 firstUnmet = firstUnmet.thenCombine(unmet, (earlier, later) -> earlier.or(() -> later));
             }
@@ -98,7 +96,7 @@ final class BatchConditions {
         return all.get(index).condition().key();
     }
 
-    String explain(Unmet unmet) {
+    String explain(UnmetBatchCondition unmet) {
         Wanted wanted = all.get(unmet.index());
         String reason = unmet.revision() == 0 ? "does not exist" : "has a different value";
         if (wanted.condition() instanceof Condition.RevisionIs expected) {

@@ -1,24 +1,21 @@
 package io.raftkv.http;
 
 import io.raftkv.api.ApiException;
+import io.raftkv.api.BatchOperation;
+import io.raftkv.api.BatchOperationResult;
+import io.raftkv.api.BatchRequest;
+import io.raftkv.api.BatchResponse;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.KeysApi.BatchRequest;
-import io.raftkv.api.KeysApi.BatchResponse;
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandResult;
 import io.raftkv.command.Lifetime;
-import io.raftkv.http.BatchConditions.Unmet;
-import io.raftkv.http.KeyEndpoints.KeySize;
-import io.raftkv.node.KvService.Consistency;
-import io.raftkv.node.KvService.Item;
+import io.raftkv.command.Mutation;
+import io.raftkv.command.MutationResult;
+import io.raftkv.node.ListItem;
+import io.raftkv.node.ReadConsistency;
 import io.raftkv.node.write.RequestTrace;
 import io.raftkv.store.StoredValue;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -72,11 +69,11 @@ final class BatchEndpoint {
         if (batch.conditions().namesValue(failed.index())) {
             attempt(batch, attempt + 1); // it was written since it was read, but perhaps with the same value
         } else {
-            refuse(batch, new Unmet(failed.index(), failed.actualRevision()));
+            refuse(batch, new UnmetBatchCondition(failed.index(), failed.actualRevision()));
         }
     }
 
-    private void refuse(Batch batch, Unmet unmet) {
+    private void refuse(Batch batch, UnmetBatchCondition unmet) {
         Exchange exchange = batch.exchange();
         String message = batch.conditions().explain(unmet);
         Bytes key = batch.conditions().key(unmet.index());
@@ -88,13 +85,14 @@ final class BatchEndpoint {
                         ErrorCode.CONDITION_FAILED,
                         message,
                         unmet.revision(),
-                        found.map(now -> ListEndpoint.item(new Item(key, now.revision(), now.value(), now.end()), kv))
+                        found.map(now -> ListEndpoint.item(
+                                        new ListItem(key, now.revision(), now.value(), now.end()), kv))
                                 .orElse(null)));
     }
 
     /** With a trace of its own, because several run at once. */
     private CompletableFuture<Optional<StoredValue>> read(Exchange exchange, Bytes key) {
-        return kv.get(exchange.caller(), key, Consistency.LINEARIZABLE, new RequestTrace());
+        return kv.get(exchange.caller(), key, ReadConsistency.LINEARIZABLE, new RequestTrace());
     }
 
     private List<Mutation> mutations(BatchRequest request) {
@@ -102,7 +100,7 @@ final class BatchEndpoint {
         if (request.operations() == null) {
             return mutations;
         }
-        for (BatchRequest.Operation operation : request.operations()) {
+        for (BatchOperation operation : request.operations()) {
             String field = "operations[" + mutations.size() + "]";
             if (operation == null || operation.op() == null) {
                 throw bad(field + ".op is missing: put or delete");
@@ -127,7 +125,7 @@ final class BatchEndpoint {
         return mutations;
     }
 
-    private static Bytes value(BatchRequest.Operation operation, String field) {
+    private static Bytes value(BatchOperation operation, String field) {
         if (operation.value() == null) {
             throw bad(field + ".value is missing");
         }
@@ -142,7 +140,7 @@ final class BatchEndpoint {
         if (key.isEmpty()) {
             throw bad(field + ".key is empty");
         }
-        KeySize.check(key, keySizeBytesMax);
+        KeySizeLimit.check(key, keySizeBytesMax);
         return key;
     }
 
@@ -159,77 +157,12 @@ final class BatchEndpoint {
     }
 
     private static BatchResponse response(List<Mutation> mutations, CommandResult.Written written) {
-        List<BatchResponse.Result> results = new ArrayList<>(mutations.size());
+        List<BatchOperationResult> results = new ArrayList<>(mutations.size());
         for (int i = 0; i < mutations.size(); i++) {
-            CommandResult.MutationResult result = written.mutations().get(i);
-            results.add(new BatchResponse.Result(
+            MutationResult result = written.mutations().get(i);
+            results.add(new BatchOperationResult(
                     mutations.get(i) instanceof Mutation.Put ? "put" : "delete", result.revision(), result.existed()));
         }
         return new BatchResponse(written.revision(), results);
-    }
-
-    /** Bytes in JSON: as text where they are UTF-8, else in Base64 (RFC 4648, section 4). */
-    static final class TextEncoding {
-        static final String UTF8 = "utf8";
-        static final String BASE64 = "base64";
-
-        private TextEncoding() {}
-
-        /** The text that these bytes are, if they are UTF-8. */
-        static Optional<String> text(Bytes bytes) {
-            byte[] array = bytes.unsafeArray();
-            for (byte b : array) {
-                if (b < 0) {
-                    return decoded(array);
-                }
-            }
-            return Optional.of(new String(array, StandardCharsets.ISO_8859_1));
-        }
-
-        private static Optional<String> decoded(byte[] array) {
-            try {
-                return Optional.of(StandardCharsets.UTF_8
-                        .newDecoder()
-                        .decode(ByteBuffer.wrap(array))
-                        .toString());
-            } catch (CharacterCodingException e) {
-                return Optional.empty();
-            }
-        }
-
-        /** Half a surrogate pair, which JSON can spell and UTF-8 cannot, would otherwise become a question mark. */
-        private static Bytes encoded(String text) {
-            for (int i = 0; i < text.length(); i++) {
-                if (Character.isSurrogate(text.charAt(i))) {
-                    if (Character.charCount(text.codePointAt(i)) == 1) {
-                        throw new IllegalArgumentException("utf8 cannot encode an unpaired surrogate");
-                    }
-                    i++;
-                }
-            }
-            return Bytes.utf8(text);
-        }
-
-        static String base64(Bytes bytes) {
-            return Base64.getEncoder().encodeToString(bytes.unsafeArray());
-        }
-
-        /**
-         * @param encoding {@code utf8}, {@code base64}, or {@code null} for {@code utf8}
-         * @throws IllegalArgumentException for another encoding, or text that is not in it
-         */
-        static Bytes bytes(String text, String encoding) {
-            if (encoding == null || encoding.replace("-", "").equalsIgnoreCase(UTF8)) {
-                return encoded(text);
-            }
-            if (!encoding.equalsIgnoreCase(BASE64)) {
-                throw new IllegalArgumentException("must be utf8 or base64");
-            }
-            try {
-                return Bytes.wrap(Base64.getDecoder().decode(text));
-            } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException("is not valid Base64", e);
-            }
-        }
     }
 }

@@ -4,7 +4,6 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import java.io.EOFException;
 import java.util.Arrays;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Content;
@@ -23,7 +22,7 @@ final class BodyReader implements Runnable, Invocable {
     private static final int FIRST_BYTES_MAX = 64 * 1024;
 
     private final Request request;
-    private final Limit limit;
+    private final BodySizeLimit limit;
     private final BodyBudget budget;
     private final Consumer<byte[]> whole;
     private final Consumer<Throwable> failed;
@@ -33,10 +32,12 @@ final class BodyReader implements Runnable, Invocable {
     private int length;
     private long taken;
 
-    /** @param reason completes "the most that" */
-    record Limit(long bytes, String reason) {}
-
-    BodyReader(Request request, Limit limit, BodyBudget budget, Consumer<byte[]> whole, Consumer<Throwable> failed) {
+    BodyReader(
+            Request request,
+            BodySizeLimit limit,
+            BodyBudget budget,
+            Consumer<byte[]> whole,
+            Consumer<Throwable> failed) {
         this.request = request;
         this.limit = limit;
         this.budget = budget;
@@ -130,35 +131,5 @@ final class BodyReader implements Runnable, Invocable {
     @Override
     public InvocationType getInvocationType() {
         return InvocationType.NON_BLOCKING;
-    }
-
-    /**
-     * Limits the memory of all bodies of one direction together, so that many large ones at once cannot exhaust the
-     * heap.
-     */
-    static final class BodyBudget {
-        private final long bytesMax;
-        private final AtomicLong used = new AtomicLong();
-
-        BodyBudget(long bytesMax) {
-            this.bytesMax = bytesMax;
-        }
-
-        /** Takes {@code bytes} from the budget, or returns false and takes nothing. */
-        boolean take(long bytes) {
-            if (used.addAndGet(bytes) <= bytesMax) {
-                return true;
-            }
-            used.addAndGet(-bytes);
-            return false;
-        }
-
-        void giveBack(long bytes) {
-            used.addAndGet(-bytes);
-        }
-
-        long usedBytes() {
-            return used.get();
-        }
     }
 }

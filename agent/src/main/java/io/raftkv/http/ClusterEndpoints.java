@@ -1,16 +1,14 @@
 package io.raftkv.http;
 
 import io.raftkv.api.ApiException;
-import io.raftkv.api.ClusterApi.JoinRequest;
-import io.raftkv.api.ClusterApi.PromoteRequest;
-import io.raftkv.api.ClusterApi.RemoveRequest;
-import io.raftkv.api.ClusterApi.TransferRequest;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.LeaseApi.LeaseRequest;
+import io.raftkv.api.JoinRequest;
 import io.raftkv.api.PeerHello;
-import io.raftkv.auth.Caller;
+import io.raftkv.api.PromoteRequest;
+import io.raftkv.api.RemoveRequest;
+import io.raftkv.api.TransferRequest;
+import io.raftkv.auth.CallerKind;
 import io.raftkv.node.member.ClusterService;
-import io.raftkv.node.member.LeaseService;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Optional;
@@ -42,7 +40,7 @@ final class ClusterEndpoints {
         JoinRequest request = exchange.json(JoinRequest.class);
         required(request.nodeId(), "node_id");
         required(request.addr(), "addr");
-        if (exchange.caller().kind() == Caller.Kind.TOLERATED && movesMember(request)) {
+        if (exchange.caller().kind() == CallerKind.TOLERATED && movesMember(request)) {
             throw new ApiException(
                     ErrorCode.UNAUTHENTICATED,
                     "changing a member's address to another host needs an administrator's credentials,"
@@ -105,59 +103,6 @@ final class ClusterEndpoints {
     private static void required(String value, String field) {
         if (value == null || value.isBlank()) {
             throw new ApiException(ErrorCode.BAD_REQUEST, "field '" + field + "' is missing");
-        }
-    }
-
-    /** {@code /admin/lease}: who may change the cluster. */
-    static final class LeaseEndpoints {
-
-        private final LeaseService leases;
-
-        LeaseEndpoints(LeaseService leases) {
-            this.leases = leases;
-        }
-
-        void current(Exchange exchange) {
-            exchange.answerJson(200, leases.current());
-        }
-
-        void acquire(Exchange exchange) {
-            LeaseRequest request = exchange.json(LeaseRequest.class);
-            if (exchange.handOver()) {
-                exchange.answerWhen(leases.acquire(request), given -> exchange.answerJson(200, given));
-            }
-        }
-
-        void renew(Exchange exchange) {
-            long lease = required(exchange);
-            if (exchange.handOver()) {
-                exchange.answerWhen(leases.renew(lease), renewed -> exchange.answerJson(200, renewed));
-            }
-        }
-
-        void release(Exchange exchange) {
-            long lease = required(exchange);
-            if (exchange.handOver()) {
-                exchange.answerWhen(leases.release(lease), released -> exchange.answerJson(200, released));
-            }
-        }
-
-        private static long required(Exchange exchange) {
-            return named(exchange)
-                    .orElseThrow(() -> new ApiException(ErrorCode.BAD_REQUEST, "header " + ApiHeaders.LEASE + " is missing"));
-        }
-
-        /** The lease that a request names, empty when it names none. */
-        static OptionalLong named(Exchange exchange) {
-            String text = exchange.request().getHeaders().get(ApiHeaders.LEASE);
-            if (text == null) {
-                return OptionalLong.empty();
-            }
-            try {
-                return OptionalLong.of(Long.parseLong(text));
-            } catch (NumberFormatException e) {
-                throw new ApiException(ErrorCode.BAD_REQUEST, "header " + ApiHeaders.LEASE + " must be a lease number");
-            }
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.raftkv.http;
 
-import io.raftkv.http.Admission.InFlight;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.metrics.MetricsCatalogue;
 import java.time.Duration;
@@ -30,7 +29,7 @@ final class ConnectionLimit implements Connection.Listener {
 
     private final int max;
     private final int socketsMax;
-    private final InFlight inFlight;
+    private final InFlightRequests inFlight;
     private final Collection<EndPoint> sockets;
     private final Set<RawTargetConnection> open = ConcurrentHashMap.newKeySet();
     private volatile TopClient topClient;
@@ -41,7 +40,7 @@ final class ConnectionLimit implements Connection.Listener {
      * @param socketsMax the number of sockets at which the connector stops accepting
      * @param sockets a live view of all sockets, including those that have not completed a TLS handshake
      */
-    ConnectionLimit(int max, int socketsMax, InFlight inFlight, Collection<EndPoint> sockets) {
+    ConnectionLimit(int max, int socketsMax, InFlightRequests inFlight, Collection<EndPoint> sockets) {
         this.max = max;
         this.socketsMax = socketsMax;
         this.inFlight = inFlight;

@@ -4,9 +4,6 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.SessionApi;
 import io.raftkv.auth.AuthException;
-import io.raftkv.http.RawTargetConnection.RawTarget;
-import io.raftkv.http.Route.RouteTable;
-import io.raftkv.http.ServerContext.RequestIds;
 import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 import org.eclipse.jetty.http.HttpField;
@@ -23,9 +20,9 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
     private final AccessControl access;
     private final UnprotectedRequests unprotected;
     private final Admission admission;
-    private final BodyReader.Limit ofBody;
-    private final BodyReader.Limit ofWaitingBody;
-    private final RequestIds requestIds = new RequestIds();
+    private final BodySizeLimit ofBody;
+    private final BodySizeLimit ofWaitingBody;
+    private final RequestIdGenerator requestIds = new RequestIdGenerator();
 
     Dispatcher(
             ServerContext context,
@@ -39,10 +36,10 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
         this.access = access;
         this.unprotected = unprotected;
         this.admission = admission;
-        this.ofBody = new BodyReader.Limit(bodySizeBytesMax, "limits.max_request_size and limits.memory allow");
+        this.ofBody = new BodySizeLimit(bodySizeBytesMax, "limits.max_request_size and limits.memory allow");
         this.ofWaitingBody = bodySizeBytesMax < SessionApi.WAITING_VALUE_BYTES_MAX
                 ? ofBody
-                : new BodyReader.Limit(SessionApi.WAITING_VALUE_BYTES_MAX, "a request with 'wait' may have");
+                : new BodySizeLimit(SessionApi.WAITING_VALUE_BYTES_MAX, "a request with 'wait' may have");
     }
 
     @Override
@@ -70,18 +67,18 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
     }
 
     private void dispatch(Exchange exchange) throws AuthException {
-        exchange.target(RawTarget.parse(exchange.connection().target()));
+        exchange.target(RawRequestTarget.parse(exchange.connection().target()));
         Route route = route(exchange);
         if (route == null) {
             return;
         }
         exchange.route(route);
-        if (route.work() != Route.Work.PROBE) {
+        if (route.work() != EndpointExecution.PROBE) {
             admission.check(exchange);
         }
         access.check(exchange, route);
         unprotected.admitted(exchange);
-        if (route.work() != Route.Work.PROBE) {
+        if (route.work() != EndpointExecution.PROBE) {
             admission.checkCapacity(exchange);
             exchange.parameters(new QueryParameters(exchange.target().query(), route.parameters()));
         }
@@ -111,7 +108,7 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
     }
 
     private void serve(Exchange exchange) {
-        if (exchange.route().work() != Route.Work.IN_POOL) {
+        if (exchange.route().work() != EndpointExecution.IN_POOL) {
             call(exchange);
             return;
         }

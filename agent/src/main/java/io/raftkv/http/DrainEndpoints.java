@@ -1,7 +1,6 @@
 package io.raftkv.http;
 
-import io.raftkv.api.NodeApi.DrainResponse;
-import io.raftkv.http.Admission.InFlight;
+import io.raftkv.api.DrainResponse;
 import io.raftkv.node.NodeService;
 import io.raftkv.node.member.ClusterService;
 import java.time.Duration;
@@ -19,12 +18,13 @@ final class DrainEndpoints {
 
     private final NodeService node;
     private final ClusterService cluster;
-    private final InFlight inFlight;
+    private final InFlightRequests inFlight;
     private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
     private final DelayedPoll nextPoll;
     private volatile Asked asked;
 
-    DrainEndpoints(NodeService node, ClusterService cluster, InFlight inFlight, ScheduledExecutorService timer) {
+    DrainEndpoints(
+            NodeService node, ClusterService cluster, InFlightRequests inFlight, ScheduledExecutorService timer) {
         this.node = node;
         this.cluster = cluster;
         this.inFlight = inFlight;

@@ -1,16 +1,12 @@
 package io.raftkv.http;
 
+import io.raftkv.api.ApiError;
 import io.raftkv.api.ApiException;
-import io.raftkv.api.ApiException.ApiError;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
 import io.raftkv.auth.AuthException;
 import io.raftkv.auth.Caller;
-import io.raftkv.http.Answer.Drain;
-import io.raftkv.http.Answer.Handover;
-import io.raftkv.http.JettyErrors.ErrorBody;
-import io.raftkv.http.RawTargetConnection.RawTarget;
-import io.raftkv.node.member.Leadership.NotLeaderException;
+import io.raftkv.node.member.NotLeaderException;
 import io.raftkv.node.write.RequestTrace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -56,10 +52,10 @@ final class Exchange implements Callback {
     private final String requestId;
     private final long startNanos = System.nanoTime();
     private final Thread dispatching = Thread.currentThread();
-    private final Handover handover = new Handover();
+    private final RequestProgress handover = new RequestProgress();
     private final RequestTrace trace = new RequestTrace();
 
-    private RawTarget target;
+    private RawRequestTarget target;
     private Route route;
     private Caller caller = Caller.ANONYMOUS;
     private boolean fromMember;
@@ -68,20 +64,12 @@ final class Exchange implements Callback {
     private byte[] body = EMPTY;
     private BodyReader bodyReader;
     private volatile boolean bodyComplete;
-    private volatile Drain drain;
+    private volatile RequestBodyDrainer drain;
     private volatile boolean parked;
-    private volatile Waiting waiting;
+    private volatile WaitingWrite waiting;
     private volatile long attemptNanos = startNanos;
     /** What the connection had before a wait or a large answer; 0 if nothing was changed. */
     private long idleMillisBefore;
-
-    /** A write that waits until its condition holds, and may be tried several times. */
-    interface Waiting {
-        /** Its condition has failed. @return false if the client is to be told so */
-        boolean goesOn();
-
-        void finished();
-    }
 
     Exchange(ServerContext context, Request request, Response response, Callback callback, String requestId) {
         this.context = context;
@@ -120,11 +108,11 @@ final class Exchange implements Callback {
     }
 
     /** {@code null} until it was parsed. */
-    RawTarget target() {
+    RawRequestTarget target() {
         return target;
     }
 
-    void target(RawTarget parsed) {
+    void target(RawRequestTarget parsed) {
         target = parsed;
     }
 
@@ -174,7 +162,7 @@ final class Exchange implements Callback {
         return parked;
     }
 
-    void waitsAs(Waiting write) {
+    void waitsAs(WaitingWrite write) {
         waiting = write;
     }
 
@@ -182,7 +170,7 @@ final class Exchange implements Callback {
         return waiting != null;
     }
 
-    /** See {@link Waiting#goesOn}. */
+    /** See {@link WaitingWrite#goesOn}. */
     boolean goesOnWaiting() {
         return waiting != null && waiting.goesOn();
     }
@@ -203,14 +191,14 @@ final class Exchange implements Callback {
     /** Tells once that the client of a parked request has left, or has something else to say. */
     void onImpatience(Runnable listener) {
         // The rest of a body that nobody reads would look the same.
-        if (!Drain.isNeeded(request, bodyComplete)) {
+        if (!RequestBodyDrainer.isNeeded(request, bodyComplete)) {
             connection().socket().onInput(listener);
         }
     }
 
     /** Who has written something is told so, whatever has become of its credentials. */
     private boolean refuseIfRevoked() {
-        boolean revoked = !isStillAllowed() && route.effect() == Route.Effect.READS;
+        boolean revoked = !isStillAllowed() && route.effect() == RouteEffect.READS;
         if (revoked) {
             error(ErrorCode.UNAUTHENTICATED, AuthException.NOT_VALID, null);
         }
@@ -250,7 +238,7 @@ final class Exchange implements Callback {
         return handover.isAnswered();
     }
 
-    /** See {@link Handover#handOver}. */
+    /** See {@link RequestProgress#handOver}. */
     boolean handOver() {
         return handover.handOver();
     }
@@ -261,7 +249,7 @@ final class Exchange implements Callback {
     }
 
     /** Reads the body, then calls {@code next}. */
-    void readBody(BodyReader.Limit limit, Runnable next) {
+    void readBody(BodySizeLimit limit, Runnable next) {
         bodyReader = new BodyReader(
                 request,
                 limit,
@@ -349,7 +337,7 @@ final class Exchange implements Callback {
 
     /** Whatever was written must be answered, however large the answer is. */
     private boolean isCounted(int status) {
-        return status == 200 && route != null && route.effect() == Route.Effect.READS;
+        return status == 200 && route != null && route.effect() == RouteEffect.READS;
     }
 
     /**
@@ -473,14 +461,14 @@ final class Exchange implements Callback {
 
     /** The time limit has passed. */
     void expire(Duration limit) {
-        Drain draining = drain;
+        RequestBodyDrainer draining = drain;
         if (draining != null) {
             draining.giveUp();
             return;
         }
-        Handover.Stage now = handover.stage();
+        RequestStage now = handover.stage();
         // If the request changes its state at this very moment, the next check finds it in the new one.
-        if (now == Handover.Stage.ANSWERED && answer.isOverdue()) {
+        if (now == RequestStage.ANSWERED && answer.isOverdue()) {
             // A client that reads a byte now and then is never idle, and would keep the answer in memory for ever.
             disconnect();
         }
@@ -492,7 +480,7 @@ final class Exchange implements Callback {
         if (isReadingBody()) {
             code = ErrorCode.BAD_REQUEST;
             message = "the body was not complete within " + limit.toMillis() + " ms";
-        } else if (now == Handover.Stage.HANDED_OVER && route.effect() == Route.Effect.WRITES) {
+        } else if (now == RequestStage.HANDED_OVER && route.effect() == RouteEffect.WRITES) {
             code = ErrorCode.OUTCOME_UNKNOWN;
             message += "; the request may still take effect";
         }
@@ -503,8 +491,8 @@ final class Exchange implements Callback {
     /** The answer is on its way. */
     @Override
     public void succeeded() {
-        if (Drain.isNeeded(request, bodyComplete)) {
-            drain = new Drain(request, this::complete);
+        if (RequestBodyDrainer.isNeeded(request, bodyComplete)) {
+            drain = new RequestBodyDrainer(request, this::complete);
             drain.run();
         } else {
             complete(null);

@@ -2,8 +2,8 @@ package io.raftkv.http;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.HistoryApi.HistoryResponse;
-import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.api.HistoryResolution;
+import io.raftkv.api.HistoryResponse;
 import io.raftkv.past.Chronicle;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,7 +15,7 @@ record HistoryEndpoint(Chronicle chronicle) {
 
     void tell(Exchange exchange) {
         QueryParameters asked = exchange.parameters();
-        Step step = asked.text("step").map(HistoryEndpoint::step).orElse(Step.MINUTE);
+        HistoryResolution step = asked.text("step").map(HistoryEndpoint::step).orElse(HistoryResolution.MINUTE);
         Instant since = asked.time("since", Instant.now().minus(UNASKED));
         CompletableFuture<HistoryResponse> told = chronicle
                 .tell(step, since, asked.time("until", Instant.MAX))
@@ -27,8 +27,8 @@ record HistoryEndpoint(Chronicle chronicle) {
         exchange.answerWhen(told, history -> exchange.answerJson(200, history));
     }
 
-    private static Step step(String text) {
-        for (Step step : Step.values()) {
+    private static HistoryResolution step(String text) {
+        for (HistoryResolution step : HistoryResolution.values()) {
             if (step.toString().equalsIgnoreCase(text)) {
                 return step;
             }

@@ -1,19 +1,10 @@
 package io.raftkv.http;
 
 import io.raftkv.auth.Authenticator;
-import io.raftkv.config.ConfigLoader.LoadedConfig;
+import io.raftkv.config.LoadedConfig;
 import io.raftkv.metrics.Metrics;
-import io.raftkv.node.KvService;
-import io.raftkv.node.NodeService;
-import io.raftkv.node.expiry.SessionService;
-import io.raftkv.node.member.ClusterService;
-import io.raftkv.node.member.LeaseService;
-import io.raftkv.node.member.TokenService;
-import io.raftkv.node.watch.Watches;
-import io.raftkv.past.Chronicle;
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
@@ -28,21 +19,6 @@ public final class HttpServer implements AutoCloseable {
     private final ServerConnector connector;
     private final List<AutoCloseable> parts;
 
-    /**
-     * What the node does for requests.
-     *
-     * @param watches empty if they are switched off
-     */
-    public record Services(
-            KvService kv,
-            SessionService sessions,
-            ClusterService cluster,
-            LeaseService leases,
-            TokenService tokens,
-            NodeService node,
-            Optional<Watches> watches,
-            Chronicle chronicle) {}
-
     private HttpServer(Server server, ServerConnector connector, List<AutoCloseable> parts) {
         this.server = server;
         this.connector = connector;
@@ -56,7 +32,7 @@ public final class HttpServer implements AutoCloseable {
      */
     public static HttpServer start(
             LoadedConfig loaded,
-            Services services,
+            EndpointServices services,
             Authenticator authenticator,
             PortCertificates certificates,
             Metrics metrics)

@@ -1,15 +1,10 @@
 package io.raftkv.http;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
-import io.raftkv.api.ApiException.ApiError;
+import io.raftkv.api.ApiError;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.http.ServerContext.RequestIds;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import org.eclipse.jetty.http.HttpException;
-import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpHeader;
-import org.eclipse.jetty.http.PreEncodedHttpField;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.handler.ErrorHandler;
@@ -21,7 +16,7 @@ import org.eclipse.jetty.util.Callback;
  */
 final class JettyErrors implements Request.Handler {
     private final ServerContext context;
-    private final RequestIds requestIds = new RequestIds();
+    private final RequestIdGenerator requestIds = new RequestIdGenerator();
 
     JettyErrors(ServerContext context) {
         this.context = context;
@@ -64,51 +59,5 @@ final class JettyErrors implements Request.Handler {
                 status == 505 ? "this server supports only HTTP/1.1" : "the request is not valid HTTP/1.1";
             default -> "the request cannot be served";
         };
-    }
-
-    /**
-     * {@link ApiError} as JSON, and the header that goes with it. Does not use a mapper, because errors come in large
-     * numbers.
-     */
-    static final class ErrorBody {
-        private static final HttpField RETRY_SOON = new PreEncodedHttpField(HttpHeader.RETRY_AFTER, "1");
-        private static final HttpField BEARER =
-                new PreEncodedHttpField(HttpHeader.WWW_AUTHENTICATE, "Bearer realm=\"raftkv\"");
-
-        private ErrorBody() {}
-
-        static byte[] of(ApiError error) {
-            return of(error, null);
-        }
-
-        /** @param current JSON, {@code null} for no such field */
-        static byte[] of(ApiError error, String current) {
-            StringBuilder text = new StringBuilder(192);
-            JsonStringEncoder encoder = JsonStringEncoder.getInstance();
-            text.append("{\"error\":\"");
-            encoder.quoteAsString(error.error(), text);
-            text.append("\",\"code\":\"");
-            encoder.quoteAsString(error.code(), text);
-            text.append("\",\"request_id\":\"");
-            encoder.quoteAsString(error.requestId(), text);
-            text.append('"');
-            if (error.revision() != null) {
-                text.append(",\"revision\":").append(error.revision().longValue());
-            }
-            if (current != null) {
-                text.append(",\"current\":").append(current);
-            }
-            return text.append("}\n").toString().getBytes(StandardCharsets.UTF_8);
-        }
-
-        /** What a client should know beyond the body. @param revision of the key, with CONDITION_FAILED only */
-        static HttpField hint(ErrorCode code, Long revision) {
-            return switch (code) {
-                case UNAUTHENTICATED -> BEARER;
-                case OVERLOADED, RATE_LIMITED, NO_LEADER, NOT_READY, DRAINING -> RETRY_SOON;
-                case CONDITION_FAILED -> revision == null || revision == 0 ? null : ApiHeaders.etag(revision);
-                default -> null;
-            };
-        }
     }
 }

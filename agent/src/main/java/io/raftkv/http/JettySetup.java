@@ -2,7 +2,8 @@ package io.raftkv.http;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.raftkv.config.AgentConfig;
-import io.raftkv.http.BodyReader.BodyBudget;
+import io.raftkv.config.ListenAddress;
+import io.raftkv.config.WatchConfig;
 import java.lang.management.ManagementFactory;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
@@ -65,7 +66,7 @@ final class JettySetup {
      * How many watches and waiting requests this node takes. Unless that is set, they leave most of the heap and half of the
      * open files to the others: a node that cannot open a file of its data has to stop.
      */
-    static int streamsMax(AgentConfig.Watch watch, long heapBytes) {
+    static int streamsMax(WatchConfig watch, long heapBytes) {
         return watch.maxStreams().orElse((int)
                 Math.min(STREAMS_DEFAULT, Math.min(heapBytes / HEAP_BYTES_PER_STREAM, openFilesMax() / 2)));
     }
@@ -86,8 +87,8 @@ final class JettySetup {
     /** @param acceptors threads that wait for connections; with none, those that read take them too */
     static ServerConnector connector(Server server, AgentConfig config, Optional<TlsSetup> tls, int acceptors) {
         server.setStopTimeout(STOP_TIMEOUT.toMillis());
-        RawTargetConnection.Factory http =
-                new RawTargetConnection.Factory(configuration(config.limits().maxKeySizeBytes()));
+        RawTargetConnectionFactory http =
+                new RawTargetConnectionFactory(configuration(config.limits().maxKeySizeBytes()));
         ConnectionFactory[] factories = tls.isEmpty()
                 ? new ConnectionFactory[] {http}
                 : withTls(tls.get(), config.tls().takesPlain(), http);
@@ -100,7 +101,7 @@ final class JettySetup {
                 return socket;
             }
         };
-        AgentConfig.ListenAddress address = config.server().httpAddr();
+        ListenAddress address = config.server().httpAddr();
         connector.setHost(address.host().isEmpty() ? null : address.host());
         connector.setPort(address.port());
         connector.setIdleTimeout(config.server().idleTimeout().toMillis());
@@ -114,7 +115,7 @@ final class JettySetup {
                 new DetectorConnectionFactory(new SslConnectionFactory(tls.server(), http.getProtocol()));
         return takesPlain
                 ? new ConnectionFactory[] {detector, http}
-                : new ConnectionFactory[] {detector, new PlainRefusal.Factory(), http};
+                : new ConnectionFactory[] {detector, new PlaintextRejectorFactory(), http};
     }
 
     /** Threads that read requests and write answers. */

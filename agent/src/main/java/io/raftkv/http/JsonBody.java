@@ -11,7 +11,7 @@ import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.type.LogicalType;
-import io.raftkv.api.ClusterApi.JoinRequest;
+import io.raftkv.api.JoinRequest;
 import io.raftkv.api.Json;
 import io.raftkv.api.PeerHello;
 import io.raftkv.config.NearestName;

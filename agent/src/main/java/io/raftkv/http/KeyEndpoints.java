@@ -4,11 +4,12 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.SessionApi;
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Command.Condition;
-import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandResult;
-import io.raftkv.http.Route.RouteTable;
-import io.raftkv.node.KvService.Consistency;
+import io.raftkv.command.Condition;
+import io.raftkv.command.Mutation;
+import io.raftkv.command.MutationResult;
+import io.raftkv.node.ReadConsistency;
+import io.raftkv.store.ExpiryKind;
 import io.raftkv.store.KeyEnd;
 import io.raftkv.store.StoredValue;
 import java.time.Duration;
@@ -38,17 +39,16 @@ final class KeyEndpoints {
         this.keySizeBytesMax = keySizeBytesMax;
     }
 
-
     void get(Exchange exchange) {
         Bytes key = key(exchange);
-        Consistency consistency = consistency(exchange);
+        ReadConsistency consistency = consistency(exchange);
         Preconditions preconditions = Preconditions.of(exchange.request().getHeaders());
         HttpField type = contentType(exchange);
         Optional<Duration> patience = exchange.parameters().patience();
         Consumer<Optional<StoredValue>> answer = found -> answer(exchange, preconditions, type, found);
         if (patience.isEmpty()) {
             exchange.answerWhen(kv.get(exchange.caller(), key, consistency, exchange.trace()), answer);
-        } else if (consistency == Consistency.STALE) {
+        } else if (consistency == ReadConsistency.STALE) {
             throw QueryParameters.bad("query parameter 'wait' cannot be combined with consistency=stale: a partitioned"
                     + " node would report that nothing has changed");
         } else {
@@ -75,7 +75,7 @@ final class KeyEndpoints {
     }
 
     private HttpField header(KeyEnd end) {
-        return end.kind() == KeyEnd.Kind.SESSION
+        return end.kind() == ExpiryKind.SESSION
                 ? new HttpField(SessionApi.SESSION, Long.toString(end.number()))
                 : new HttpField(SessionApi.EXPIRES_IN, Long.toString((kv.millisUntil(end.number()) + 999) / 1000));
     }
@@ -98,7 +98,10 @@ final class KeyEndpoints {
         Bytes key = key(exchange);
         Mutation put = new Mutation.Put(key, Bytes.wrap(exchange.body()), Lifetimes.of(exchange.parameters()));
         Runnable write = () -> write(
-                exchange, key, put, written -> exchange.answer(201, null, Exchange.EMPTY, ApiHeaders.etag(written.revision())));
+                exchange,
+                key,
+                put,
+                written -> exchange.answer(201, null, Exchange.EMPTY, ApiHeaders.etag(written.revision())));
         Optional<Duration> patience = exchange.parameters().patience();
         // One that waits already comes here again if this node was elected while it was on its way to the leader.
         if (patience.isEmpty() || exchange.isWaiting()) {
@@ -138,8 +141,7 @@ final class KeyEndpoints {
         write(exchange, key, new Mutation.Delete(key), written -> exchange.answer(204, null, Exchange.EMPTY));
     }
 
-    private void write(
-            Exchange exchange, Bytes key, Mutation mutation, Consumer<CommandResult.MutationResult> onWritten) {
+    private void write(Exchange exchange, Bytes key, Mutation mutation, Consumer<MutationResult> onWritten) {
         Preconditions preconditions = Preconditions.of(exchange.request().getHeaders());
         Optional<List<Condition>> conditions = preconditions.asConditions(key);
         List<Mutation> mutations = List.of(mutation);
@@ -157,7 +159,7 @@ final class KeyEndpoints {
             return;
         }
         exchange.answerWhen(
-                kv.get(exchange.caller(), key, Consistency.LINEARIZABLE, exchange.trace()),
+                kv.get(exchange.caller(), key, ReadConsistency.LINEARIZABLE, exchange.trace()),
                 found -> writeAt(
                         new ConditionalWrite(exchange, key, mutations, preconditions, onWritten),
                         found.map(StoredValue::revision).orElse(0L),
@@ -200,9 +202,9 @@ final class KeyEndpoints {
             Bytes key,
             List<Mutation> mutations,
             Preconditions preconditions,
-            Consumer<CommandResult.MutationResult> onWritten) {}
+            Consumer<MutationResult> onWritten) {}
 
-    private static CommandResult.MutationResult written(CommandResult result) {
+    private static MutationResult written(CommandResult result) {
         return ((CommandResult.Written) result).mutations().get(0);
     }
 
@@ -218,13 +220,13 @@ final class KeyEndpoints {
                 revision);
     }
 
-    static Consistency consistency(Exchange exchange) {
+    static ReadConsistency consistency(Exchange exchange) {
         Optional<String> wanted = exchange.parameters().text("consistency");
         if (wanted.isEmpty() || wanted.get().equals("linearizable")) {
-            return Consistency.LINEARIZABLE;
+            return ReadConsistency.LINEARIZABLE;
         }
         if (wanted.get().equals("stale")) {
-            return Consistency.STALE;
+            return ReadConsistency.STALE;
         }
         throw QueryParameters.bad("query parameter 'consistency' must be linearizable or stale");
     }
@@ -240,22 +242,8 @@ final class KeyEndpoints {
         if (key.isEmpty()) {
             throw new ApiException(ErrorCode.BAD_REQUEST, "the key is empty: /keys/{key}");
         }
-        KeySize.check(key, keySizeBytesMax);
+        KeySizeLimit.check(key, keySizeBytesMax);
         return key;
-    }
-
-    /** The limit on keys, which holds wherever a key enters. */
-    static final class KeySize {
-        private KeySize() {}
-
-        /** @throws ApiException TOO_LARGE if the key is longer than {@code bytesMax} */
-        static void check(Bytes key, int bytesMax) {
-            if (key.length() > bytesMax) {
-                throw new ApiException(
-                        ErrorCode.TOO_LARGE,
-                        "the key has " + key.length() + " bytes, more than limits.max_key_size = " + bytesMax);
-            }
-        }
     }
 
     /** The conditions of one request on the current revision of its key; both headers must agree when both are sent. */
@@ -328,7 +316,7 @@ final class KeyEndpoints {
      * The value of {@code If-Match} or {@code If-None-Match} (RFC 9110, section 13.1): {@code *} or a list of entity
      * tags. Our tags are decimal revisions; others are valid and match nothing.
      */
-    record EntityTags(boolean any, List<Tag> tags) {
+    record EntityTags(boolean any, List<KeyEndpoints.EntityTags.Tag> tags) {
         private static final EntityTags ANY = new EntityTags(true, List.of());
         private static final int TAGS_MAX = 64;
 

@@ -2,12 +2,15 @@ package io.raftkv.http;
 
 import io.raftkv.api.ErrorCode;
 import io.raftkv.command.Bytes;
-import io.raftkv.node.KvService.Consistency;
+import io.raftkv.node.ReadConsistency;
 import io.raftkv.node.watch.Receiver;
+import io.raftkv.node.watch.WatchDelivery;
+import io.raftkv.node.watch.WatchEncoder;
 import io.raftkv.node.watch.WatchRequest;
-import io.raftkv.node.watch.WatchRequest.Format;
-import io.raftkv.node.watch.WatchRequest.News;
-import io.raftkv.node.watch.WatchRequest.Subject;
+import io.raftkv.node.watch.WatchResponse;
+import io.raftkv.node.watch.WatchSpec;
+import io.raftkv.node.watch.WatchSubscription;
+import io.raftkv.node.watch.WatchTermination;
 import io.raftkv.store.KeyRange;
 import io.raftkv.store.StoredValue;
 import java.time.Duration;
@@ -18,9 +21,9 @@ import java.util.function.LongPredicate;
 /** {@code GET /keys/{key}?wait=}: reads the key, and while that tells nothing new, watches it and reads again. */
 final class KeyWait implements Receiver {
     /** That something happened is all that is needed. */
-    private static final Format WORDLESS = new Format() {
+    private static final WatchEncoder WORDLESS = new WatchEncoder() {
         @Override
-        public byte[] encode(News news, boolean values) {
+        public byte[] encode(WatchResponse news, boolean values) {
             return Exchange.EMPTY;
         }
 
@@ -39,7 +42,7 @@ final class KeyWait implements Receiver {
 
     // Both under the lock of this object.
     private long untilNanos;
-    private Subscription watching;
+    private WatchSubscription watching;
 
     /** @param isNothingNew of the key's revision, which is 0 while it is absent */
     KeyWait(
@@ -60,7 +63,7 @@ final class KeyWait implements Receiver {
     /** One delivery without words: at the first change after this revision, or when the time is over. */
     static WatchRequest untilChange(KeyRange range, long after, long nanos) {
         return new WatchRequest(
-                new Subject(range, false, WORDLESS), Optional.of(after), false, Optional.of(Duration.ofNanos(nanos)));
+                new WatchSpec(range, false, WORDLESS), Optional.of(after), false, Optional.of(Duration.ofNanos(nanos)));
     }
 
     void begin(Duration patience) {
@@ -68,7 +71,7 @@ final class KeyWait implements Receiver {
             untilNanos = exchange.startNanos() + patience.toNanos();
         }
         exchange.onImpatience(this::hurry);
-        read(Consistency.LINEARIZABLE);
+        read(ReadConsistency.LINEARIZABLE);
     }
 
     private synchronized void hurry() {
@@ -78,7 +81,7 @@ final class KeyWait implements Receiver {
         }
     }
 
-    private void read(Consistency consistency) {
+    private void read(ReadConsistency consistency) {
         // Taken before the read: a change in between then costs one more read, but is not missed.
         long seen = kv.watchedRevision();
         exchange.answerWhen(kv.get(exchange.caller(), key, consistency, exchange.trace()), found -> {
@@ -104,17 +107,17 @@ final class KeyWait implements Receiver {
 
     /** What this node has is recent enough: it has just applied the change, or a round has proven the silence. */
     @Override
-    public void send(Delivery delivery, Subscription subscription) {
+    public void send(WatchDelivery delivery, WatchSubscription subscription) {
         subscription.close();
-        turns.execute(exchange, () -> read(Consistency.STALE));
+        turns.execute(exchange, () -> read(ReadConsistency.STALE));
     }
 
     @Override
-    public void end(Ending ending, Subscription subscription) {
+    public void end(WatchTermination ending, WatchSubscription subscription) {
         subscription.close();
         turns.execute(exchange, () -> {
             if (ending.code() == ErrorCode.COMPACTED) {
-                read(Consistency.STALE);
+                read(ReadConsistency.STALE);
             } else {
                 exchange.error(ending.code(), ending.message(), null);
             }

@@ -5,17 +5,17 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Role;
 import io.raftkv.auth.Caller;
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Command.Condition;
-import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandResult;
+import io.raftkv.command.Condition;
+import io.raftkv.command.Mutation;
 import io.raftkv.node.KvService;
-import io.raftkv.node.KvService.Consistency;
-import io.raftkv.node.KvService.ListQuery;
-import io.raftkv.node.KvService.Page;
+import io.raftkv.node.ListPage;
+import io.raftkv.node.ListQuery;
+import io.raftkv.node.ReadConsistency;
 import io.raftkv.node.expiry.SessionService;
 import io.raftkv.node.watch.Receiver;
-import io.raftkv.node.watch.Receiver.Subscription;
 import io.raftkv.node.watch.WatchRequest;
+import io.raftkv.node.watch.WatchSubscription;
 import io.raftkv.node.watch.Watches;
 import io.raftkv.node.write.RequestTrace;
 import io.raftkv.store.KeyRange;
@@ -45,7 +45,7 @@ final class KvAccess {
     }
 
     CompletableFuture<Optional<StoredValue>> get(
-            Caller caller, Bytes key, Consistency consistency, RequestTrace trace) {
+            Caller caller, Bytes key, ReadConsistency consistency, RequestTrace trace) {
         if (!may(caller, Role.READ, key)) {
             throw refusal(caller, "", Role.READ, "read", "");
         }
@@ -86,7 +86,7 @@ final class KvAccess {
         }
     }
 
-    CompletableFuture<Page> list(Caller caller, ListQuery query, Consistency consistency) {
+    CompletableFuture<ListPage> list(Caller caller, ListQuery query, ReadConsistency consistency) {
         requireReadable(caller, query.range(), "list");
         return kv.list(query, consistency);
     }
@@ -102,7 +102,7 @@ final class KvAccess {
     }
 
     /** @throws ApiException UNKNOWN_PATH if watches are off */
-    Subscription watch(Caller caller, WatchRequest request, Receiver receiver) {
+    WatchSubscription watch(Caller caller, WatchRequest request, Receiver receiver) {
         if (!request.subject().range().equals(NO_KEY)) {
             requireReadable(caller, request.subject().range(), "watch");
         }

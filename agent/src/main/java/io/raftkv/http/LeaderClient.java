@@ -3,31 +3,17 @@ package io.raftkv.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
-import io.raftkv.check.Check.InvariantViolation;
-import io.raftkv.config.AgentConfig.Secret;
-import io.raftkv.http.ClusterEndpoints.LeaseEndpoints;
-import io.raftkv.http.RawTargetConnection.RawTarget;
-import io.raftkv.http.RequestRecorder.AccessLog;
-import io.raftkv.http.Route.RouteTable;
 import io.raftkv.node.member.MemberCalls;
-import io.raftkv.node.write.RequestTrace.Part;
+import io.raftkv.node.write.RequestPhase;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import javax.net.ssl.SSLHandshakeException;
 import org.eclipse.jetty.client.BufferingResponseListener;
 import org.eclipse.jetty.client.BytesRequestContent;
@@ -151,7 +137,7 @@ final class LeaderClient implements AutoCloseable {
             request.send(new BufferingResponseListener(ANSWER_BYTES_MAX) {
                 @Override
                 public void onComplete(Result result) {
-                    exchange.trace().add(Part.FORWARD, System.nanoTime() - startNanos);
+                    exchange.trace().add(RequestPhase.FORWARD, System.nanoTime() - startNanos);
                     if (result.isSucceeded()) {
                         passBack(exchange, result, getContent(), noEffect);
                     } else if (!written.get() && failedInHandshake(result)) {
@@ -198,7 +184,7 @@ final class LeaderClient implements AutoCloseable {
     }
 
     /** Encoded again: only the key matters, and an unusual encoding must not break the client's URI rules. */
-    private static String pathAndQuery(RawTarget target) {
+    private static String pathAndQuery(RawRequestTarget target) {
         String path = target.path();
         if (path.startsWith(RouteTable.KEY_PREFIX)) {
             int start = RouteTable.KEY_PREFIX.length();
@@ -282,7 +268,7 @@ final class LeaderClient implements AutoCloseable {
             return;
         }
         exchange.error(
-                exchange.route().effect() == Route.Effect.WRITES ? ErrorCode.OUTCOME_UNKNOWN : ErrorCode.TIMEOUT,
+                exchange.route().effect() == RouteEffect.WRITES ? ErrorCode.OUTCOME_UNKNOWN : ErrorCode.TIMEOUT,
                 "the leader did not respond to the forwarded request ("
                         + failure.getClass().getSimpleName() + "); it may still take effect",
                 null);
@@ -294,92 +280,6 @@ final class LeaderClient implements AutoCloseable {
             client.stop();
         } catch (Exception e) {
             throw new IllegalStateException("cannot stop the client that forwards requests", e);
-        }
-    }
-
-    /**
-     * What a node says about itself and its caller when it forwards a request. Anybody can send this header. If the
-     * members share a cluster token, it is believed only from a proven member; without a token it is only a claim.
-     *
-     * @param node {@code null} when the request was not passed on, or by an agent that does not say
-     * @param address {@code null} in the same cases
-     */
-    record ForwardedBy(String node, String address) {
-        static final String HEADER = "X-Raftkv-Forwarded-For";
-        private static final ForwardedBy NOBODY = new ForwardedBy(null, null);
-        private static final Pattern FORM = Pattern.compile("by=([A-Za-z0-9._-]{1,128});for=([0-9A-Fa-f.:%a-z]{1,64})");
-
-        static ForwardedBy of(HttpFields headers, ForwardingMark mark) {
-            String header = headers.get(HEADER);
-            if (header == null || mark.canProve() && !mark.isProvenIn(headers)) {
-                return NOBODY;
-            }
-            Matcher said = FORM.matcher(header);
-            return said.matches() ? new ForwardedBy(said.group(1), said.group(2)) : NOBODY;
-        }
-
-        static String header(Exchange exchange) {
-            return "by=" + exchange.context().nodeId() + ";for=" + AccessLog.remote(exchange);
-        }
-    }
-
-    /**
-     * Marks a request that one node forwarded to another, and proves that a member did it. Anybody can send the header,
-     * and then the request is not forwarded again. But only somebody who has the cluster token can send a value that
-     * proves it. The token cannot be computed from that value. Immutable.
-     */
-    static final class ForwardingMark {
-        static final String HEADER = "X-Raftkv-Forwarded";
-
-        private static final String UNPROVEN = "1";
-        private static final String ALGORITHM = "HmacSHA256";
-        private static final String PURPOSE = "raftkv forwarded request, version 1";
-
-        private final List<String> proofs;
-
-        private ForwardingMark(List<String> proofs) {
-            this.proofs = proofs;
-        }
-
-        /** @param clusterTokens shared by the members, the one in use first; without any, no mark proves anything */
-        static ForwardingMark of(List<Secret> clusterTokens) {
-            return new ForwardingMark(
-                    clusterTokens.stream().map(ForwardingMark::proof).toList());
-        }
-
-        /** What this node sends with a request that it forwards. */
-        String value() {
-            return canProve() ? proofs.get(0) : UNPROVEN;
-        }
-
-        /** Whether these headers claim to be from a forwarded request. */
-        static boolean isIn(HttpFields headers) {
-            return headers.contains(HEADER);
-        }
-
-        /** Whether the members share a secret that outsiders do not have. */
-        boolean canProve() {
-            return !proofs.isEmpty();
-        }
-
-        /** Whether a member of this cluster forwarded the request, and so has already admitted it. */
-        boolean isProvenIn(HttpFields headers) {
-            String sent = headers.get(HEADER);
-            // MessageDigest.isEqual takes the same time wherever the two differ.
-            return sent != null
-                    && proofs.stream()
-                            .anyMatch(proof -> MessageDigest.isEqual(
-                                    proof.getBytes(StandardCharsets.UTF_8), sent.getBytes(StandardCharsets.UTF_8)));
-        }
-
-        private static String proof(Secret clusterToken) {
-            try {
-                Mac mac = Mac.getInstance(ALGORITHM);
-                mac.init(new SecretKeySpec(clusterToken.value().getBytes(StandardCharsets.UTF_8), ALGORITHM));
-                return HexFormat.of().formatHex(mac.doFinal(PURPOSE.getBytes(StandardCharsets.UTF_8)));
-            } catch (GeneralSecurityException e) {
-                throw new InvariantViolation("unavailable algorithm: " + ALGORITHM, e);
-            }
         }
     }
 }

@@ -1,11 +1,10 @@
 package io.raftkv.http;
 
-import io.raftkv.api.ClusterApi.LeaderResponse;
-import io.raftkv.api.ClusterApi.NodesResponse.NodeView;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.http.LeaderClient.ForwardingMark;
+import io.raftkv.api.LeaderResponse;
+import io.raftkv.api.NodeView;
 import io.raftkv.node.member.ClusterService;
-import io.raftkv.node.member.Leadership.NotLeaderException;
+import io.raftkv.node.member.NotLeaderException;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -3,10 +3,11 @@ package io.raftkv.http;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.raftkv.api.Json;
 import io.raftkv.command.Bytes;
-import io.raftkv.http.BatchEndpoint.TextEncoding;
-import io.raftkv.node.KvService;
-import io.raftkv.node.KvService.Consistency;
-import io.raftkv.store.KeyEnd;
+import io.raftkv.node.ListItem;
+import io.raftkv.node.ListPage;
+import io.raftkv.node.ListQuery;
+import io.raftkv.node.ReadConsistency;
+import io.raftkv.store.ExpiryKind;
 import io.raftkv.store.KeyRange;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -37,16 +38,13 @@ final class ListEndpoint {
         boolean values = parameters.flag("values");
         int limit = parameters.integer("limit", LIMIT_DEFAULT, 1, LIMIT_MAX);
         KeyRange range = range(parameters, reverse);
-        Consistency consistency = KeyEndpoints.consistency(exchange);
+        ReadConsistency consistency = KeyEndpoints.consistency(exchange);
         if (range.end() != null && range.start().compareTo(range.end()) >= 0) {
-            exchange.answer(200, Exchange.JSON, page(new KvService.Page(List.of(), false, 0), reverse, values));
+            exchange.answer(200, Exchange.JSON, page(new ListPage(List.of(), false, 0), reverse, values));
             return;
         }
         exchange.answerWhen(
-                kv.list(
-                        exchange.caller(),
-                        new KvService.ListQuery(range, reverse, limit, values, PAGE_BYTES_MAX),
-                        consistency),
+                kv.list(exchange.caller(), new ListQuery(range, reverse, limit, values, PAGE_BYTES_MAX), consistency),
                 page -> exchange.answer(200, Exchange.JSON, page(page, reverse, values)));
     }
 
@@ -83,8 +81,8 @@ final class ListEndpoint {
      * The page as JSON. It ends when the JSON reaches {@link #PAGE_BYTES_MAX}, even if the values themselves are
      * smaller: control characters take six bytes each.
      */
-    private byte[] page(KvService.Page page, boolean reverse, boolean values) {
-        List<KvService.Item> items = page.items();
+    private byte[] page(ListPage page, boolean reverse, boolean values) {
+        List<ListItem> items = page.items();
         List<Integer> percentEncoded = new ArrayList<>();
         ByteArrayOutputStream out = new ByteArrayOutputStream(64 + 32 * items.size());
         int written = 0;
@@ -92,7 +90,7 @@ final class ListEndpoint {
             json.writeStartObject();
             json.writeArrayFieldStart("keys");
             while (written < items.size() && out.size() <= PAGE_BYTES_MAX) {
-                KvService.Item item = items.get(written);
+                ListItem item = items.get(written);
                 if (values) {
                     writeItem(json, item, kv);
                 } else if (!writeName(json, item.key())) {
@@ -134,7 +132,7 @@ final class ListEndpoint {
     }
 
     /** One key as an object, as a page with values has it. */
-    static String item(KvService.Item item, KvAccess kv) {
+    static String item(ListItem item, KvAccess kv) {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = Json.mapper().createGenerator(text)) {
             writeItem(json, item, kv);
@@ -144,7 +142,7 @@ final class ListEndpoint {
         return text.toString();
     }
 
-    private static void writeItem(JsonGenerator json, KvService.Item item, KvAccess kv) throws IOException {
+    private static void writeItem(JsonGenerator json, ListItem item, KvAccess kv) throws IOException {
         json.writeStartObject();
         Optional<String> key = TextEncoding.text(item.key());
         json.writeStringField("key", key.isPresent() ? key.get() : TextEncoding.base64(item.key()));
@@ -155,7 +153,7 @@ final class ListEndpoint {
         json.writeStringField("value", value.isPresent() ? value.get() : TextEncoding.base64(item.value()));
         json.writeStringField("encoding", value.isPresent() ? TextEncoding.UTF8 : TextEncoding.BASE64);
         json.writeNumberField("revision", item.revision());
-        if (item.end() != null && item.end().kind() == KeyEnd.Kind.DEADLINE) {
+        if (item.end() != null && item.end().kind() == ExpiryKind.DEADLINE) {
             json.writeNumberField("expires_in_ms", kv.millisUntil(item.end().number()));
         } else if (item.end() != null) {
             json.writeStringField("session", Long.toString(item.end().number()));

@@ -33,14 +33,8 @@ public final class LoopbackClient implements AutoCloseable {
                 + (token.isEmpty() ? "" : "Authorization: Bearer " + token + "\r\n");
     }
 
-    public record Reply(int status, String body) {
-        public boolean isSuccess() {
-            return status / 100 == 2;
-        }
-    }
-
     /** @param request method and target, such as {@code GET /health}; it and the body are ASCII */
-    public Reply send(String request, String body) throws IOException {
+    public LoopbackResponse send(String request, String body) throws IOException {
         String type = body.startsWith("{") ? "Content-Type: application/json\r\n" : "";
         String length = request.startsWith("P") ? LENGTH + body.length() + "\r\n" : "";
         socket.getOutputStream()
@@ -56,7 +50,7 @@ public final class LoopbackClient implements AutoCloseable {
             }
             chunked |= header.equals(CHUNKED);
         }
-        return new Reply(status, chunked ? chunks() : text(bytes));
+        return new LoopbackResponse(status, chunked ? chunks() : text(bytes));
     }
 
     private String chunks() throws IOException {

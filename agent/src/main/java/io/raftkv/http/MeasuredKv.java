@@ -2,18 +2,20 @@ package io.raftkv.http;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Command.Condition;
-import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandResult;
-import io.raftkv.http.RequestRecorder.SlowOperations;
+import io.raftkv.command.Condition;
+import io.raftkv.command.Mutation;
+import io.raftkv.metrics.ProposalFailure;
 import io.raftkv.metrics.RaftMetrics;
 import io.raftkv.metrics.StorageMetrics;
-import io.raftkv.metrics.StorageMetrics.Operation;
-import io.raftkv.metrics.StorageMetrics.Outcome;
+import io.raftkv.metrics.StorageOperation;
+import io.raftkv.metrics.StorageOutcome;
 import io.raftkv.metrics.Tally;
 import io.raftkv.node.KvService;
-import io.raftkv.node.KvService.Consistency;
-import io.raftkv.node.member.Leadership.NotLeaderException;
+import io.raftkv.node.ListPage;
+import io.raftkv.node.ListQuery;
+import io.raftkv.node.ReadConsistency;
+import io.raftkv.node.member.NotLeaderException;
 import io.raftkv.node.write.RequestTrace;
 import io.raftkv.store.StoredValue;
 import java.util.List;
@@ -27,9 +29,9 @@ final class MeasuredKv implements KvService {
     private final StorageMetrics storage;
     private final RaftMetrics raft;
     private final Tally tally;
-    private final SlowOperations slow;
+    private final SlowOperationLog slow;
 
-    MeasuredKv(KvService kv, StorageMetrics storage, RaftMetrics raft, Tally tally, SlowOperations slow) {
+    MeasuredKv(KvService kv, StorageMetrics storage, RaftMetrics raft, Tally tally, SlowOperationLog slow) {
         this.kv = kv;
         this.storage = storage;
         this.raft = raft;
@@ -38,19 +40,19 @@ final class MeasuredKv implements KvService {
     }
 
     @Override
-    public CompletableFuture<Optional<StoredValue>> get(Bytes key, Consistency consistency, RequestTrace trace) {
+    public CompletableFuture<Optional<StoredValue>> get(Bytes key, ReadConsistency consistency, RequestTrace trace) {
         long start = System.nanoTime();
         return kv.get(key, consistency, trace).whenComplete((found, failure) -> {
-            done(Operation.GET, failure != null ? Outcome.ERROR : outcome(found, trace), start);
+            done(StorageOperation.GET, failure != null ? StorageOutcome.ERROR : outcome(found, trace), start);
             record(trace);
         });
     }
 
-    private static Outcome outcome(Optional<StoredValue> found, RequestTrace trace) {
+    private static StorageOutcome outcome(Optional<StoredValue> found, RequestTrace trace) {
         if (found.isEmpty()) {
-            return Outcome.NOT_FOUND;
+            return StorageOutcome.NOT_FOUND;
         }
-        return trace.isCacheHit() ? Outcome.CACHE_HIT : Outcome.CACHE_MISS;
+        return trace.isCacheHit() ? StorageOutcome.CACHE_HIT : StorageOutcome.CACHE_MISS;
     }
 
     @Override
@@ -65,7 +67,7 @@ final class MeasuredKv implements KvService {
             result = CompletableFuture.failedFuture(e);
         }
         return result.whenComplete((outcome, failure) -> {
-            Operation operation = operation(conditions, mutations);
+            StorageOperation operation = operation(conditions, mutations);
             if (failure == null) {
                 raft.committed();
                 if (outcome instanceof CommandResult.Written written) {
@@ -79,17 +81,17 @@ final class MeasuredKv implements KvService {
                     failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
             raft.failed(reason(cause));
             if (!(cause instanceof NotLeaderException)) {
-                done(operation, Outcome.ERROR, start);
+                done(operation, StorageOutcome.ERROR, start);
             }
         });
     }
 
     @Override
-    public CompletableFuture<Page> list(ListQuery query, Consistency consistency) {
+    public CompletableFuture<ListPage> list(ListQuery query, ReadConsistency consistency) {
         long start = System.nanoTime();
         return kv.list(query, consistency)
-                .whenComplete((page, failure) ->
-                        done(Operation.LIST, failure == null ? Outcome.SUCCESS : Outcome.ERROR, start));
+                .whenComplete((page, failure) -> done(
+                        StorageOperation.LIST, failure == null ? StorageOutcome.SUCCESS : StorageOutcome.ERROR, start));
     }
 
     private void count(List<Mutation> mutations, CommandResult.Written written) {
@@ -102,40 +104,40 @@ final class MeasuredKv implements KvService {
         }
     }
 
-    private static Operation operation(List<Condition> conditions, List<Mutation> mutations) {
+    private static StorageOperation operation(List<Condition> conditions, List<Mutation> mutations) {
         if (mutations.size() != 1 || conditions.size() > 1) {
-            return Operation.BATCH;
+            return StorageOperation.BATCH;
         }
         if (!conditions.isEmpty()) {
-            return Operation.CAS;
+            return StorageOperation.CAS;
         }
-        return mutations.get(0) instanceof Mutation.Put ? Operation.PUT : Operation.DELETE;
+        return mutations.get(0) instanceof Mutation.Put ? StorageOperation.PUT : StorageOperation.DELETE;
     }
 
-    private static Outcome outcome(Operation operation, CommandResult result) {
+    private static StorageOutcome outcome(StorageOperation operation, CommandResult result) {
         if (!(result instanceof CommandResult.Written)) {
-            return Outcome.CONFLICT;
+            return StorageOutcome.CONFLICT;
         }
-        return operation == Operation.DELETE
+        return operation == StorageOperation.DELETE
                         && result instanceof CommandResult.Written written
                         && !written.mutations().get(0).existed()
-                ? Outcome.NOT_FOUND
-                : Outcome.SUCCESS;
+                ? StorageOutcome.NOT_FOUND
+                : StorageOutcome.SUCCESS;
     }
 
-    private static RaftMetrics.Failure reason(Throwable cause) {
+    private static ProposalFailure reason(Throwable cause) {
         if (!(cause instanceof ApiException known)) {
-            return RaftMetrics.Failure.OTHER;
+            return ProposalFailure.OTHER;
         }
         return switch (known.code()) {
-            case NO_LEADER -> RaftMetrics.Failure.NOT_LEADER;
-            case OUTCOME_UNKNOWN -> RaftMetrics.Failure.TIMEOUT;
-            case OVERLOADED -> RaftMetrics.Failure.QUEUE_FULL;
-            default -> RaftMetrics.Failure.OTHER;
+            case NO_LEADER -> ProposalFailure.NOT_LEADER;
+            case OUTCOME_UNKNOWN -> ProposalFailure.TIMEOUT;
+            case OVERLOADED -> ProposalFailure.QUEUE_FULL;
+            default -> ProposalFailure.OTHER;
         };
     }
 
-    private void done(Operation operation, Outcome outcome, long startNanos) {
+    private void done(StorageOperation operation, StorageOutcome outcome, long startNanos) {
         long nanos = System.nanoTime() - startNanos;
         storage.done(operation, outcome, nanos);
         if (slow.isSlow(nanos)) {

@@ -1,6 +1,5 @@
 package io.raftkv.http;
 
-import io.raftkv.http.Route.Endpoint;
 import io.raftkv.metrics.Metrics;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -10,7 +9,7 @@ import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpHeader;
 
 /** {@code GET /metrics}, in the format that the scraper accepts. */
-final class MetricsEndpoint implements Endpoint {
+final class MetricsEndpoint implements RouteHandler {
     private static final int TYPICAL_BYTES = 128 * 1024;
 
     private final Metrics metrics;

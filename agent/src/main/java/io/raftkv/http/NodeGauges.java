@@ -1,14 +1,12 @@
 package io.raftkv.http;
 
-import io.raftkv.api.ClusterApi.LeaderResponse;
-import io.raftkv.api.NodeApi.StatsResponse;
-import io.raftkv.api.NodeApi.VersionResponse;
+import io.raftkv.api.StatsResponse;
+import io.raftkv.api.VersionResponse;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.metrics.MetricsCatalogue;
-import io.raftkv.metrics.RaftMetrics;
 import io.raftkv.node.NodeService;
 import io.raftkv.node.member.ClusterService;
-import io.raftkv.node.member.ClusterService.PeerFigures;
+import io.raftkv.node.member.PeerStats;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -24,7 +22,7 @@ final class NodeGauges {
 
     private final Metrics metrics;
     private final Sample<StatsResponse> sample;
-    private final Sample<List<PeerFigures>> peers;
+    private final Sample<List<PeerStats>> peers;
 
     private NodeGauges(Metrics metrics, NodeService node, ClusterService cluster) {
         this.metrics = metrics;
@@ -107,10 +105,10 @@ final class NodeGauges {
     }
 
     /** @param value NaN where this node does not know it */
-    private void peers(MetricsCatalogue metric, ToDoubleFunction<PeerFigures> value) {
+    private void peers(MetricsCatalogue metric, ToDoubleFunction<PeerStats> value) {
         metrics.perPeer(metric, () -> {
             Map<String, Double> byPeer = new TreeMap<>();
-            for (PeerFigures peer : peers.now()) {
+            for (PeerStats peer : peers.now()) {
                 double known = value.applyAsDouble(peer);
                 if (!Double.isNaN(known)) {
                     byPeer.put(peer.id(), known);
@@ -149,34 +147,6 @@ final class NodeGauges {
                 takenNanos = now;
             }
             return last;
-        }
-    }
-
-    /** Counts changes of leader or term as this node sees them, by looking from time to time. One thread. */
-    static final class LeaderWatch {
-        private final ClusterService cluster;
-        private final RaftMetrics metrics;
-        private String leader = "";
-        private long term;
-
-        LeaderWatch(ClusterService cluster, RaftMetrics metrics) {
-            this.cluster = cluster;
-            this.metrics = metrics;
-        }
-
-        void look() {
-            LeaderResponse now = cluster.leader();
-            if (now.leader().isEmpty() || now.leader().equals(leader) && now.term() == term) {
-                return;
-            }
-            if (!leader.isEmpty()) {
-                metrics.leaderChanged();
-            }
-            if (now.state().equals("Leader")) {
-                metrics.elected();
-            }
-            leader = now.leader();
-            term = now.term();
         }
     }
 }

@@ -1,8 +1,7 @@
 package io.raftkv.http;
 
-import io.raftkv.api.ApiException.ApiError;
+import io.raftkv.api.ApiError;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.http.JettyErrors.ErrorBody;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +9,6 @@ import java.time.Duration;
 import org.eclipse.jetty.io.AbstractConnection;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;
-import org.eclipse.jetty.server.AbstractConnectionFactory;
 import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.Callback;
@@ -27,7 +25,7 @@ final class PlainRefusal extends AbstractConnection implements Connection.Upgrad
     private final Scheduler scheduler;
     private final ByteBuffer discarded = BufferUtil.allocate(DISCARD_BYTES);
 
-    private PlainRefusal(Connector connector, EndPoint endPoint) {
+    PlainRefusal(Connector connector, EndPoint endPoint) {
         super(endPoint, connector.getExecutor());
         this.scheduler = connector.getScheduler();
     }
@@ -69,18 +67,6 @@ final class PlainRefusal extends AbstractConnection implements Connection.Upgrad
             }
         } catch (IOException gone) {
             close();
-        }
-    }
-
-    /** Makes such connections. */
-    static final class Factory extends AbstractConnectionFactory {
-        Factory() {
-            super("plain-refusal");
-        }
-
-        @Override
-        public Connection newConnection(Connector connector, EndPoint endPoint) {
-            return configure(new PlainRefusal(connector, endPoint), connector, endPoint);
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.raftkv.http;
 
-import io.raftkv.api.AccessResponse.CertificateInUse;
+import io.raftkv.api.CertificateInUse;
 import io.raftkv.api.CertificateValidity;
 import io.raftkv.api.Problem;
 import io.raftkv.check.Daemon;

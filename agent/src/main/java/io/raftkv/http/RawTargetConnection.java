@@ -1,18 +1,14 @@
 package io.raftkv.http;
 
-import io.raftkv.api.ApiException;
-import io.raftkv.api.ErrorCode;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import org.eclipse.jetty.http.HttpCompliance;
 import org.eclipse.jetty.http.HttpParser;
 import org.eclipse.jetty.http.HttpVersion;
-import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ssl.SslConnection;
 import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.HttpConfiguration;
-import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.internal.HttpConnection;
 
 /**
@@ -30,7 +26,7 @@ final class RawTargetConnection extends HttpConnection {
     // Set while the constructor of the superclass runs: an initializer here would undo that.
     private HttpParser.RequestHandler requestHandler;
 
-    private RawTargetConnection(HttpConfiguration configuration, Connector connector, EndPoint endPoint) {
+    RawTargetConnection(HttpConfiguration configuration, Connector connector, EndPoint endPoint) {
         super(configuration, connector, endPoint);
         this.socket = ClientSocket.of(endPoint);
     }
@@ -122,58 +118,6 @@ final class RawTargetConnection extends HttpConnection {
         protected void setState(State state) {
             lastChunkSeen |= state == State.TRAILER;
             super.setState(state);
-        }
-    }
-
-    /** Makes such connections. */
-    static final class Factory extends HttpConnectionFactory {
-        Factory(HttpConfiguration configuration) {
-            super(configuration);
-        }
-
-        @Override
-        public Connection newConnection(Connector connector, EndPoint endPoint) {
-            RawTargetConnection connection = new RawTargetConnection(getHttpConfiguration(), connector, endPoint);
-            connection.setUseInputDirectByteBuffers(isUseInputDirectByteBuffers());
-            connection.setUseOutputDirectByteBuffers(isUseOutputDirectByteBuffers());
-            connection.setTransferEncodingChunkMaxLength(getTransferEncodingChunkMaxLength());
-            return configure(connection, connector, endPoint);
-        }
-    }
-
-    /**
-     * The target of a request exactly as it was sent (RFC 9112, section 3.2), not decoded. A key may contain any byte,
-     * and every normalization of paths would turn two keys into one.
-     *
-     * @param path begins with {@code /}
-     * @param query without the question mark, {@code null} when there is none
-     */
-    record RawTarget(String path, String query) {
-
-        /** @throws ApiException BAD_REQUEST unless it is in origin or absolute form */
-        static RawTarget parse(String target) {
-            int pathStart = pathStart(target);
-            if (target.indexOf('#', pathStart) >= 0) {
-                throw new ApiException(ErrorCode.BAD_REQUEST, "the path contains a #: send it as %23");
-            }
-            int question = target.indexOf('?', pathStart);
-            if (question < 0) {
-                return new RawTarget(target.substring(pathStart), null);
-            }
-            return new RawTarget(target.substring(pathStart, question), target.substring(question + 1));
-        }
-
-        private static int pathStart(String target) {
-            if (target.startsWith("/")) {
-                return 0;
-            }
-            int authority = target.indexOf("://");
-            String scheme = authority < 0 ? "" : target.substring(0, authority);
-            int slash = authority < 0 ? -1 : target.indexOf('/', authority + 3);
-            if (slash < 0 || !(scheme.equalsIgnoreCase("http") || scheme.equalsIgnoreCase("https"))) {
-                throw new ApiException(ErrorCode.BAD_REQUEST, "the path must begin with /");
-            }
-            return slash;
         }
     }
 }

@@ -1,27 +1,17 @@
 package io.raftkv.http;
 
-import ch.qos.logback.classic.Level;
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.auth.AuthException.AuthFailure;
-import io.raftkv.http.Admission.InFlight;
-import io.raftkv.http.LeaderClient.ForwardingMark;
+import io.raftkv.auth.AuthFailure;
 import io.raftkv.metrics.HttpMetrics;
-import io.raftkv.metrics.HttpMetrics.RouteMeter;
+import io.raftkv.metrics.RouteMeter;
 import io.raftkv.metrics.Tally;
-import io.raftkv.node.write.RequestTrace;
-import java.net.InetSocketAddress;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,8 +20,8 @@ import org.slf4j.LoggerFactory;
  * serve them.
  */
 final class RequestRecorder {
-    private final InFlight inFlight;
-    private final SlowOperations slow;
+    private final InFlightRequests inFlight;
+    private final SlowOperationLog slow;
     private final boolean accessLog;
     private final HttpMetrics metrics;
     private final Tally tally;
@@ -44,8 +34,8 @@ final class RequestRecorder {
 
     /** @param audit {@code null} for none */
     RequestRecorder(
-            InFlight inFlight,
-            SlowOperations slow,
+            InFlightRequests inFlight,
+            SlowOperationLog slow,
             boolean accessLog,
             HttpMetrics metrics,
             Tally tally,
@@ -75,7 +65,7 @@ final class RequestRecorder {
     void finished(Exchange exchange) {
         inFlight.remove(exchange);
         Route route = exchange.route();
-        if (route != null && route.isData() && route.effect() == Route.Effect.WRITES) {
+        if (route != null && route.isData() && route.effect() == RouteEffect.WRITES) {
             failingWrites.record(exchange.status());
         }
         long nanos = System.nanoTime() - exchange.startNanos();
@@ -130,46 +120,6 @@ final class RequestRecorder {
         return slow.isSlow(nanos) && !exchange.isParked();
     }
 
-    /** {@code log.access}: one JSON object per request, without keys, values or secrets. */
-    static final class AccessLog {
-        static final Logger LOG = LoggerFactory.getLogger("io.raftkv.access");
-
-        private AccessLog() {}
-
-        /** Its switch is {@code log.access} alone: {@code log.level: warn} does not silence it. */
-        static void enable() {
-            ((ch.qos.logback.classic.Logger) LOG).setLevel(Level.INFO);
-        }
-
-        static void write(Exchange exchange, long nanos) {
-            StringBuilder line = new StringBuilder(256);
-            line.append("{\"time\":\"").append(Instant.now()).append('"');
-            text(line, "request_id", exchange.requestId());
-            text(line, "method", exchange.method());
-            text(line, "route", exchange.route() == null ? "" : exchange.route().template());
-            text(line, "caller", exchange.caller().name());
-            text(line, "remote", remote(exchange));
-            line.append(",\"status\":").append(exchange.status());
-            line.append(",\"duration_ms\":").append(nanos / 1000 / 1000.0);
-            line.append(",\"request_bytes\":").append(exchange.requestBytes());
-            line.append(",\"response_bytes\":").append(exchange.responseBytes()).append('}');
-            LOG.info("{}", line);
-        }
-
-        private static void text(StringBuilder line, String name, String value) {
-            line.append(",\"").append(name).append("\":\"");
-            JsonStringEncoder.getInstance().quoteAsString(value, line);
-            line.append('"');
-        }
-
-        static String remote(Exchange exchange) {
-            return exchange.request().getConnectionMetaData().getRemoteSocketAddress()
-                            instanceof InetSocketAddress address
-                    ? address.getAddress().getHostAddress()
-                    : "";
-        }
-    }
-
     /**
      * Says where requests come from that are rejected because of their credentials. Whoever guesses tokens sends many, so
      * the log has the first one at once, and then one line in ten seconds.
@@ -201,106 +151,6 @@ final class RequestRecorder {
                 unsaid = 0;
             }
             LOG.warn("credentials rejected reason={} remote={} others_before={}", reason.label(), remote, others);
-        }
-    }
-
-    /**
-     * Lets operations above {@code log.slow_threshold} explain themselves, in the log and to their client. On an
-     * overloaded node every operation is slow, and a line for each would make it slower still. So the log has the first
-     * one at once, and then one line a second with the worst of those that followed.
-     */
-    static final class SlowOperations {
-        private static final Logger LOG = LoggerFactory.getLogger(SlowOperations.class);
-        private static final double NANOS_PER_MILLI = 1e6;
-        private static final long SECONDS_BETWEEN_LINES = 1;
-
-        private final long thresholdNanos;
-        private final Executor later;
-
-        // All three under the lock of this object.
-        private boolean waiting;
-        private long unsaid;
-        private SlowOperation worst;
-
-        private record SlowOperation(long nanos, String text) {}
-
-        /** @param threshold zero for never */
-        SlowOperations(Duration threshold) {
-            this(threshold, CompletableFuture.delayedExecutor(SECONDS_BETWEEN_LINES, TimeUnit.SECONDS));
-        }
-
-        /** @param later runs a task when the next line may be written */
-        SlowOperations(Duration threshold, Executor later) {
-            this.thresholdNanos = threshold.isZero() ? Long.MAX_VALUE : threshold.toNanos();
-            this.later = later;
-        }
-
-        boolean isSlow(long nanos) {
-            return nanos > thresholdNanos;
-        }
-
-        /** {@code Server-Timing} (W3C): parts in milliseconds. */
-        String timing(RequestTrace trace, long totalNanos) {
-            StringBuilder text = new StringBuilder(96);
-            trace.forEach((part, nanos) -> text.append(part.label())
-                    .append(";dur=")
-                    .append(millis(nanos))
-                    .append(", "));
-            return text.append("total;dur=").append(millis(totalNanos)).toString();
-        }
-
-        void log(Exchange exchange, long totalNanos) {
-            log(totalNanos, () -> describe(exchange, totalNanos));
-        }
-
-        /** @param text called only if it is needed, and before this method returns */
-        void log(long totalNanos, Supplier<String> text) {
-            synchronized (this) {
-                if (waiting) {
-                    unsaid++;
-                    if (worst == null || totalNanos > worst.nanos()) {
-                        worst = new SlowOperation(totalNanos, text.get());
-                    }
-                    return;
-                }
-                waiting = true;
-            }
-            LOG.warn("slow operation {}", text.get());
-            later.execute(this::logWorst);
-        }
-
-        private void logWorst() {
-            SlowOperation said;
-            long count;
-            synchronized (this) {
-                said = worst;
-                count = unsaid;
-                worst = null;
-                unsaid = 0;
-                waiting = said != null;
-            }
-            if (said != null) {
-                LOG.warn("slow operations, showing the slowest of the last second count={} {}", count, said.text());
-                later.execute(this::logWorst);
-            }
-        }
-
-        private static String describe(Exchange exchange, long totalNanos) {
-            StringBuilder text = new StringBuilder(192);
-            text.append("method=").append(exchange.method());
-            text.append(" route=")
-                    .append(exchange.route() == null ? "" : exchange.route().template());
-            text.append(" status=").append(exchange.status());
-            text.append(" duration_ms=").append(millis(totalNanos));
-            text.append(" request_id=").append(exchange.requestId());
-            exchange.trace()
-                    .forEach((part, nanos) ->
-                            text.append(' ').append(part.label()).append("_ms=").append(millis(nanos)));
-            return text.toString();
-        }
-
-        private static String millis(long nanos) {
-            return Double.toString(Math.round(nanos / NANOS_PER_MILLI * 1000) / 1000.0);
         }
     }
 }

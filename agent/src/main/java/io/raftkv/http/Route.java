@@ -1,13 +1,8 @@
 package io.raftkv.http;
 
 import io.raftkv.api.Role;
-import io.raftkv.check.Check;
-import io.raftkv.http.Route.Endpoint;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * One row of the route table: dispatch, access control, the {@code route} label of metrics and the check of
@@ -26,13 +21,13 @@ record Route(
         String method,
         String template,
         Role role,
-        Audience audience,
+        Route.Audience audience,
         boolean body,
-        Work work,
+        EndpointExecution work,
         List<String> parameters,
-        Effect effect,
+        RouteEffect effect,
         Duration timeoutMin,
-        Endpoint endpoint) {
+        RouteHandler endpoint) {
 
     /** Who may use a route. */
     enum Audience {
@@ -44,32 +39,16 @@ record Route(
         PER_KEY
     }
 
-    /** How an endpoint is run. */
-    enum Work {
-        /** On the thread that read the request: it only starts something. */
-        IN_PLACE,
-        /** On a thread of the pool: it may compute for a millisecond or look at the disk. */
-        IN_POOL,
-        /** In place, at any load: how an operator finds out about the load. */
-        PROBE
-    }
-
-    /** Whether the request changes anything. */
-    enum Effect {
-        READS,
-        WRITES
-    }
-
-    static Route of(String method, String template, Role role, Endpoint endpoint) {
+    static Route of(String method, String template, Role role, RouteHandler endpoint) {
         return new Route(
                 method,
                 template,
                 role,
                 Audience.ROLE,
                 false,
-                Work.IN_PLACE,
+                EndpointExecution.IN_PLACE,
                 List.of(),
-                Effect.READS,
+                RouteEffect.READS,
                 Duration.ZERO,
                 endpoint);
     }
@@ -88,7 +67,7 @@ record Route(
         return new Route(method, template, role, audience, true, work, parameters, effect, timeoutMin, endpoint);
     }
 
-    Route run(Work how) {
+    Route run(EndpointExecution how) {
         return new Route(method, template, role, audience, body, how, parameters, effect, timeoutMin, endpoint);
     }
 
@@ -97,7 +76,8 @@ record Route(
     }
 
     Route writing() {
-        return new Route(method, template, role, audience, body, work, parameters, Effect.WRITES, timeoutMin, endpoint);
+        return new Route(
+                method, template, role, audience, body, work, parameters, RouteEffect.WRITES, timeoutMin, endpoint);
     }
 
     Route atLeast(Duration timeout) {
@@ -118,60 +98,5 @@ record Route(
     /** Whether the path after the fixed part is a key. */
     boolean takesKey() {
         return template.endsWith("/{key}");
-    }
-
-    /**
-     * The code behind a route. Called a second time for the same exchange only if nothing was proposed the first time.
-     */
-    @FunctionalInterface
-    interface Endpoint {
-        /**
-         * Starts to serve the exchange and returns without waiting. The exchange is answered now, or when a future
-         * completes. If this throws an exception, that becomes the answer.
-         */
-        void serve(Exchange exchange);
-    }
-
-    /** Finds the route of a request. Immutable. */
-    static final class RouteTable {
-        static final String KEY_PREFIX = "/keys/";
-
-        private final List<Route> routes;
-        private final Map<String, Map<String, Route>> byPath = new HashMap<>();
-        private final Map<String, Route> ofKeys = new LinkedHashMap<>();
-
-        RouteTable(List<Route> routes) {
-            this.routes = List.copyOf(routes);
-            for (Route route : routes) {
-                Map<String, Route> methods = route.takesKey()
-                        ? ofKeys
-                        : byPath.computeIfAbsent(route.template(), path -> new LinkedHashMap<>());
-                Check.argument(methods.put(route.method(), route) == null, "two routes for %s", route);
-            }
-            for (Map<String, Route> methods : byPath.values()) {
-                answerHead(methods);
-            }
-            answerHead(ofKeys);
-        }
-
-        List<Route> routes() {
-            return routes;
-        }
-
-        /** The routes of a path by method; {@code null} when there is no such path. */
-        Map<String, Route> at(String path) {
-            return path.startsWith(KEY_PREFIX) ? ofKeys : byPath.get(path);
-        }
-
-        /** A server that answers GET answers HEAD (RFC 9110, section 9.1); Jetty leaves the content out. */
-        private static void answerHead(Map<String, Route> methods) {
-            Route get = methods.get("GET");
-            if (get != null) {
-                methods.putIfAbsent("HEAD", get);
-                if (get.work() == Work.PROBE) {
-                    methods.putIfAbsent("OPTIONS", get); // the default method of HAProxy's health checks
-                }
-            }
-        }
     }
 }

@@ -8,5 +8,5 @@ final class RoutePaths {
     static final String WATCH = "/watch";
     static final String SESSIONS = "/sessions";
 
-private RoutePaths() {}
+    private RoutePaths() {}
 }

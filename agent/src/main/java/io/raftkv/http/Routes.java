@@ -1,14 +1,10 @@
 package io.raftkv.http;
 
-import static io.raftkv.http.Route.Work.IN_POOL;
-import static io.raftkv.http.Route.Work.PROBE;
+import static io.raftkv.http.EndpointExecution.IN_POOL;
+import static io.raftkv.http.EndpointExecution.PROBE;
 
 import io.raftkv.api.Role;
-import io.raftkv.config.AgentConfig;
-import io.raftkv.http.ClusterEndpoints.LeaseEndpoints;
-import io.raftkv.http.NodeEndpoints.ConfigEndpoint;
-import io.raftkv.http.NodeEndpoints.LogLevelEndpoint;
-import io.raftkv.http.Route.Endpoint;
+import io.raftkv.config.AuthConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +62,8 @@ final class Routes {
 
     static List<Route> sessions(SessionEndpoints sessions) {
         return Stream.of(
-                        Route.of("GET", RoutePaths.SESSIONS, Role.READ, sessions::show).taking("session", "after", "limit"),
+                        Route.of("GET", RoutePaths.SESSIONS, Role.READ, sessions::show)
+                                .taking("session", "after", "limit"),
                         Route.of("POST", RoutePaths.SESSIONS, Role.WRITE, sessions::open)
                                 .taking("ttl", "name")
                                 .readingBody()
@@ -95,7 +92,7 @@ final class Routes {
                 changing("/cluster/transfer", cluster::transfer));
     }
 
-    private static Route changing(String template, Endpoint endpoint) {
+    private static Route changing(String template, RouteHandler endpoint) {
         return Route.of("POST", template, Role.ADMIN, endpoint)
                 .readingBody()
                 .run(IN_POOL)
@@ -138,7 +135,7 @@ final class Routes {
                         .writing());
     }
 
-    static List<Route> access(Endpoint access) {
+    static List<Route> access(RouteHandler access) {
         return List.of(Route.of("GET", "/admin/access", Role.ADMIN, access).run(IN_POOL));
     }
 
@@ -148,7 +145,7 @@ final class Routes {
                 .run(IN_POOL));
     }
 
-    static List<Route> diagnosis(HistoryEndpoint history, Endpoint threads) {
+    static List<Route> diagnosis(HistoryEndpoint history, RouteHandler threads) {
         return List.of(
                 Route.of("GET", "/admin/history", Role.MONITOR, history::tell).taking("step", "since", "until"),
                 Route.of("GET", "/admin/threads", Role.ADMIN, threads).run(IN_POOL));
@@ -182,8 +179,8 @@ final class Routes {
             NodeEndpoints node,
             LogLevelEndpoint logLevel,
             ConfigEndpoint config,
-            Endpoint metrics,
-            AgentConfig.Auth auth) {
+            RouteHandler metrics,
+            AuthConfig auth) {
         List<Route> routes = new ArrayList<>(List.of(
                 Route.of("GET", "/health", Role.PUBLIC, node::health).run(PROBE).atLeast(PROBE_TIME),
                 Route.of("GET", "/ready", Role.PUBLIC, node::ready).run(PROBE).atLeast(PROBE_TIME),

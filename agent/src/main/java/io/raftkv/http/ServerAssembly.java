@@ -1,24 +1,15 @@
 package io.raftkv.http;
 
 import io.raftkv.api.AccessResponse;
-import io.raftkv.api.ClusterApi.NodesResponse.NodeView;
-import io.raftkv.api.NodeApi.HealthResponse;
+import io.raftkv.api.HealthResponse;
+import io.raftkv.api.NodeView;
 import io.raftkv.api.Problem;
-import io.raftkv.auth.AuthException.AuthFailure;
+import io.raftkv.auth.AuthFailure;
 import io.raftkv.auth.Authenticator;
 import io.raftkv.check.Daemon;
 import io.raftkv.config.AgentConfig;
-import io.raftkv.config.ConfigLoader.LoadedConfig;
-import io.raftkv.http.Admission.InFlight;
-import io.raftkv.http.Admission.RateLimiter;
-import io.raftkv.http.ClusterEndpoints.LeaseEndpoints;
-import io.raftkv.http.LeaderClient.ForwardingMark;
-import io.raftkv.http.NodeEndpoints.ConfigEndpoint;
-import io.raftkv.http.NodeEndpoints.HealthProbe;
-import io.raftkv.http.NodeEndpoints.LogLevelEndpoint;
-import io.raftkv.http.NodeGauges.LeaderWatch;
-import io.raftkv.http.RequestRecorder.SlowOperations;
-import io.raftkv.http.Route.RouteTable;
+import io.raftkv.config.LimitsConfig;
+import io.raftkv.config.LoadedConfig;
 import io.raftkv.metrics.HttpMetrics;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.metrics.MetricsCatalogue;
@@ -70,15 +61,15 @@ final class ServerAssembly {
     private final Metrics metrics;
     private final List<AutoCloseable> parts = new ArrayList<>();
     private final ScheduledThreadPoolExecutor timer = timer();
-    private final InFlight inFlight;
+    private final InFlightRequests inFlight;
     private final DrainEndpoints drain;
-    private final SlowOperations slow;
+    private final SlowOperationLog slow;
     private final ForwardingMark mark;
     private final AuditTrail audit;
     private final FailingWrites failingWrites;
     private final UnprotectedRequests unprotected;
 
-    ServerAssembly(LoadedConfig loaded, HttpServer.Services services, PortCertificates certificates, Metrics metrics) {
+    ServerAssembly(LoadedConfig loaded, EndpointServices services, PortCertificates certificates, Metrics metrics) {
         this.config = loaded.config();
         this.configuration = new ConfigEndpoint(loaded);
         this.kv = services.kv();
@@ -93,10 +84,10 @@ final class ServerAssembly {
         this.history = new HistoryEndpoint(services.chronicle());
         this.certificates = certificates;
         this.metrics = metrics;
-        this.inFlight = new InFlight(config.limits().requestTimeout(), streamsMax);
+        this.inFlight = new InFlightRequests(config.limits().requestTimeout(), streamsMax);
         this.drain = new DrainEndpoints(node, cluster, inFlight, timer);
         this.failingWrites = new FailingWrites(() -> node.ready().status().equals("ready"));
-        this.slow = new SlowOperations(config.log().slowThreshold());
+        this.slow = new SlowOperationLog(config.log().slowThreshold());
         this.mark = ForwardingMark.of(config.auth().clusterTokens());
         this.unprotected = new UnprotectedRequests(config, System::nanoTime);
         this.audit = config.audit().enabled()
@@ -110,7 +101,7 @@ final class ServerAssembly {
     }
 
     ServerConnector assemble(Server server, QueuedThreadPool pool, Authenticator authenticator) throws IOException {
-        AgentConfig.Limits limits = config.limits();
+        LimitsConfig limits = config.limits();
         long heapBytes = Runtime.getRuntime().maxMemory();
         long bodyBytesMax = JettySetup.bodyBytesMax(limits.maxRequestSizeBytes(), heapBytes);
         if (bodyBytesMax < limits.maxRequestSizeBytes()) {
@@ -148,12 +139,12 @@ final class ServerAssembly {
         server.addConnector(connector);
         server.addBean(new NetworkConnectionLimit(socketsMax, connector));
         Admission admission = new Admission(
-                inFlight, connections, new RateLimiter(limits.rateLimitPerSecond(), System::nanoTime), mark);
+                inFlight, connections, new ClientRateLimiter(limits.rateLimitPerSecond(), System::nanoTime), mark);
         AccessControl access = new AccessControl(
                 authenticator,
                 config.auth().anonymousAdmin(),
                 new BrowserGuard(config.server().names(), this::ownUrls),
-                new RateLimiter(AccessControl.FAILURES_PER_SECOND, System::nanoTime));
+                new ClientRateLimiter(AccessControl.FAILURES_PER_SECOND, System::nanoTime));
         server.setHandler(new Dispatcher(context, table, access, unprotected, admission, bodyBytesMax));
         server.setErrorHandler(new JettyErrors(context));
         startTimer(connections);
@@ -184,9 +175,9 @@ final class ServerAssembly {
                 metrics,
                 inFlight::parked,
                 () -> watches.map(Watches::historyRevisions).orElse(0L));
-        HealthProbe health = new HealthProbe("health", this::health, "degraded");
+        HealthCheckRunner health = new HealthCheckRunner("health", this::health, "degraded");
         parts.add(health);
-        HealthProbe readiness = new HealthProbe("ready", node::ready, "not ready");
+        HealthCheckRunner readiness = new HealthCheckRunner("ready", node::ready, "not ready");
         parts.add(readiness);
 
         List<Route> routes = new ArrayList<>();
@@ -266,7 +257,7 @@ final class ServerAssembly {
         every(STUCK_LOOK_MILLIS, () -> connections.closeStuck(config.limits().requestTimeout()));
         every(STUCK_LOOK_MILLIS, connections::closeIdle);
         every(FailingWrites.INTERVAL.toMillis(), failingWrites::check);
-        every(LEADER_WATCH_MILLIS, new LeaderWatch(cluster, metrics.raft())::look);
+        every(LEADER_WATCH_MILLIS, new LeaderChangeMonitor(cluster, metrics.raft())::look);
         parts.add(() -> {
             timer.shutdownNow();
             if (audit != null) {

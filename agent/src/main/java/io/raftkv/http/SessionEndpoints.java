@@ -2,16 +2,15 @@ package io.raftkv.http;
 
 import io.raftkv.api.Role;
 import io.raftkv.api.SessionApi;
-import io.raftkv.api.SessionApi.SessionResponse;
-import io.raftkv.api.SessionApi.SessionsResponse;
+import io.raftkv.api.SessionResponse;
+import io.raftkv.api.SessionsResponse;
 import io.raftkv.auth.Caller;
 import io.raftkv.command.Bytes;
-import io.raftkv.http.BatchEndpoint.TextEncoding;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.metrics.MetricsCatalogue;
+import io.raftkv.node.expiry.ActiveSession;
 import io.raftkv.node.expiry.SessionService;
-import io.raftkv.node.expiry.SessionService.Described;
-import io.raftkv.node.expiry.SessionService.Session;
+import io.raftkv.node.expiry.SessionWithKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -102,11 +101,11 @@ final class SessionEndpoints {
                 .orElseThrow(() -> QueryParameters.bad("query parameter 'session' is missing"));
     }
 
-    private static SessionResponse brief(Session session) {
+    private static SessionResponse brief(ActiveSession session) {
         return new SessionResponse(Long.toString(session.id()), session.ttlMillis(), null, null, null, null, null);
     }
 
-    private static SessionResponse withKeys(Described described, Caller caller) {
+    private static SessionResponse withKeys(SessionWithKeys described, Caller caller) {
         List<String> keys = described.keys().stream()
                 .limit(KEYS_MAX)
                 .filter(key -> KvAccess.may(caller, Role.READ, key))
@@ -115,7 +114,7 @@ final class SessionEndpoints {
         return whole(described.session(), keys, described.keys().size() > KEYS_MAX);
     }
 
-    private static SessionResponse whole(Session session, List<String> keys, Boolean hasMore) {
+    private static SessionResponse whole(ActiveSession session, List<String> keys, Boolean hasMore) {
         return new SessionResponse(
                 Long.toString(session.id()),
                 session.ttlMillis(),

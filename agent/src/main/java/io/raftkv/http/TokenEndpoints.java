@@ -1,13 +1,14 @@
 package io.raftkv.http;
 
 import io.raftkv.api.ApiException;
+import io.raftkv.api.CreateTokenRequest;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.TokenApi.CreateRequest;
-import io.raftkv.api.TokenApi.RotateRequest;
-import io.raftkv.api.TokenApi.Token;
-import io.raftkv.api.TokenApi.TokenChange;
-import io.raftkv.api.TokenApi.WhoAmI;
+import io.raftkv.api.RotateTokenRequest;
+import io.raftkv.api.StoredToken;
+import io.raftkv.api.TokenChangeResponse;
+import io.raftkv.api.WhoAmIResponse;
 import io.raftkv.auth.Caller;
+import io.raftkv.auth.CallerKind;
 import io.raftkv.node.member.TokenService;
 import java.time.Duration;
 import java.util.Locale;
@@ -27,10 +28,11 @@ final class TokenEndpoints {
 
     void whoAmI(Exchange exchange) {
         Caller caller = exchange.caller();
-        Caller.Kind proof = caller.kind() == Caller.Kind.TOLERATED ? Caller.Kind.NONE : caller.kind();
+        CallerKind proof = caller.kind() == CallerKind.TOLERATED ? CallerKind.NONE : caller.kind();
         String kind = proof.name().toLowerCase(Locale.ROOT);
         exchange.answerJson(
-                200, new WhoAmI(caller.name(), kind, caller.grants(), caller.expiresMillis(), caller.superseded()));
+                200,
+                new WhoAmIResponse(caller.name(), kind, caller.grants(), caller.expiresMillis(), caller.superseded()));
     }
 
     void list(Exchange exchange) {
@@ -38,13 +40,13 @@ final class TokenEndpoints {
     }
 
     void create(Exchange exchange) {
-        CreateRequest request = exchange.json(CreateRequest.class);
+        CreateTokenRequest request = exchange.json(CreateTokenRequest.class);
         requireAccessControl(exchange);
         change(exchange, () -> tokens.create(request, exchange.caller().name()));
     }
 
     void rotate(Exchange exchange) {
-        RotateRequest request = exchange.json(RotateRequest.class);
+        RotateTokenRequest request = exchange.json(RotateTokenRequest.class);
         requireAccessControl(exchange);
         change(exchange, () -> tokens.rotate(request));
     }
@@ -65,7 +67,7 @@ final class TokenEndpoints {
      * nothing behind, and is the way back to a version without tokens.
      */
     private static void requireAccessControl(Exchange exchange) {
-        if (exchange.caller().kind() == Caller.Kind.NONE) {
+        if (exchange.caller().kind() == CallerKind.NONE) {
             throw new ApiException(
                     ErrorCode.CONFLICT,
                     "authentication is disabled, so all requests are allowed and tokens have no effect."
@@ -73,8 +75,8 @@ final class TokenEndpoints {
         }
     }
 
-    private static void change(Exchange exchange, Supplier<CompletableFuture<TokenChange>> change) {
-        if (exchange.caller().kind() == Caller.Kind.TOLERATED) {
+    private static void change(Exchange exchange, Supplier<CompletableFuture<TokenChangeResponse>> change) {
+        if (exchange.caller().kind() == CallerKind.TOLERATED) {
             throw new ApiException(
                     ErrorCode.UNAUTHENTICATED,
                     "changing tokens needs an administrator's credentials, even when auth.anonymous is"
@@ -92,7 +94,7 @@ final class TokenEndpoints {
                         .filter(token -> token.expiresMs() != null
                                 && token.lastUsedMs() != null
                                 && token.lastUsedMs() > usedSince)
-                        .mapToLong(Token::expiresMs)
+                        .mapToLong(StoredToken::expiresMs)
                         .min()
                         .orElse(0)
                 / 1000;

@@ -1,10 +1,10 @@
 package io.raftkv.http;
 
-import io.raftkv.api.AccessResponse.Lack;
-import io.raftkv.api.AccessResponse.Unprotected;
+import io.raftkv.api.InsecureRequestSummary;
+import io.raftkv.api.SecurityGap;
 import io.raftkv.auth.Caller;
+import io.raftkv.auth.CallerKind;
 import io.raftkv.config.AgentConfig;
-import io.raftkv.http.LeaderClient.ForwardingMark;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -31,10 +31,10 @@ final class UnprotectedRequests implements SslHandshakeListener {
 
     private static final int AGENTS_MAX = 100;
     private static final int TEXT_CHARS_MAX = 64;
-    private static final List<Lack> TLS = List.of(Lack.TLS);
-    private static final List<Lack> CREDENTIALS = List.of(Lack.CREDENTIALS);
-    private static final List<Lack> BOTH = List.of(Lack.TLS, Lack.CREDENTIALS);
-    private static final List<Lack> HANDSHAKE = List.of(Lack.HANDSHAKE);
+    private static final List<SecurityGap> TLS = List.of(SecurityGap.TLS);
+    private static final List<SecurityGap> CREDENTIALS = List.of(SecurityGap.CREDENTIALS);
+    private static final List<SecurityGap> BOTH = List.of(SecurityGap.TLS, SecurityGap.CREDENTIALS);
+    private static final List<SecurityGap> HANDSHAKE = List.of(SecurityGap.HANDSHAKE);
 
     private final boolean watching;
     private final boolean tlsComes;
@@ -47,7 +47,7 @@ final class UnprotectedRequests implements SslHandshakeListener {
     /** @param hungUp in a handshake, without a reason */
     private record Kind(
             InetAddress address,
-            List<Lack> lacks,
+            List<SecurityGap> lacks,
             String method,
             String template,
             String program,
@@ -87,11 +87,11 @@ final class UnprotectedRequests implements SslHandshakeListener {
         }
         boolean plain = tlsComes && !exchange.connection().isEncrypted();
         Caller caller = exchange.caller();
-        boolean anonymous = caller.kind() == Caller.Kind.TOLERATED;
+        boolean anonymous = caller.kind() == CallerKind.TOLERATED;
         if (!(plain || anonymous) || ForwardingMark.isIn(exchange.request().getHeaders())) {
             return;
         }
-        boolean named = caller.kind() == Caller.Kind.TOKEN || caller.kind() == Caller.Kind.JWT;
+        boolean named = caller.kind() == CallerKind.TOKEN || caller.kind() == CallerKind.JWT;
         note(new Kind(
                 address,
                 plain && anonymous ? BOTH : plain ? TLS : CREDENTIALS,
@@ -138,14 +138,14 @@ final class UnprotectedRequests implements SslHandshakeListener {
     }
 
     /** The latest first. An agent hangs up in a handshake whenever it is stopped at that moment, which says nothing. */
-    synchronized List<Unprotected> list() {
+    synchronized List<InsecureRequestSummary> list() {
         long now = nanoClock.getAsLong();
         kinds.values().removeIf(tally -> now - tally.lastNanos > KEPT.toNanos());
         return kinds.entrySet().stream()
                 .filter(entry -> !(entry.getKey().hungUp()
                         && agents.contains(entry.getKey().address())))
                 .map(entry -> described(entry.getKey(), entry.getValue(), now))
-                .sorted(Comparator.comparingLong(Unprotected::agoMs))
+                .sorted(Comparator.comparingLong(InsecureRequestSummary::agoMs))
                 .toList();
     }
 
@@ -153,8 +153,8 @@ final class UnprotectedRequests implements SslHandshakeListener {
         return watching ? Math.max(1, TimeUnit.NANOSECONDS.toMillis(nanoClock.getAsLong() - startNanos)) : 0;
     }
 
-    private static Unprotected described(Kind kind, Tally tally, long nowNanos) {
-        return new Unprotected(
+    private static InsecureRequestSummary described(Kind kind, Tally tally, long nowNanos) {
+        return new InsecureRequestSummary(
                 kind.address().getHostAddress(),
                 kind.lacks(),
                 kind.method() == null ? null : kind.method() + " " + kind.template(),

@@ -3,8 +3,11 @@ package io.raftkv.http;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.auth.AuthException;
 import io.raftkv.command.Bytes;
-import io.raftkv.node.KvService.Consistency;
+import io.raftkv.node.ReadConsistency;
 import io.raftkv.node.watch.Receiver;
+import io.raftkv.node.watch.WatchDelivery;
+import io.raftkv.node.watch.WatchSubscription;
+import io.raftkv.node.watch.WatchTermination;
 import io.raftkv.node.write.RequestTrace;
 import io.raftkv.store.KeyRange;
 import java.time.Duration;
@@ -85,7 +88,7 @@ final class WaitingPuts {
     }
 
     /** All that happens to it is passed to the thread of its socket, which alone touches its fields. */
-    private final class Waiter implements Exchange.Waiting, Receiver {
+    private final class Waiter implements WaitingWrite, Receiver {
         private final Exchange exchange;
         private final Bytes key;
         private final long untilNanos;
@@ -99,7 +102,7 @@ final class WaitingPuts {
         /** The key was last looked at in a state with this revision, or a later one. */
         private long seen;
 
-        private Subscription watching;
+        private WatchSubscription watching;
         /** A read or a write is under way. */
         private boolean busy;
 
@@ -184,7 +187,7 @@ final class WaitingPuts {
             }
             busy = true;
             exchange.answerWhen(
-                    kv.get(exchange.caller(), key, Consistency.STALE, new RequestTrace()),
+                    kv.get(exchange.caller(), key, ReadConsistency.STALE, new RequestTrace()),
                     found -> onItsThread(() -> next(found.isEmpty() ? this::write : this::watchKey)));
         }
 
@@ -233,13 +236,13 @@ final class WaitingPuts {
         }
 
         @Override
-        public void send(Delivery delivery, Subscription subscription) {
+        public void send(WatchDelivery delivery, WatchSubscription subscription) {
             subscription.close();
             then(() -> {});
         }
 
         @Override
-        public void end(Ending ending, Subscription subscription) {
+        public void end(WatchTermination ending, WatchSubscription subscription) {
             subscription.close();
             then(() -> {
                 // An earlier watch may end while the write is under way, which "no effect" would not be true of.

@@ -1,12 +1,11 @@
 package io.raftkv.http;
 
-import io.raftkv.api.ApiException.ApiError;
+import io.raftkv.api.ApiError;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.api.HealthResponse;
 import io.raftkv.api.Json;
-import io.raftkv.api.NodeApi.HealthResponse;
 import io.raftkv.api.Problem;
 import io.raftkv.config.AgentConfig;
-import io.raftkv.http.ServerContext.RequestIds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectableChannel;
@@ -37,7 +36,7 @@ public final class WaitingServer implements AutoCloseable {
 
     private final AgentConfig config;
     private final Optional<TlsSetup> tls;
-    private final RequestIds requestIds = new RequestIds();
+    private final RequestIdGenerator requestIds = new RequestIdGenerator();
     private final Accepted accepted = new Accepted();
     private volatile HealthResponse saying;
     private Server server;

@@ -2,12 +2,13 @@ package io.raftkv.http;
 
 import io.raftkv.api.ErrorCode;
 import io.raftkv.command.Bytes;
-import io.raftkv.http.KeyEndpoints.KeySize;
 import io.raftkv.metrics.WatchMetrics;
 import io.raftkv.node.watch.Receiver;
-import io.raftkv.node.watch.Receiver.Subscription;
+import io.raftkv.node.watch.WatchDelivery;
 import io.raftkv.node.watch.WatchRequest;
-import io.raftkv.node.watch.WatchRequest.Subject;
+import io.raftkv.node.watch.WatchSpec;
+import io.raftkv.node.watch.WatchSubscription;
+import io.raftkv.node.watch.WatchTermination;
 import io.raftkv.store.KeyRange;
 import java.time.Duration;
 import java.util.Optional;
@@ -34,16 +35,16 @@ final class WatchEndpoint {
         Optional<Duration> patience = parameters.patience();
         boolean values = parameters.text("values").isEmpty() || parameters.flag("values");
         WatchRequest request = new WatchRequest(
-                new Subject(range(parameters), values, patience.isPresent() ? WatchJson.OBJECT : WatchJson.LINES),
+                new WatchSpec(range(parameters), values, patience.isPresent() ? WatchJson.OBJECT : WatchJson.LINES),
                 parameters.count("after"),
                 parameters.flag("initial"),
                 patience);
         if (patience.isPresent()) {
-            Subscription subscription = kv.watch(exchange.caller(), request, new LongPoll(exchange));
+            WatchSubscription subscription = kv.watch(exchange.caller(), request, new LongPoll(exchange));
             exchange.onImpatience(subscription::hurry);
         } else {
             WatchStream stream = new WatchStream(exchange, turns, metrics);
-            Subscription subscription = kv.watch(exchange.caller(), request, stream);
+            WatchSubscription subscription = kv.watch(exchange.caller(), request, stream);
             exchange.onImpatience(() -> stream.clientLeft(subscription));
         }
     }
@@ -64,7 +65,7 @@ final class WatchEndpoint {
         if (key.get().isEmpty()) {
             throw QueryParameters.bad("query parameter 'key' is empty; leave it out to watch every key");
         }
-        KeySize.check(key.get(), keySizeBytesMax);
+        KeySizeLimit.check(key.get(), keySizeBytesMax);
         return KeyRange.only(key.get());
     }
 
@@ -82,7 +83,7 @@ final class WatchEndpoint {
         }
 
         @Override
-        public void send(Delivery delivery, Subscription subscription) {
+        public void send(WatchDelivery delivery, WatchSubscription subscription) {
             turns.execute(exchange, () -> {
                 exchange.answer(200, Exchange.JSON, delivery.bytes());
                 metrics.sent(delivery.changes(), delivery.dueNanos());
@@ -91,7 +92,7 @@ final class WatchEndpoint {
         }
 
         @Override
-        public void end(Ending ending, Subscription subscription) {
+        public void end(WatchTermination ending, WatchSubscription subscription) {
             turns.execute(exchange, () -> {
                 exchange.error(ending.code(), ending.message(), ending.oldest());
                 subscription.close();

@@ -6,11 +6,11 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
 import io.raftkv.api.WatchLine;
 import io.raftkv.command.Bytes;
-import io.raftkv.http.BatchEndpoint.TextEncoding;
 import io.raftkv.node.watch.Change;
-import io.raftkv.node.watch.Receiver.Ending;
-import io.raftkv.node.watch.WatchRequest.Format;
-import io.raftkv.node.watch.WatchRequest.News;
+import io.raftkv.node.watch.KeyChangeKind;
+import io.raftkv.node.watch.WatchEncoder;
+import io.raftkv.node.watch.WatchResponse;
+import io.raftkv.node.watch.WatchTermination;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,11 +19,11 @@ import java.util.List;
 import java.util.Optional;
 
 /** News as {@link WatchLine} describes them, written without a mapper. */
-enum WatchJson implements Format {
+enum WatchJson implements WatchEncoder {
     /** A stream: a line for each command, and lines of their own for a reset and for a bookmark without changes. */
     LINES {
         @Override
-        void write(Output out, News news) throws IOException {
+        void write(Output out, WatchResponse news) throws IOException {
             if (news.reset()) {
                 out.line(Optional.empty(), true, null);
             }
@@ -46,14 +46,14 @@ enum WatchJson implements Format {
     /** A long poll. */
     OBJECT {
         @Override
-        void write(Output out, News news) throws IOException {
+        void write(Output out, WatchResponse news) throws IOException {
             out.line(news.bookmark(), news.reset(), news.changes());
         }
     };
 
-    abstract void write(Output out, News news) throws IOException;
+    abstract void write(Output out, WatchResponse news) throws IOException;
 
-    static byte[] lastLines(Ending ending) {
+    static byte[] lastLines(WatchTermination ending) {
         String bookmark = ending.bookmark() == null
                 ? ""
                 : Json.text(new WatchLine(ending.bookmark(), null, null, null, null)) + "\n";
@@ -67,7 +67,7 @@ enum WatchJson implements Format {
     }
 
     @Override
-    public byte[] encode(News news, boolean values) {
+    public byte[] encode(WatchResponse news, boolean values) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
         try (JsonGenerator json = Json.mapper().createGenerator(bytes)) {
             json.setRootValueSeparator(null);
@@ -109,17 +109,17 @@ enum WatchJson implements Format {
             json.writeStartObject();
             json.writeStringField("op", change.kind().isPut() ? "put" : "delete");
             text("key", "key_encoding", change.key());
-            if (values && change.kind() == Change.Kind.PUT) {
+            if (values && change.kind() == KeyChangeKind.PUT) {
                 text("value", "encoding", change.value());
-            } else if (values && change.kind() == Change.Kind.OMITTED) {
+            } else if (values && change.kind() == KeyChangeKind.OMITTED) {
                 json.writeBooleanField("omitted", true);
             }
             json.writeNumberField("revision", change.revision());
             if (change.previous() != 0) {
                 json.writeNumberField("previous", change.previous());
             }
-            if (!change.kind().isPut() && change.kind() != Change.Kind.DELETE) {
-                json.writeStringField("cause", change.kind() == Change.Kind.EXPIRED ? "expired" : "session");
+            if (!change.kind().isPut() && change.kind() != KeyChangeKind.DELETE) {
+                json.writeStringField("cause", change.kind() == KeyChangeKind.EXPIRED ? "expired" : "session");
             }
             json.writeEndObject();
         }

@@ -1,9 +1,12 @@
 package io.raftkv.http;
 
 import io.raftkv.api.ErrorCode;
+import io.raftkv.metrics.StreamEndReason;
 import io.raftkv.metrics.WatchMetrics;
-import io.raftkv.metrics.WatchMetrics.End;
 import io.raftkv.node.watch.Receiver;
+import io.raftkv.node.watch.WatchDelivery;
+import io.raftkv.node.watch.WatchSubscription;
+import io.raftkv.node.watch.WatchTermination;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -59,7 +62,7 @@ final class WatchStream implements Receiver {
     }
 
     @Override
-    public void send(Delivery delivery, Subscription subscription) {
+    public void send(WatchDelivery delivery, WatchSubscription subscription) {
         turns.execute(exchange, () -> {
             if (over.get() || (response == null && !begin())) {
                 subscription.close();
@@ -93,7 +96,7 @@ final class WatchStream implements Receiver {
     }
 
     @Override
-    public void end(Ending ending, Subscription subscription) {
+    public void end(WatchTermination ending, WatchSubscription subscription) {
         turns.execute(exchange, () -> {
             if (response == null || over.get()) {
                 exchange.error(ending.code(), ending.message(), ending.oldest());
@@ -111,19 +114,19 @@ final class WatchStream implements Receiver {
 
     @Override
     public void disconnect() {
-        turns.execute(exchange, () -> drop(End.SLOW));
+        turns.execute(exchange, () -> drop(StreamEndReason.SLOW));
     }
 
     /** A client has nothing to say during a stream, so whatever comes from it means that it has left. */
-    void clientLeft(Subscription subscription) {
+    void clientLeft(WatchSubscription subscription) {
         // An answer other than the stream leaves the connection to the next request.
         if (response != null || !exchange.isAnswered()) {
             subscription.close();
-            drop(End.CLIENT);
+            drop(StreamEndReason.CLIENT);
         }
     }
 
-    private void write(boolean last, byte[] bytes, Subscription subscription, Runnable then) {
+    private void write(boolean last, byte[] bytes, WatchSubscription subscription, Runnable then) {
         sentBytes.addAndGet(bytes.length);
         if (!isChunked() || bytes.length == 0) { // an empty chunk would end the stream
             writeRaw(last, bytes, subscription, then);
@@ -144,14 +147,14 @@ final class WatchStream implements Receiver {
         return exchange.request().getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_1_1;
     }
 
-    private void writeRaw(boolean last, byte[] bytes, Subscription subscription, Runnable then) {
+    private void writeRaw(boolean last, byte[] bytes, WatchSubscription subscription, Runnable then) {
         response.write(last, ByteBuffer.wrap(bytes), Callback.from(InvocationType.NON_BLOCKING, then, failure -> {
             subscription.close();
-            drop(End.CLIENT);
+            drop(StreamEndReason.CLIENT);
         }));
     }
 
-    private void drop(End why) {
+    private void drop(StreamEndReason why) {
         if ((response != null || begin()) && finish(why)) {
             exchange.disconnect();
             exchange.failed(new EofException("the stream was dropped"));
@@ -159,7 +162,7 @@ final class WatchStream implements Receiver {
     }
 
     /** @return whether the caller is the one to end the exchange */
-    private boolean finish(End why) {
+    private boolean finish(StreamEndReason why) {
         boolean first = over.compareAndSet(false, true);
         if (first) {
             metrics.streamEnded(why);
@@ -168,13 +171,13 @@ final class WatchStream implements Receiver {
         return first;
     }
 
-    private static End reason(ErrorCode code) {
+    private static StreamEndReason reason(ErrorCode code) {
         return switch (code) {
-            case COMPACTED -> End.COMPACTED;
-            case NO_LEADER -> End.NO_LEADER;
-            case UNAUTHENTICATED -> End.UNAUTHENTICATED;
-            case DRAINING -> End.DRAINING;
-            default -> End.OTHER;
+            case COMPACTED -> StreamEndReason.COMPACTED;
+            case NO_LEADER -> StreamEndReason.NO_LEADER;
+            case UNAUTHENTICATED -> StreamEndReason.UNAUTHENTICATED;
+            case DRAINING -> StreamEndReason.DRAINING;
+            default -> StreamEndReason.OTHER;
         };
     }
 }

@@ -1,34 +1,34 @@
 package io.raftkv.main;
 
-import io.raftkv.api.HistoryApi.Event;
-import io.raftkv.api.NodeApi.VersionResponse;
+import io.raftkv.api.HistoryEvent;
+import io.raftkv.api.VersionResponse;
 import io.raftkv.auth.Authenticator;
 import io.raftkv.auth.Jwts;
 import io.raftkv.auth.StoredAccess;
 import io.raftkv.config.AgentConfig;
-import io.raftkv.config.AgentConfig.Secret;
-import io.raftkv.config.ConfigLoader.LoadedConfig;
+import io.raftkv.config.LoadedConfig;
 import io.raftkv.config.MemoryBudget;
+import io.raftkv.config.Secret;
 import io.raftkv.disk.Disk;
-import io.raftkv.disk.Disk.ForceFailedException;
+import io.raftkv.disk.FsyncFailedException;
 import io.raftkv.disk.LocalDisk;
+import io.raftkv.http.EndpointServices;
 import io.raftkv.http.HttpServer;
-import io.raftkv.http.HttpServer.Services;
 import io.raftkv.http.PortCertificates;
 import io.raftkv.http.TlsSetup;
 import io.raftkv.http.UnconfiguredTls;
 import io.raftkv.http.WaitingServer;
 import io.raftkv.metrics.Metrics;
-import io.raftkv.metrics.SnapshotMetrics.Trigger;
+import io.raftkv.metrics.SnapshotTrigger;
 import io.raftkv.metrics.WalMetrics;
-import io.raftkv.node.NodeEvents.NodeListener;
-import io.raftkv.node.NodeFigures.WalFigures;
-import io.raftkv.node.NodeOptions.NodeParts;
+import io.raftkv.node.NodeListener;
+import io.raftkv.node.NodeResources;
 import io.raftkv.node.RunningNode;
+import io.raftkv.node.WalCounters;
+import io.raftkv.node.member.BootId;
 import io.raftkv.node.member.HttpClusterContacts;
 import io.raftkv.node.member.MemberCalls;
 import io.raftkv.node.member.NodeIdentity;
-import io.raftkv.node.member.NodeIdentity.BootId;
 import io.raftkv.node.start.ClusterContacts;
 import io.raftkv.node.start.Identity;
 import io.raftkv.node.start.NodeStart;
@@ -39,8 +39,8 @@ import io.raftkv.past.Readings;
 import io.raftkv.raft.jraft.JraftEngine;
 import io.raftkv.rocks.DisposableState;
 import io.raftkv.rocks.RocksOptions;
-import io.raftkv.wal.Wal.WalListener;
-import io.raftkv.wal.WalVerdict.WalCorruptException;
+import io.raftkv.wal.WalCorruptException;
+import io.raftkv.wal.WalListener;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -106,7 +106,7 @@ final class Agent {
         AtomicReference<BooleanSupplier> caughtUp = new AtomicReference<>(() -> false);
         MemberCalls calls = new MemberCalls(config, () -> caughtUp.get().getAsBoolean());
         ClusterContacts contacts = throwaway ? ClusterContacts.NOBODY : new HttpClusterContacts(client, token, calls);
-        WalFigures walFigures = new WalFigures();
+        WalCounters walFigures = new WalCounters();
         Metrics metrics = Metrics.create();
 
         PreparedNode prepared =
@@ -119,7 +119,7 @@ final class Agent {
         metrics.raft().hung(LastFailure.hang(data).epochSeconds());
         NodeIdentity self = identity(config, prepared, build);
         DisposableState state = state(config, disk, prepared);
-        NodeParts parts = new NodeParts(
+        NodeResources parts = new NodeResources(
                 config,
                 self,
                 disk,
@@ -147,7 +147,7 @@ final class Agent {
         caughtUp.set(node.access()::isCurrent);
         HttpServer http = HttpServer.start(
                 loaded,
-                new Services(
+                new EndpointServices(
                         node.keyValues(),
                         node.sessions(),
                         node.cluster(),
@@ -301,7 +301,7 @@ final class Agent {
 
         @Override
         public void leads(boolean now, long term) {
-            chronicle.happened(now ? Event.LEADER_WON : Event.LEADER_LOST, "term", term);
+            chronicle.happened(now ? HistoryEvent.LEADER_WON : HistoryEvent.LEADER_LOST, "term", term);
         }
 
         @Override
@@ -311,15 +311,15 @@ final class Agent {
 
         @Override
         public void automaticSnapshotMade(long durationNanos) {
-            metrics.snapshots().made(Trigger.AUTO, durationNanos);
+            metrics.snapshots().made(SnapshotTrigger.AUTO, durationNanos);
             snapshotsFail.set(false);
         }
 
         @Override
         public void automaticSnapshotFailed() {
-            metrics.snapshots().failed(Trigger.AUTO);
+            metrics.snapshots().failed(SnapshotTrigger.AUTO);
             if (!snapshotsFail.getAndSet(true)) {
-                chronicle.happened(Event.SNAPSHOT_FAILED);
+                chronicle.happened(HistoryEvent.SNAPSHOT_FAILED);
             }
         }
 
@@ -327,7 +327,7 @@ final class Agent {
         public void snapshotScrubbed(long bytes, int problems) {
             metrics.snapshots().scrubbed(bytes, problems);
             if (problems > 0) {
-                chronicle.happened(Event.SNAPSHOT_DAMAGED);
+                chronicle.happened(HistoryEvent.SNAPSHOT_DAMAGED);
             }
         }
 
@@ -344,16 +344,16 @@ final class Agent {
         @Override
         public void snapshotInstalled() {
             metrics.snapshots().installed();
-            chronicle.happened(Event.SNAPSHOT_INSTALLED);
+            chronicle.happened(HistoryEvent.SNAPSHOT_INSTALLED);
         }
     }
 
     /** Passes what the log does to the metrics, and to the original listener. */
     static final class MeteredWal implements WalListener {
-        private final WalFigures figures;
+        private final WalCounters figures;
         private final WalMetrics metrics;
 
-        MeteredWal(WalFigures figures, WalMetrics metrics) {
+        MeteredWal(WalCounters figures, WalMetrics metrics) {
             this.figures = figures;
             this.metrics = metrics;
         }
@@ -376,7 +376,7 @@ final class Agent {
 
         @Override
         public void failed(String operation, Exception cause) {
-            metrics.failed(ForceFailedException.isBehind(cause));
+            metrics.failed(FsyncFailedException.isBehind(cause));
         }
 
         @Override

@@ -5,10 +5,10 @@ import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.check.ProblemWords;
 import io.raftkv.config.ConfigLoader;
-import io.raftkv.config.ConfigLoader.ConfigSources;
-import io.raftkv.config.ConfigLoader.LoadedConfig;
+import io.raftkv.config.ConfigSources;
 import io.raftkv.config.EnvironmentFile;
 import io.raftkv.config.InvalidConfigException;
+import io.raftkv.config.LoadedConfig;
 import io.raftkv.config.TlsPorts;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -99,7 +99,7 @@ final class AgentCommand implements Callable<Integer> {
 
     /** Only {@code class-archive} uses it. */
     @Option(names = "--rehearse", paramLabel = "EXTENT", hidden = true)
-    private Rehearsal.Extent rehearsed;
+    private AgentTrainingScope rehearsed;
 
     boolean isThrowaway() {
         return throwaway;

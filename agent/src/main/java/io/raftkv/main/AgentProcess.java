@@ -3,8 +3,8 @@ package io.raftkv.main;
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.check.Daemon;
 import io.raftkv.config.AgentConfig;
-import io.raftkv.config.ConfigLoader.LoadedConfig;
 import io.raftkv.config.InvalidConfigException;
+import io.raftkv.config.LoadedConfig;
 import io.raftkv.config.UnresolvedAddress;
 import io.raftkv.node.start.StartRefusedException;
 import io.raftkv.past.Chronicle;
@@ -87,7 +87,7 @@ final class AgentProcess {
     }
 
     /** After {@link #run}. @return the exit code */
-    int rehearse(Rehearsal.Extent extent, PrintWriter err) {
+    int rehearse(AgentTrainingScope extent, PrintWriter err) {
         try {
             new Rehearsal(config.storage().dataDir().resolve("cluster"), build, fatal).play(agent, extent);
             return AgentExitCode.OK.value();

@@ -1,6 +1,6 @@
 package io.raftkv.main;
 
-import io.raftkv.api.NodeApi.ProgramFormats;
+import io.raftkv.api.BinaryFormats;
 import io.raftkv.api.TokenApi;
 import io.raftkv.backup.BackupManifest;
 import io.raftkv.command.CommandCodec;
@@ -64,9 +64,9 @@ record BuildInfo(String version, String revision) {
                 + Runtime.version().feature();
     }
 
-    ProgramFormats formats() {
+    BinaryFormats formats() {
         Map<String, Integer> writable = new HashMap<>(FORMATS);
         writable.put(TokenApi.FORMAT, TokenApi.FORMAT_VERSION);
-        return new ProgramFormats(version, revision, writable, OLDEST, OwnFormats.TIMED);
+        return new BinaryFormats(version, revision, writable, OLDEST, OwnFormats.TIMED);
     }
 }

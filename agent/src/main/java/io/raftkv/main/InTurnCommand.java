@@ -5,7 +5,7 @@ import io.raftkv.api.Role;
 import io.raftkv.auth.Jwts;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ConfigLoader;
-import io.raftkv.config.ConfigLoader.ConfigSources;
+import io.raftkv.config.ConfigSources;
 import io.raftkv.config.InvalidConfigException;
 import io.raftkv.http.TlsSetup;
 import io.raftkv.node.member.MemberCalls;

@@ -4,15 +4,15 @@ import io.raftkv.api.Json;
 import io.raftkv.api.Role;
 import io.raftkv.check.Daemon;
 import io.raftkv.config.ConfigLoader;
-import io.raftkv.config.ConfigLoader.ConfigSources;
-import io.raftkv.config.ConfigLoader.LoadedConfig;
+import io.raftkv.config.ConfigSources;
 import io.raftkv.config.InvalidConfigException;
+import io.raftkv.config.LoadedConfig;
 import io.raftkv.http.LoopbackClient;
-import io.raftkv.http.LoopbackClient.Reply;
+import io.raftkv.http.LoopbackResponse;
 import io.raftkv.node.start.StartRefusedException;
 import io.raftkv.past.Chronicle;
 import io.raftkv.pem.CertificateMaker;
-import io.raftkv.pem.CertificateMaker.Issued;
+import io.raftkv.pem.IssuedCertificate;
 import io.raftkv.pem.PemFiles;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -70,22 +70,6 @@ final class Rehearsal {
     private final BuildInfo build;
     private final Consumer<Throwable> fatal;
 
-    /** How much is played. */
-    enum Extent {
-        /** Enough to load the classes of a single node, in two or three seconds. */
-        NODE(1),
-        /** The same for a cluster. */
-        CLUSTER(1),
-        /** Enough for the JVM to compile the paths of a put and a get. Tests set the property. */
-        LOAD(Integer.getInteger("raftkv.rehearsalRequests", 100_000));
-
-        private final int requests;
-
-        Extent(int requests) {
-            this.requests = requests;
-        }
-    }
-
     /** @param directory for the files of the cluster; made here, and deleted by the caller */
     Rehearsal(Path directory, BuildInfo build, Consumer<Throwable> fatal) {
         this.directory = directory;
@@ -94,11 +78,11 @@ final class Rehearsal {
     }
 
     /** @throws IOException if an agent does not do what it is asked for */
-    void play(Agent alone, Extent extent)
+    void play(Agent alone, AgentTrainingScope extent)
             throws IOException, InterruptedException, InvalidConfigException, StartRefusedException {
         everything(alone, "");
         load(alone, "", extent.requests);
-        if (extent != Extent.NODE) {
+        if (extent != AgentTrainingScope.NODE) {
             alone.stop("the warm-up run is in progress", Duration.ZERO);
             playCluster(extent.requests / 4 + 1);
         }
@@ -147,7 +131,7 @@ final class Rehearsal {
         long end = System.nanoTime() + PATIENCE.toNanos();
         while (true) {
             try (LoopbackClient client = new LoopbackClient(agent.port(), token)) {
-                Reply answer = client.send(request, body);
+                LoopbackResponse answer = client.send(request, body);
                 if (answer.isSuccess()) {
                     return answer.body();
                 }
@@ -190,7 +174,7 @@ final class Rehearsal {
                 directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         Instant now = Instant.now();
         CertificateMaker maker = new CertificateMaker(now.minus(Duration.ofHours(1)), now.plus(Duration.ofDays(90)));
-        Issued authority = maker.authority("rehearsal");
+        IssuedCertificate authority = maker.authority("rehearsal");
         Files.writeString(directory.resolve("ca.pem"), PemFiles.text(authority.certificate()));
         Files.writeString(
                 directory.resolve("node.pem"),

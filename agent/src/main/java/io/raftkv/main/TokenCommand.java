@@ -4,7 +4,7 @@ import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.Role;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ConfigLoader;
-import io.raftkv.config.ConfigLoader.ConfigSources;
+import io.raftkv.config.ConfigSources;
 import io.raftkv.config.EnvironmentFile;
 import io.raftkv.config.InvalidConfigException;
 import java.io.PrintWriter;

@@ -10,12 +10,6 @@ public final class BackupMetrics {
     private final LongAdder failed;
     private final LongAdder bytes;
 
-    /** Ends when closed. */
-    public interface Running extends AutoCloseable {
-        @Override
-        void close();
-    }
-
     BackupMetrics(Metrics metrics) {
         sent = metrics.counter(MetricsCatalogue.BACKUP_STREAMS, "success");
         failed = metrics.counter(MetricsCatalogue.BACKUP_STREAMS, "failure");
@@ -23,7 +17,7 @@ public final class BackupMetrics {
         metrics.gauge(MetricsCatalogue.BACKUP_RUNNING, running::get);
     }
 
-    public Running running() {
+    public RunningBackup running() {
         running.incrementAndGet();
         return running::decrementAndGet;
     }

@@ -1,7 +1,5 @@
 package io.raftkv.metrics;
 
-import io.raftkv.metrics.HistogramFamily.AdderHistogram;
-import io.raftkv.metrics.HistogramFamily.Buckets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -10,7 +8,7 @@ import java.util.function.Supplier;
 
 /** Requests, by route. */
 public final class HttpMetrics {
-    private static final String[] CLASSES = {"2xx", "3xx", "4xx", "5xx"};
+    static final String[] CLASSES = {"2xx", "3xx", "4xx", "5xx"};
     private static final String UNMATCHED = "unmatched";
 
     private final Metrics metrics;
@@ -42,14 +40,14 @@ public final class HttpMetrics {
         }
         return new RouteMeter(
                 byClass,
-                metrics.histogram(MetricsCatalogue.HTTP_DURATION, Buckets.LATENCY, method, template),
+                metrics.histogram(MetricsCatalogue.HTTP_DURATION, HistogramBuckets.LATENCY, method, template),
                 sizes.computeIfAbsent(method, this::sizeMeter));
     }
 
     private SizeMeter sizeMeter(String method) {
         return new SizeMeter(
-                metrics.histogram(MetricsCatalogue.HTTP_REQUEST_SIZE, Buckets.BYTES, method),
-                metrics.histogram(MetricsCatalogue.HTTP_RESPONSE_SIZE, Buckets.BYTES, method));
+                metrics.histogram(MetricsCatalogue.HTTP_REQUEST_SIZE, HistogramBuckets.BYTES, method),
+                metrics.histogram(MetricsCatalogue.HTTP_RESPONSE_SIZE, HistogramBuckets.BYTES, method));
     }
 
     /** For requests that fit no route. */
@@ -73,32 +71,5 @@ public final class HttpMetrics {
         authFailures.get(reason).increment();
     }
 
-    private record SizeMeter(AdderHistogram request, AdderHistogram response) {}
-
-    /** The series of one route. */
-    public static final class RouteMeter {
-        private final LongAdder[] byClass;
-        private final AdderHistogram duration;
-        private final SizeMeter sizes;
-
-        private RouteMeter(LongAdder[] byClass, AdderHistogram duration, SizeMeter sizes) {
-            this.byClass = byClass;
-            this.duration = duration;
-            this.sizes = sizes;
-        }
-
-        /** A request that took as long as its client wanted: its time and size say nothing about the node. */
-        public void finished(int status) {
-            // Not an answer at all, such as a connection lost before one: the server did not deliver.
-            int statusClass = status >= 200 && status < 600 ? status / 100 - 2 : CLASSES.length - 1;
-            byClass[statusClass].increment();
-        }
-
-        public void finished(int status, long nanos, long requestBytes, long responseBytes) {
-            finished(status);
-            duration.observe(nanos);
-            sizes.request.observe(requestBytes);
-            sizes.response.observe(responseBytes);
-        }
-    }
+    record SizeMeter(AdderHistogram request, AdderHistogram response) {}
 }

@@ -17,8 +17,6 @@ import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapsho
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.raftkv.check.Check;
-import io.raftkv.metrics.HistogramFamily.AdderHistogram;
-import io.raftkv.metrics.HistogramFamily.Buckets;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Collection;
@@ -103,7 +101,7 @@ public final class Metrics {
         held.add(value);
         FunctionCounter.builder(metric.metric(), value, LongSupplier::getAsLong)
                 .description(metric.help())
-                .tags(tags(metric, MetricsCatalogue.Kind.COUNTER, labelValues))
+                .tags(tags(metric, PrometheusMetricKind.COUNTER, labelValues))
                 .register(registry);
     }
 
@@ -111,7 +109,7 @@ public final class Metrics {
     public void gauge(MetricsCatalogue metric, Supplier<Number> value, String... labelValues) {
         Gauge.builder(metric.metric(), value)
                 .description(metric.help())
-                .tags(tags(metric, MetricsCatalogue.Kind.GAUGE, labelValues))
+                .tags(tags(metric, PrometheusMetricKind.GAUGE, labelValues))
                 .register(registry);
     }
 
@@ -121,8 +119,8 @@ public final class Metrics {
     }
 
     /** A histogram, at 0; a second call with the same label values returns the first one's. */
-    synchronized AdderHistogram histogram(MetricsCatalogue metric, Buckets buckets, String... labelValues) {
-        Check.argument(metric.kind() == MetricsCatalogue.Kind.HISTOGRAM, "%s is a %s", metric.metric(), metric.kind());
+    synchronized AdderHistogram histogram(MetricsCatalogue metric, HistogramBuckets buckets, String... labelValues) {
+        Check.argument(metric.kind() == PrometheusMetricKind.HISTOGRAM, "%s is a %s", metric.metric(), metric.kind());
         HistogramFamily family = histograms.get(metric);
         if (family == null) {
             family = new HistogramFamily(metric);
@@ -132,7 +130,7 @@ public final class Metrics {
         return family.with(buckets, labelValues);
     }
 
-    private static Tags tags(MetricsCatalogue metric, MetricsCatalogue.Kind kind, String... values) {
+    private static Tags tags(MetricsCatalogue metric, PrometheusMetricKind kind, String... values) {
         Check.argument(metric.kind() == kind, "%s is a %s", metric.metric(), metric.kind());
         Check.argument(
                 values.length == metric.labels().size(), "%s has the labels %s", metric.metric(), metric.labels());
@@ -168,7 +166,7 @@ public final class Metrics {
 
         @Override
         public MetricSnapshot collect() {
-            return definition.kind() == MetricsCatalogue.Kind.COUNTER ? counter() : gauge();
+            return definition.kind() == PrometheusMetricKind.COUNTER ? counter() : gauge();
         }
 
         private Labels labels(String peer) {

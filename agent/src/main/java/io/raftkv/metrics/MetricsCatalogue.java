@@ -1,8 +1,8 @@
 package io.raftkv.metrics;
 
-import static io.raftkv.metrics.MetricsCatalogue.Kind.COUNTER;
-import static io.raftkv.metrics.MetricsCatalogue.Kind.GAUGE;
-import static io.raftkv.metrics.MetricsCatalogue.Kind.HISTOGRAM;
+import static io.raftkv.metrics.PrometheusMetricKind.COUNTER;
+import static io.raftkv.metrics.PrometheusMetricKind.GAUGE;
+import static io.raftkv.metrics.PrometheusMetricKind.HISTOGRAM;
 
 import java.util.List;
 
@@ -276,19 +276,12 @@ public enum MetricsCatalogue {
             "1 when the members' data differs at the same log index and this node is not part of a"
                     + " majority with identical data.");
 
-    /** Prometheus' types. */
-    public enum Kind {
-        COUNTER,
-        GAUGE,
-        HISTOGRAM
-    }
-
     private final String metric;
-    private final Kind kind;
+    private final PrometheusMetricKind kind;
     private final String help;
     private final List<String> labels;
 
-    MetricsCatalogue(String metric, Kind kind, String help, String... labels) {
+    MetricsCatalogue(String metric, PrometheusMetricKind kind, String help, String... labels) {
         this.metric = metric;
         this.kind = kind;
         this.help = help;
@@ -300,7 +293,7 @@ public enum MetricsCatalogue {
         return metric;
     }
 
-    public Kind kind() {
+    public PrometheusMetricKind kind() {
         return kind;
     }
 

@@ -1,7 +1,5 @@
 package io.raftkv.metrics;
 
-import io.raftkv.metrics.HistogramFamily.AdderHistogram;
-import io.raftkv.metrics.HistogramFamily.Buckets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumMap;
@@ -23,7 +21,7 @@ public final class RaftMetrics {
     private final LongAdder pending = new LongAdder();
     private final LongAdder committed;
     private final LongAdder failed;
-    private final Map<Failure, LongAdder> failedBy = new EnumMap<>(Failure.class);
+    private final Map<ProposalFailure, LongAdder> failedBy = new EnumMap<>(ProposalFailure.class);
     private final AdderHistogram commit;
     private final AdderHistogram apply;
     private final AdderHistogram readIndex;
@@ -35,25 +33,17 @@ public final class RaftMetrics {
         electionsWon = metrics.counter(MetricsCatalogue.RAFT_ELECTIONS, "won");
         committed = metrics.counter(MetricsCatalogue.RAFT_PROPOSALS, "committed");
         failed = metrics.counter(MetricsCatalogue.RAFT_PROPOSALS, "failed");
-        for (Failure failure : Failure.values()) {
+        for (ProposalFailure failure : ProposalFailure.values()) {
             String label = failure.name().toLowerCase(Locale.ROOT);
             failedBy.put(failure, metrics.counter(MetricsCatalogue.RAFT_PROPOSALS_FAILED, label));
         }
-        commit = metrics.histogram(MetricsCatalogue.RAFT_COMMIT_DURATION, Buckets.LATENCY);
-        apply = metrics.histogram(MetricsCatalogue.RAFT_APPLY_DURATION, Buckets.LATENCY);
-        readIndex = metrics.histogram(MetricsCatalogue.RAFT_READ_INDEX_DURATION, Buckets.LATENCY);
+        commit = metrics.histogram(MetricsCatalogue.RAFT_COMMIT_DURATION, HistogramBuckets.LATENCY);
+        apply = metrics.histogram(MetricsCatalogue.RAFT_APPLY_DURATION, HistogramBuckets.LATENCY);
+        readIndex = metrics.histogram(MetricsCatalogue.RAFT_READ_INDEX_DURATION, HistogramBuckets.LATENCY);
         metrics.gauge(MetricsCatalogue.RAFT_RECENT_LEADER_CHANGES, this::countRecentLeaderChanges);
         metrics.gauge(MetricsCatalogue.RAFT_PROPOSALS_PENDING, pending::sum);
         metrics.gauge(MetricsCatalogue.REPLICA_DIVERGENCE, () -> diverged ? 1 : 0);
         metrics.gauge(MetricsCatalogue.HANG, () -> hungSeconds);
-    }
-
-    /** Why a proposal failed. */
-    public enum Failure {
-        NOT_LEADER,
-        TIMEOUT,
-        QUEUE_FULL,
-        OTHER
     }
 
     /** @param epochSeconds when an earlier process of this node ended itself because it hung; 0 if none has */
@@ -97,7 +87,7 @@ public final class RaftMetrics {
         committed.increment();
     }
 
-    public void failed(Failure failure) {
+    public void failed(ProposalFailure failure) {
         pending.decrement();
         failed.increment();
         failedBy.get(failure).increment();

@@ -1,7 +1,5 @@
 package io.raftkv.metrics;
 
-import io.raftkv.metrics.HistogramFamily.AdderHistogram;
-import io.raftkv.metrics.HistogramFamily.Buckets;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
@@ -10,40 +8,33 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** Snapshots made and installed. */
 public final class SnapshotMetrics {
-    private final Map<Trigger, LongAdder> made = new EnumMap<>(Trigger.class);
-    private final Map<Trigger, LongAdder> failed = new EnumMap<>(Trigger.class);
+    private final Map<SnapshotTrigger, LongAdder> made = new EnumMap<>(SnapshotTrigger.class);
+    private final Map<SnapshotTrigger, LongAdder> failed = new EnumMap<>(SnapshotTrigger.class);
     private final AdderHistogram duration;
     private final LongAdder received;
     private final LongAdder scrubbedBytes;
     private final LongAdder scrubErrors;
     private final AtomicLong lastFailureMillis = new AtomicLong();
 
-    /** Why a snapshot was made. */
-    public enum Trigger {
-        AUTO,
-        MANUAL,
-        INSTALL
-    }
-
     SnapshotMetrics(Metrics metrics) {
-        for (Trigger trigger : Trigger.values()) {
+        for (SnapshotTrigger trigger : SnapshotTrigger.values()) {
             String label = trigger.name().toLowerCase(Locale.ROOT);
             made.put(trigger, metrics.counter(MetricsCatalogue.SNAPSHOTS, "success", label));
             failed.put(trigger, metrics.counter(MetricsCatalogue.SNAPSHOTS, "failure", label));
         }
-        duration = metrics.histogram(MetricsCatalogue.SNAPSHOT_DURATION, Buckets.LONG);
+        duration = metrics.histogram(MetricsCatalogue.SNAPSHOT_DURATION, HistogramBuckets.LONG);
         received = metrics.counter(MetricsCatalogue.RAFT_SNAPSHOT_INSTALLS, "received", "success");
         scrubbedBytes = metrics.counter(MetricsCatalogue.SCRUB_BYTES);
         scrubErrors = metrics.counter(MetricsCatalogue.SCRUB_ERRORS);
         metrics.gauge(MetricsCatalogue.SNAPSHOT_LAST_FAILURE, () -> lastFailureMillis.get() / 1000.0);
     }
 
-    public void made(Trigger trigger, long nanos) {
+    public void made(SnapshotTrigger trigger, long nanos) {
         made.get(trigger).increment();
         duration.observe(nanos);
     }
 
-    public void failed(Trigger trigger) {
+    public void failed(SnapshotTrigger trigger) {
         lastFailureMillis.set(System.currentTimeMillis());
         failed.get(trigger).increment();
     }
@@ -57,6 +48,6 @@ public final class SnapshotMetrics {
     /** The state was replaced by a snapshot from a leader. */
     public void installed() {
         received.increment();
-        made.get(Trigger.INSTALL).increment();
+        made.get(SnapshotTrigger.INSTALL).increment();
     }
 }

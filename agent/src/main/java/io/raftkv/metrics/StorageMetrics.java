@@ -1,52 +1,23 @@
 package io.raftkv.metrics;
 
-import io.raftkv.metrics.HistogramFamily.AdderHistogram;
-import io.raftkv.metrics.HistogramFamily.Buckets;
 import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Operations on the key space and their outcomes. */
 public final class StorageMetrics {
-    private final Map<Operation, Map<Outcome, LongAdder>> outcomes = new EnumMap<>(Operation.class);
-    private final Map<Operation, AdderHistogram> durations = new EnumMap<>(Operation.class);
-    private final Map<Operation, LongAdder> slow = new EnumMap<>(Operation.class);
-
-    /** How one operation ended. */
-    public enum Outcome {
-        CACHE_HIT,
-        CACHE_MISS,
-        SUCCESS,
-        NOT_FOUND,
-        CONFLICT,
-        ERROR
-    }
-
-    /** What is done to the key space. */
-    public enum Operation {
-        GET(Outcome.CACHE_HIT, Outcome.CACHE_MISS, Outcome.NOT_FOUND, Outcome.ERROR),
-        PUT(Outcome.SUCCESS, Outcome.ERROR),
-        DELETE(Outcome.SUCCESS, Outcome.NOT_FOUND, Outcome.ERROR),
-        LIST(Outcome.SUCCESS, Outcome.ERROR),
-        CAS(Outcome.SUCCESS, Outcome.CONFLICT, Outcome.ERROR),
-        BATCH(Outcome.SUCCESS, Outcome.CONFLICT, Outcome.ERROR);
-
-        private final Set<Outcome> possible;
-
-        Operation(Outcome first, Outcome... others) {
-            this.possible = EnumSet.of(first, others);
-        }
-    }
+    private final Map<StorageOperation, Map<StorageOutcome, LongAdder>> outcomes =
+            new EnumMap<>(StorageOperation.class);
+    private final Map<StorageOperation, AdderHistogram> durations = new EnumMap<>(StorageOperation.class);
+    private final Map<StorageOperation, LongAdder> slow = new EnumMap<>(StorageOperation.class);
 
     /** @param cacheEnabled without a cache there is no series of hits: an alert on their rate must stay silent */
     public StorageMetrics(Metrics metrics, boolean cacheEnabled) {
-        for (Operation operation : Operation.values()) {
-            Map<Outcome, LongAdder> counters = new EnumMap<>(Outcome.class);
-            for (Outcome outcome : operation.possible) {
-                if (outcome != Outcome.CACHE_HIT || cacheEnabled) {
+        for (StorageOperation operation : StorageOperation.values()) {
+            Map<StorageOutcome, LongAdder> counters = new EnumMap<>(StorageOutcome.class);
+            for (StorageOutcome outcome : operation.possible) {
+                if (outcome != StorageOutcome.CACHE_HIT || cacheEnabled) {
                     counters.put(
                             outcome,
                             metrics.counter(MetricsCatalogue.STORAGE_OPERATIONS, label(operation), label(outcome)));
@@ -54,12 +25,13 @@ public final class StorageMetrics {
             }
             outcomes.put(operation, counters);
             durations.put(
-                    operation, metrics.histogram(MetricsCatalogue.STORAGE_DURATION, Buckets.LATENCY, label(operation)));
+                    operation,
+                    metrics.histogram(MetricsCatalogue.STORAGE_DURATION, HistogramBuckets.LATENCY, label(operation)));
             slow.put(operation, metrics.counter(MetricsCatalogue.SLOW_OPERATIONS, label(operation)));
         }
     }
 
-    public void done(Operation operation, Outcome outcome, long nanos) {
+    public void done(StorageOperation operation, StorageOutcome outcome, long nanos) {
         LongAdder counter = outcomes.get(operation).get(outcome);
         if (counter != null) {
             counter.increment();
@@ -68,7 +40,7 @@ public final class StorageMetrics {
     }
 
     /** It took longer than {@code log.slow_threshold}. */
-    public void slow(Operation operation) {
+    public void slow(StorageOperation operation) {
         slow.get(operation).increment();
     }
 

@@ -1,7 +1,5 @@
 package io.raftkv.metrics;
 
-import io.raftkv.metrics.HistogramFamily.AdderHistogram;
-import io.raftkv.metrics.HistogramFamily.Buckets;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -26,9 +24,9 @@ public final class WalMetrics {
     private volatile double diskFailedSeconds;
 
     WalMetrics(Metrics metrics) {
-        force = metrics.histogram(MetricsCatalogue.WAL_FSYNC, Buckets.FORCE);
-        batchSize = metrics.histogram(MetricsCatalogue.WAL_BATCH_SIZE, Buckets.COUNT);
-        batchWait = metrics.histogram(MetricsCatalogue.WAL_BATCH_WAIT, Buckets.LATENCY);
+        force = metrics.histogram(MetricsCatalogue.WAL_FSYNC, HistogramBuckets.FORCE);
+        batchSize = metrics.histogram(MetricsCatalogue.WAL_BATCH_SIZE, HistogramBuckets.COUNT);
+        batchWait = metrics.histogram(MetricsCatalogue.WAL_BATCH_WAIT, HistogramBuckets.LATENCY);
         appendedBytes = metrics.counter(MetricsCatalogue.WAL_APPENDED_BYTES);
         appendedEntries = metrics.counter(MetricsCatalogue.WAL_APPENDED_ENTRIES);
         appendErrors = metrics.counter(MetricsCatalogue.WAL_ERRORS, "append", "io");
@@ -39,7 +37,7 @@ public final class WalMetrics {
         compactions = metrics.counter(MetricsCatalogue.COMPACTIONS, "success");
         failedCompactions = metrics.counter(MetricsCatalogue.COMPACTIONS, "failure");
         reclaimedBytes = metrics.counter(MetricsCatalogue.COMPACTION_RECLAIMED);
-        compactionTook = metrics.histogram(MetricsCatalogue.COMPACTION_DURATION, Buckets.LATENCY);
+        compactionTook = metrics.histogram(MetricsCatalogue.COMPACTION_DURATION, HistogramBuckets.LATENCY);
         metrics.gauge(MetricsCatalogue.COMPACTION_LAST_SUCCESS, () -> lastCompactionMillis.get() / 1000.0);
         metrics.gauge(MetricsCatalogue.WAL_REPLAY, () -> replayNanos.get() / 1e9);
         metrics.gauge(MetricsCatalogue.DISK_FAILURE, () -> diskFailedSeconds);

@@ -1,7 +1,5 @@
 package io.raftkv.metrics;
 
-import io.raftkv.metrics.HistogramFamily.AdderHistogram;
-import io.raftkv.metrics.HistogramFamily.Buckets;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
@@ -15,18 +13,7 @@ public final class WatchMetrics {
     private final AtomicInteger streams = new AtomicInteger();
     private final LongAdder changes;
     private final AdderHistogram delay;
-    private final Map<End, LongAdder> ended = new EnumMap<>(End.class);
-
-    /** Why a stream ended. */
-    public enum End {
-        CLIENT,
-        SLOW,
-        COMPACTED,
-        NO_LEADER,
-        UNAUTHENTICATED,
-        DRAINING,
-        OTHER
-    }
+    private final Map<StreamEndReason, LongAdder> ended = new EnumMap<>(StreamEndReason.class);
 
     /** @param parked streams and waiting requests together */
     public WatchMetrics(Metrics metrics, IntSupplier parked, Supplier<Number> historyRevisions) {
@@ -34,8 +21,8 @@ public final class WatchMetrics {
         metrics.gauge(MetricsCatalogue.WAITING_REQUESTS, () -> Math.max(0, parked.getAsInt() - streams.get()));
         metrics.gauge(MetricsCatalogue.WATCH_HISTORY_REVISIONS, historyRevisions);
         changes = metrics.counter(MetricsCatalogue.WATCH_CHANGES_SENT);
-        delay = metrics.histogram(MetricsCatalogue.WATCH_DELAY, Buckets.LATENCY);
-        for (End end : End.values()) {
+        delay = metrics.histogram(MetricsCatalogue.WATCH_DELAY, HistogramBuckets.LATENCY);
+        for (StreamEndReason end : StreamEndReason.values()) {
             ended.put(
                     end,
                     metrics.counter(MetricsCatalogue.WATCH_ENDED, end.name().toLowerCase(Locale.ROOT)));
@@ -46,7 +33,7 @@ public final class WatchMetrics {
         streams.incrementAndGet();
     }
 
-    public void streamEnded(End why) {
+    public void streamEnded(StreamEndReason why) {
         streams.decrementAndGet();
         ended.get(why).increment();
     }

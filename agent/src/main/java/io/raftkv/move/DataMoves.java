@@ -4,8 +4,6 @@ import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
 import io.raftkv.check.ProblemWords;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.move.MovedData.Move;
-import io.raftkv.move.MovedData.Mover;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,11 +26,11 @@ public final class DataMoves {
         this.slot = DataSlot.of(files, now);
     }
 
-    public static Mover of(LocalFiles files) {
+    public static DataMover of(LocalFiles files) {
         return (move, place) -> new DataMoves(files, place).carryOut(move);
     }
 
-    private Optional<Path> carryOut(Move move) throws IOException {
+    private Optional<Path> carryOut(DataMove move) throws IOException {
         switch (move) {
             case REQUIRE_UNUSED -> files.claim(place.data()).close();
             case BEGIN_UNPACKING -> beginUnpacking();
@@ -48,7 +46,7 @@ public final class DataMoves {
     }
 
     /** Keeps every agent off the directory, and first ends what was interrupted there. */
-    private Optional<Path> carryOutAlone(Move move) throws IOException {
+    private Optional<Path> carryOutAlone(DataMove move) throws IOException {
         try (Closeable ignored = files.claim(place.data())) {
             slot.settle();
             switch (move) {

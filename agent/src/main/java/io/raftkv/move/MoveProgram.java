@@ -3,7 +3,6 @@ package io.raftkv.move;
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
 import io.raftkv.check.ProblemWords;
-import io.raftkv.move.MovedData.Move;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +20,7 @@ public final class MoveProgram {
     private MoveProgram() {}
 
     /** What {@link #run} understands. */
-    public static List<String> arguments(Move move, DataPlace place) {
+    public static List<String> arguments(DataMove move, DataPlace place) {
         List<String> arguments =
                 List.of(move.name(), place.operation(), place.data().toString());
         return place.aside()
@@ -50,7 +49,7 @@ public final class MoveProgram {
         DataPlace place = new DataPlace(Path.of(arguments.get(2)), aside, arguments.get(1));
         try {
             DataMoves.of(DataMoves.FILES)
-                    .move(Move.valueOf(arguments.get(0)), place)
+                    .move(DataMove.valueOf(arguments.get(0)), place)
                     .ifPresent(out::println);
             return AgentExitCode.OK;
         } catch (OfflineException e) {

@@ -25,52 +25,14 @@ public final class MovedData {
     static final Set<String> NOTHING = Set.of();
 
     private final FileView files;
-    private final Mover mover;
+    private final DataMover mover;
     private final DataPlace place;
 
     /** @param files on the machine where the directory lies, as is what the mover moves */
-    public MovedData(FileView files, Mover mover, DataPlace place) {
+    public MovedData(FileView files, DataMover mover, DataPlace place) {
         this.files = files;
         this.mover = mover;
         this.place = place;
-    }
-
-    /** What can be done with a data directory, under its lock and forced to the disk when it is over. */
-    public enum Move {
-        /** Moves nothing, and fails if an agent is using the directory. */
-        REQUIRE_UNUSED,
-        /** Makes a private place beside the data, where an archive can be unpacked. */
-        BEGIN_UNPACKING,
-        /** Gives what was unpacked to whom the data directory belongs, and its name. */
-        END_UNPACKING,
-        /** Deletes what was unpacked, or is half unpacked, and was never used. */
-        DISCARD,
-        /** Sets the old data aside and puts the unpacked directory into its place. */
-        PUT_IN_PLACE,
-        /** Takes that back; a directory that an agent has worked with is kept. */
-        TAKE_OUT,
-        /** Sets the data aside, so that the node starts as a new one. */
-        SET_ASIDE,
-        /** Takes that back. */
-        PUT_BACK,
-        /** Sets the data of a removed member aside, and deletes it. */
-        DELETE,
-        /**
-         * Clears the name of the data directory of what an agent wrote there since the data was set aside: it may hold what
-         * clients have stored, so it is kept under another name. What was put in place and never used stays.
-         */
-        KEEP,
-        /** Creates the data directory if there is none, for whom the old one belonged to, else for the service. */
-        PROVIDE,
-        /** Removes the empty directory that only the proofs needed. */
-        TIDY
-    }
-
-    /** Carries moves out where the data lies. */
-    @FunctionalInterface
-    public interface Mover {
-        /** @return where data is kept that an agent has written since, if any was in the way */
-        Optional<Path> move(Move move, DataPlace place) throws IOException;
     }
 
     public DataPlace place() {
@@ -78,7 +40,7 @@ public final class MovedData {
     }
 
     /** @return where data is kept that an agent has written since, if any was in the way */
-    public Optional<Path> move(Move move) throws IOException {
+    public Optional<Path> move(DataMove move) throws IOException {
         return mover.move(move, place);
     }
 

@@ -1,10 +1,9 @@
 package io.raftkv.node;
 
 import io.raftkv.command.Command;
-import io.raftkv.node.NodeEvents.NodeListener;
+import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.PeerProgress;
 import io.raftkv.raft.RaftEngine;
-import io.raftkv.raft.RaftEngine.EngineRole;
-import io.raftkv.raft.RaftEngine.PeerProgress;
 import io.raftkv.raft.ReplicatedState;
 import io.raftkv.raft.SnapshotPolicy;
 import io.raftkv.snapshot.PublishedSnapshot;

@@ -3,11 +3,10 @@ package io.raftkv.node;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.CompactResponse;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.node.NodeOptions.NodeParts;
 import io.raftkv.raft.RaftEngine;
 import io.raftkv.snapshot.PublishedSnapshot;
-import io.raftkv.snapshot.SnapshotManifest.FileEntry;
-import io.raftkv.snapshot.SnapshotStore;
+import io.raftkv.snapshot.SnapshotFileEntry;
+import io.raftkv.snapshot.SnapshotHold;
 import io.raftkv.snapshot.SnapshotVerification;
 import io.raftkv.wal.Wal;
 import java.io.IOException;
@@ -28,13 +27,13 @@ final class Compaction {
     private static final Duration ENTRY_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(50);
 
-    private final NodeParts parts;
+    private final NodeResources parts;
     private final RaftEngine engine;
     private final DiskReserve reserve;
     private final Wal wal;
-    private final Set<FileEntry> verified = new HashSet<>();
+    private final Set<SnapshotFileEntry> verified = new HashSet<>();
 
-    Compaction(NodeParts parts, RaftEngine engine, DiskReserve reserve) {
+    Compaction(NodeResources parts, RaftEngine engine, DiskReserve reserve) {
         this.parts = parts;
         this.engine = engine;
         this.reserve = reserve;
@@ -102,8 +101,8 @@ final class Compaction {
         if (newest.isEmpty()) {
             return;
         }
-        try (SnapshotStore.Hold held = parts.snapshots().hold(newest.get())) {
-            for (FileEntry file : newest.get().manifest().files()) {
+        try (SnapshotHold held = parts.snapshots().hold(newest.get())) {
+            for (SnapshotFileEntry file : newest.get().manifest().files()) {
                 if (!file.name().endsWith(".sst") || verified.add(file)) {
                     SnapshotVerification.verifyFile(parts.disk(), newest.get().directory(), file);
                 }

@@ -1,7 +1,7 @@
 package io.raftkv.node;
 
 import io.raftkv.api.Problem;
-import io.raftkv.disk.Disk.ForceFailedException;
+import io.raftkv.disk.FsyncFailedException;
 import io.raftkv.raft.EngineHangsException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -103,7 +103,7 @@ final class DeletedFiles {
     private boolean explain(Throwable failure) {
         if (failure instanceof Error
                 || failure instanceof EngineHangsException
-                || ForceFailedException.isBehind(failure)) {
+                || FsyncFailedException.isBehind(failure)) {
             return false;
         }
         try {

@@ -6,8 +6,8 @@ import io.raftkv.api.Problem;
 import io.raftkv.node.member.LeaderDuties;
 import io.raftkv.node.member.LeadershipTransfer;
 import io.raftkv.node.member.NodeIdentity;
+import io.raftkv.node.member.NotServingReason;
 import io.raftkv.node.member.ServingGate;
-import io.raftkv.node.member.ServingGate.Reason;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,7 +45,7 @@ final class Draining {
             }
             asked = true;
             gate.close(
-                    Reason.DRAINING,
+                    NotServingReason.DRAINING,
                     new Problem(
                             Problem.DRAINING, self.nodeId() + " is drained: use another node, or undrain this one"));
         }
@@ -58,7 +58,7 @@ final class Draining {
     /** The process is about to stop: from now on, nothing opens the gate again. */
     synchronized void forStop() {
         stopping = true;
-        gate.close(Reason.DRAINING, new Problem(Problem.DRAINING, "this node is stopping: use another one"));
+        gate.close(NotServingReason.DRAINING, new Problem(Problem.DRAINING, "this node is stopping: use another one"));
     }
 
     /** @throws ApiException NOT_READY when the process is about to stop */
@@ -70,7 +70,7 @@ final class Draining {
             log.info("drain ended");
         }
         asked = false;
-        gate.open(Reason.DRAINING);
+        gate.open(NotServingReason.DRAINING);
     }
 
     /** Called regularly by {@link LeaderDuties}, because an election may bring leadership back here. */

@@ -5,7 +5,7 @@ import io.raftkv.command.Command;
 import io.raftkv.command.CommandResult;
 import io.raftkv.node.expiry.LeadingNode;
 import io.raftkv.node.member.Leadership;
-import io.raftkv.node.member.Leadership.NotLeaderException;
+import io.raftkv.node.member.NotLeaderException;
 import io.raftkv.node.member.ServingGate;
 import io.raftkv.node.member.TimedFormats;
 import io.raftkv.node.write.CommandWriter;

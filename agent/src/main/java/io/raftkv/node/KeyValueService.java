@@ -2,37 +2,28 @@ package io.raftkv.node;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.check.Daemon;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
-import io.raftkv.command.Command.Condition;
-import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandResult;
+import io.raftkv.command.Condition;
+import io.raftkv.command.Mutation;
 import io.raftkv.command.Space;
-import io.raftkv.node.KvService.Consistency;
-import io.raftkv.node.KvService.Item;
-import io.raftkv.node.KvService.ListQuery;
-import io.raftkv.node.KvService.Page;
 import io.raftkv.node.member.Leadership;
 import io.raftkv.node.member.ServingGate;
 import io.raftkv.node.write.CommandWriter;
+import io.raftkv.node.write.RequestPhase;
 import io.raftkv.node.write.RequestTrace;
-import io.raftkv.node.write.RequestTrace.Part;
 import io.raftkv.raft.RaftEngine;
 import io.raftkv.store.KeySpace;
-import io.raftkv.store.KeySpaceReader;
+import io.raftkv.store.KeySpaceView;
 import io.raftkv.store.StoredValue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -80,7 +71,7 @@ final class KeyValueService implements KvService {
     }
 
     @Override
-    public CompletableFuture<Optional<StoredValue>> get(Bytes key, Consistency consistency, RequestTrace trace) {
+    public CompletableFuture<Optional<StoredValue>> get(Bytes key, ReadConsistency consistency, RequestTrace trace) {
         Optional<ApiException> refusal = gate.refusal();
         if (refusal.isPresent()) {
             return CompletableFuture.failedFuture(refusal.get());
@@ -106,7 +97,7 @@ final class KeyValueService implements KvService {
     }
 
     @Override
-    public CompletableFuture<Page> list(ListQuery query, Consistency consistency) {
+    public CompletableFuture<ListPage> list(ListQuery query, ReadConsistency consistency) {
         Optional<ApiException> refusal = gate.refusal();
         if (refusal.isPresent()) {
             return CompletableFuture.failedFuture(refusal.get());
@@ -127,31 +118,31 @@ final class KeyValueService implements KvService {
                 pool);
     }
 
-    private Page page(ListQuery query) {
-        List<Item> items = new ArrayList<>();
+    private ListPage page(ListQuery query) {
+        List<ListItem> items = new ArrayList<>();
         boolean[] hasMore = new boolean[1];
         long[] bytes = new long[1];
-        try (KeySpaceReader.View view = keySpace.view()) {
+        try (KeySpaceView view = keySpace.view()) {
             view.scan(Space.DATA, query.range(), query.reverse(), (key, value) -> {
                 if (items.size() == query.limit() || bytes[0] > query.bytesMax()) {
                     hasMore[0] = true;
                     return false;
                 }
-                items.add(new Item(key, value.revision(), query.values() ? value.value() : null, value.end()));
+                items.add(new ListItem(key, value.revision(), query.values() ? value.value() : null, value.end()));
                 bytes[0] += key.length() + (query.values() ? value.value().length() : 0);
                 return true;
             });
-            return new Page(items, hasMore[0], view.header().revision());
+            return new ListPage(items, hasMore[0], view.header().revision());
         }
     }
 
-    private CompletableFuture<?> recentEnough(Consistency consistency, RequestTrace trace) {
-        if (consistency == Consistency.STALE) {
+    private CompletableFuture<?> recentEnough(ReadConsistency consistency, RequestTrace trace) {
+        if (consistency == ReadConsistency.STALE) {
             return CompletableFuture.completedFuture(null);
         }
         long begun = System.nanoTime();
         return barrier.pass().handle((index, failure) -> {
-            trace.add(Part.READ_INDEX, System.nanoTime() - begun);
+            trace.add(RequestPhase.READ_INDEX, System.nanoTime() - begun);
             if (failure != null) {
                 throw new CompletionException(leadership.readFailure(failure));
             }
@@ -162,36 +153,6 @@ final class KeyValueService implements KvService {
     private Optional<ApiException> writeRefusal(List<Mutation> mutations) {
         boolean grows = mutations.stream().anyMatch(Mutation.Put.class::isInstance);
         return leadership.notLeader().or(grows ? shortage : Optional::empty);
-    }
-
-    /**
-     * Threads for reads that may wait for the disk. A full queue rejects, so that the client learns about the overload.
-     */
-    static final class ReaderPool implements Executor, AutoCloseable {
-        private static final int QUEUE_CAPACITY = 16_384;
-        private static final int THREADS = Math.max(2, Runtime.getRuntime().availableProcessors());
-
-        private final ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                THREADS,
-                THREADS,
-                0,
-                TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(QUEUE_CAPACITY),
-                Daemon.named("raftkv-reader"));
-
-        @Override
-        public void execute(Runnable task) {
-            try {
-                pool.execute(task);
-            } catch (RejectedExecutionException full) {
-                throw new ApiException(ErrorCode.OVERLOADED, "too many reads are waiting for the disk");
-            }
-        }
-
-        @Override
-        public void close() {
-            pool.shutdown();
-        }
     }
 
     /**

@@ -3,19 +3,14 @@ package io.raftkv.node;
 import io.raftkv.command.Space;
 import io.raftkv.node.member.SystemRecords;
 import io.raftkv.node.watch.Watches;
-import io.raftkv.raft.EngineOptions.EngineListener;
-import io.raftkv.raft.Proposer.ProposerListener;
-import io.raftkv.raft.RaftEngine;
-import io.raftkv.raft.RaftEngine.EngineRole;
-import io.raftkv.raft.RaftEngine.EngineStatus;
+import io.raftkv.raft.EngineListener;
 import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.store.ApplyResult;
 import io.raftkv.store.KeySpaceReader;
-import io.raftkv.store.KvStateMachine.AppliedRun;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /**
  * Passes on what the engine reports. It exists before the engine, which may apply entries and lead before its start has
@@ -88,7 +83,7 @@ public final class NodeEvents implements EngineListener {
     }
 
     @Override
-    public void applied(AppliedRun run) {
+    public void applied(ApplyResult run) {
         run.changes().forEach((key, value) -> {
             if (key.space() == Space.DATA) {
                 cache.applied(key.key(), value);
@@ -133,63 +128,5 @@ public final class NodeEvents implements EngineListener {
     @Override
     public void fatal(Throwable cause) {
         fatal.accept(cause);
-    }
-
-    /** Hears what a node does by itself, for metrics. Called on the threads that did it: be quick, never throw. */
-    public interface NodeListener extends ProposerListener {
-        NodeListener NONE = new NodeListener() {};
-
-        /** This node has begun or ceased to lead in a term. */
-        default void leads(boolean now, long term) {}
-
-        default void automaticSnapshotMade(long durationNanos) {}
-
-        default void automaticSnapshotFailed() {}
-
-        /** Whether this node's state differs from that of others at the same index, and no majority shares it. */
-        default void replicasDiffer(boolean now) {}
-
-        /** The newest snapshot was read back. @param problems what was found wrong with it */
-        default void snapshotScrubbed(long bytes, int problems) {}
-
-        /** The state holds what the log held at the start. */
-        default void replayed(long durationNanos) {}
-
-        /** The whole state was replaced by a snapshot from the leader. */
-        default void snapshotInstalled() {}
-    }
-
-    /** Measures how long a start took until the state held everything that the log held when it was opened. */
-    static final class ReplayWatch {
-        private final RaftEngine engine;
-        private final long lastIndexAtStart;
-        private final NodeListener listener;
-        private final LongSupplier nanoClock;
-        private final long begunNanos;
-
-        /** Begins to measure. @param lastIndexAtStart of the log, as it was opened */
-        ReplayWatch(RaftEngine engine, long lastIndexAtStart, NodeListener listener, LongSupplier nanoClock) {
-            this.engine = engine;
-            this.lastIndexAtStart = lastIndexAtStart;
-            this.listener = listener;
-            this.nanoClock = nanoClock;
-            this.begunNanos = nanoClock.getAsLong();
-        }
-
-        /**
-         * @return whether there is nothing more to watch: the replay has ended and the listener has heard of it, or
-         *     this node takes no part and replays nothing
-         */
-        boolean hasEnded() {
-            EngineStatus status = engine.status();
-            if (status.role() == EngineRole.INACTIVE) {
-                return true;
-            }
-            if (status.appliedIndex() < lastIndexAtStart) {
-                return false;
-            }
-            listener.replayed(nanoClock.getAsLong() - begunNanos);
-            return true;
-        }
     }
 }

@@ -1,25 +1,27 @@
 package io.raftkv.node;
 
 import io.raftkv.api.ApiException;
-import io.raftkv.api.ClusterApi.LeaderResponse;
+import io.raftkv.api.CacheStats;
+import io.raftkv.api.DiskStats;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.NodeApi.SnapshotResponse;
-import io.raftkv.api.NodeApi.StatsResponse;
-import io.raftkv.api.NodeApi.StatsResponse.CacheStats;
-import io.raftkv.api.NodeApi.StatsResponse.DiskStats;
-import io.raftkv.api.NodeApi.StatsResponse.NodeStats;
-import io.raftkv.api.NodeApi.StatsResponse.RaftStats;
-import io.raftkv.api.NodeApi.StatsResponse.SnapshotStats;
-import io.raftkv.api.NodeApi.StatsResponse.StoreStats;
-import io.raftkv.api.NodeApi.StatsResponse.WalStats;
-import io.raftkv.api.NodeApi.WalResponse;
+import io.raftkv.api.LeaderResponse;
+import io.raftkv.api.NodeStats;
+import io.raftkv.api.RaftStats;
+import io.raftkv.api.SnapshotResponse;
+import io.raftkv.api.SnapshotStats;
+import io.raftkv.api.StatsResponse;
+import io.raftkv.api.StoreStats;
+import io.raftkv.api.WalResponse;
+import io.raftkv.api.WalSegmentView;
+import io.raftkv.api.WalStats;
 import io.raftkv.check.Sha256;
 import io.raftkv.node.member.NodeIdentity;
-import io.raftkv.raft.RaftEngine.EngineStatus;
+import io.raftkv.raft.EngineStatus;
 import io.raftkv.snapshot.PublishedSnapshot;
+import io.raftkv.snapshot.SnapshotFileEntry;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.store.StateHeader;
-import io.raftkv.wal.SegmentHeader.SegmentInfo;
+import io.raftkv.wal.SegmentInfo;
 import io.raftkv.wal.Wal;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +29,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -41,7 +42,7 @@ public final class NodeFigures {
     private final NodeIdentity self;
     private final Path dataDirectory;
     private final Wal wal;
-    private final WalFigures walFigures;
+    private final WalCounters walFigures;
     private final ReadCache cache;
     private final DiskReserve reserve;
     private final Supplier<Optional<PublishedSnapshot>> newestSnapshot;
@@ -51,7 +52,7 @@ public final class NodeFigures {
             NodeIdentity self,
             Path dataDirectory,
             Wal wal,
-            WalFigures walFigures,
+            WalCounters walFigures,
             ReadCache cache,
             DiskReserve reserve,
             Supplier<Optional<PublishedSnapshot>> newestSnapshot) {
@@ -66,7 +67,7 @@ public final class NodeFigures {
 
     StatsResponse stats(
             EngineStatus engine, StateHeader state, LeaderResponse leader, int tolerates, boolean draining) {
-        ReadCache.Stats cached = cache.stats();
+        ReadCacheStats cached = cache.stats();
         Optional<SnapshotManifest> snapshot = newestSnapshot.get().map(PublishedSnapshot::manifest);
         return new StatsResponse(
                 new NodeStats(
@@ -108,7 +109,7 @@ public final class NodeFigures {
                 wal.lastIndex(),
                 wal.sizeBytes(),
                 segments.stream()
-                        .map(segment -> new WalResponse.Segment(
+                        .map(segment -> new WalSegmentView(
                                 segment.file().getFileName().toString(),
                                 segment.firstIndex(),
                                 segment.lastIndex(),
@@ -185,9 +186,7 @@ public final class NodeFigures {
     }
 
     private static long sizeBytes(SnapshotManifest manifest) {
-        return manifest.files().stream()
-                .mapToLong(SnapshotManifest.FileEntry::sizeBytes)
-                .sum();
+        return manifest.files().stream().mapToLong(SnapshotFileEntry::sizeBytes).sum();
     }
 
     private static String sha256(Path file) {
@@ -195,31 +194,6 @@ public final class NodeFigures {
             return Sha256.of(Files.readAllBytes(file));
         } catch (IOException e) {
             throw new ApiException(ErrorCode.INTERNAL, "cannot read the snapshot's manifest: " + e);
-        }
-    }
-
-    /** Counts what the log did since this process started. */
-    public static final class WalFigures {
-        private final LongAdder forces = new LongAdder();
-        private final LongAdder entries = new LongAdder();
-        private final LongAdder bytes = new LongAdder();
-
-        public void appended(int appendedEntries, long appendedBytes) {
-            forces.increment();
-            entries.add(appendedEntries);
-            bytes.add(appendedBytes);
-        }
-
-        public long forces() {
-            return forces.sum();
-        }
-
-        public long entries() {
-            return entries.sum();
-        }
-
-        public long bytes() {
-            return bytes.sum();
         }
     }
 }

@@ -1,27 +1,20 @@
 package io.raftkv.node;
 
 import io.raftkv.config.AgentConfig;
-import io.raftkv.disk.Disk;
-import io.raftkv.node.NodeFigures.WalFigures;
+import io.raftkv.config.RaftConfig;
+import io.raftkv.config.WalConfig;
 import io.raftkv.node.member.NodeIdentity;
-import io.raftkv.node.start.Identity;
-import io.raftkv.node.start.IdentityFile;
-import io.raftkv.node.watch.Watches;
+import io.raftkv.node.watch.WatchLimits;
+import io.raftkv.raft.BindAddress;
+import io.raftkv.raft.EngineListener;
 import io.raftkv.raft.EngineOptions;
-import io.raftkv.raft.EngineOptions.BindAddress;
-import io.raftkv.raft.EngineOptions.EngineListener;
-import io.raftkv.raft.Membership;
+import io.raftkv.raft.LogCompactionPolicy;
 import io.raftkv.raft.PeerAddress;
-import io.raftkv.raft.Proposer.ProposerOptions;
+import io.raftkv.raft.ProposerOptions;
 import io.raftkv.raft.ReplicatedState;
 import io.raftkv.raft.SnapshotPolicy;
-import io.raftkv.rocks.DisposableState;
-import io.raftkv.snapshot.SnapshotStore;
-import io.raftkv.wal.WalRecovery.RecoveredWal;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.ToLongFunction;
 
 /** The configuration in the words of the parts that it is for. */
@@ -30,8 +23,8 @@ public record NodeOptions(AgentConfig config) {
     private static final int SPREAD_SECONDS = 10;
 
     EngineOptions engine(
-            NodeParts parts, ReplicatedState state, ToLongFunction<PeerAddress> reached, EngineListener listener) {
-        AgentConfig.Raft raft = config.raft();
+            NodeResources parts, ReplicatedState state, ToLongFunction<PeerAddress> reached, EngineListener listener) {
+        RaftConfig raft = config.raft();
         NodeIdentity self = parts.self();
         return new EngineOptions(
                 parts.disk(),
@@ -50,7 +43,7 @@ public record NodeOptions(AgentConfig config) {
                         + config.limits().maxKeySizeBytes(),
                 raft.snapshotBandwidthBytes(),
                 parts.wal(),
-                new EngineOptions.Compaction(
+                new LogCompactionPolicy(
                         config.wal().compactionEnabled(), config.wal().compactionMargin()),
                 state,
                 reached,
@@ -58,7 +51,7 @@ public record NodeOptions(AgentConfig config) {
     }
 
     ProposerOptions proposer() {
-        AgentConfig.Wal wal = config.wal();
+        WalConfig wal = config.wal();
         return new ProposerOptions(
                 wal.batchEnabled(),
                 wal.batchSize(),
@@ -68,10 +61,10 @@ public record NodeOptions(AgentConfig config) {
     }
 
     /** Empty if they are switched off. */
-    Optional<Watches.Limits> watches() {
+    Optional<WatchLimits> watches() {
         return Optional.of(config.watch().historyBytes())
                 .filter(bytes -> bytes > 0)
-                .map(bytes -> Watches.Limits.of(bytes, Runtime.getRuntime().maxMemory()));
+                .map(bytes -> WatchLimits.of(bytes, Runtime.getRuntime().maxMemory()));
     }
 
     /** Different on each node and stable for each: replicas must not flush for their snapshots together. */
@@ -86,30 +79,4 @@ public record NodeOptions(AgentConfig config) {
         Duration twoElections = config.raft().electionTimeout().multipliedBy(2);
         return twoElections.compareTo(CONTACT_WINDOW_MIN) > 0 ? twoElections : CONTACT_WINDOW_MIN;
     }
-
-    /**
-     * Everything that was prepared for a node before it starts.
-     *
-     * @param foundingIndex last index of the log when this node founded its epoch, 0 otherwise
-     * @param initialMembership this node alone for a founder, empty for a joiner
-     * @param fence why this node must stay silent, if members said so in an earlier life
-     * @param membersOnDisk base URLs to ask before the state names anybody
-     * @param ahead members that an earlier life saw in a higher epoch which nobody led
-     * @param throwaway whether this is a copy that shows a state as it was: no key and no session of it expires
-     */
-    public record NodeParts(
-            AgentConfig config,
-            NodeIdentity self,
-            Disk disk,
-            DisposableState state,
-            SnapshotStore snapshots,
-            RecoveredWal wal,
-            WalFigures walFigures,
-            long foundingIndex,
-            Membership initialMembership,
-            Optional<Identity.Fenced> fence,
-            List<Identity.Ahead> ahead,
-            IdentityFile identityFile,
-            Set<String> membersOnDisk,
-            boolean throwaway) {}
 }

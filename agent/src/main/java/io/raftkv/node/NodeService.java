@@ -1,15 +1,12 @@
 package io.raftkv.node;
 
 import io.raftkv.api.CompactResponse;
-import io.raftkv.api.NodeApi.HashResponse;
-import io.raftkv.api.NodeApi.HealthResponse;
-import io.raftkv.api.NodeApi.SnapshotResponse;
-import io.raftkv.api.NodeApi.StatsResponse;
-import io.raftkv.api.NodeApi.VersionResponse;
-import io.raftkv.api.NodeApi.WalResponse;
-import io.raftkv.node.KvService.Consistency;
-import io.raftkv.node.OutgoingBackups.BackupEnd;
-import io.raftkv.node.OutgoingBackups.OutgoingBackup;
+import io.raftkv.api.HashResponse;
+import io.raftkv.api.HealthResponse;
+import io.raftkv.api.SnapshotResponse;
+import io.raftkv.api.StatsResponse;
+import io.raftkv.api.VersionResponse;
+import io.raftkv.api.WalResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -53,13 +50,13 @@ public interface NodeService {
      * @throws io.raftkv.api.ApiException if this node must not give out its data, or if nobody can confirm that the
      *     data is complete
      */
-    OutgoingBackup backup(Consistency consistency, Optional<BackupEnd> continued) throws IOException;
+    OutgoingBackup backup(ReadConsistency consistency, Optional<ParentBackup> continued) throws IOException;
 
     /**
      * The same, but no snapshot is made: it begins as early as the log of this node allows. That is with the first entry
      * of all or, where that is gone, with the oldest snapshot that the log still follows.
      */
-    OutgoingBackup pastBackup(Consistency consistency) throws IOException;
+    OutgoingBackup pastBackup(ReadConsistency consistency) throws IOException;
 
     String nodeId();
 

@@ -3,24 +3,22 @@ package io.raftkv.node;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.CompactResponse;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.NodeApi.HashResponse;
-import io.raftkv.api.NodeApi.HealthResponse;
-import io.raftkv.api.NodeApi.SnapshotResponse;
-import io.raftkv.api.NodeApi.StatsResponse;
-import io.raftkv.api.NodeApi.VersionResponse;
-import io.raftkv.api.NodeApi.WalResponse;
+import io.raftkv.api.HashResponse;
+import io.raftkv.api.HealthResponse;
 import io.raftkv.api.Problem;
-import io.raftkv.node.KvService.Consistency;
-import io.raftkv.node.OutgoingBackups.BackupEnd;
-import io.raftkv.node.OutgoingBackups.OutgoingBackup;
+import io.raftkv.api.SnapshotResponse;
+import io.raftkv.api.StatsResponse;
+import io.raftkv.api.VersionResponse;
+import io.raftkv.api.WalResponse;
 import io.raftkv.node.member.ClusterView;
 import io.raftkv.node.member.NodeIdentity;
+import io.raftkv.node.member.NotServingReason;
 import io.raftkv.node.member.ServingGate;
 import io.raftkv.node.member.StateHashHistory;
 import io.raftkv.raft.DiskStall;
+import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.RaftEngine;
-import io.raftkv.raft.RaftEngine.EngineRole;
-import io.raftkv.raft.RaftEngine.EngineStatus;
 import io.raftkv.store.StateHeader;
 import java.io.IOException;
 import java.time.Duration;
@@ -122,7 +120,7 @@ final class NodeStatus implements NodeService {
                 state.get(),
                 view.leader(),
                 view.tolerates(),
-                gate.isClosed(ServingGate.Reason.DRAINING));
+                gate.isClosed(NotServingReason.DRAINING));
     }
 
     @Override
@@ -161,12 +159,12 @@ final class NodeStatus implements NodeService {
     }
 
     @Override
-    public OutgoingBackup backup(Consistency consistency, Optional<BackupEnd> continued) throws IOException {
+    public OutgoingBackup backup(ReadConsistency consistency, Optional<ParentBackup> continued) throws IOException {
         return backups.prepare(consistency, continued);
     }
 
     @Override
-    public OutgoingBackup pastBackup(Consistency consistency) throws IOException {
+    public OutgoingBackup pastBackup(ReadConsistency consistency) throws IOException {
         return backups.preparePast(consistency);
     }
 

@@ -2,26 +2,25 @@ package io.raftkv.node;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.backup.BackupManifest.ArchivedState;
+import io.raftkv.backup.ArchivedState;
+import io.raftkv.backup.BackupSource;
 import io.raftkv.backup.BackupStart;
 import io.raftkv.backup.PreparedBackup;
-import io.raftkv.backup.PreparedBackup.BackupSource;
-import io.raftkv.check.Check;
 import io.raftkv.command.LogPosition;
 import io.raftkv.disk.Disk;
-import io.raftkv.node.KvService.Consistency;
-import io.raftkv.node.NodeOptions.NodeParts;
 import io.raftkv.node.member.Leadership;
 import io.raftkv.node.member.NodeIdentity;
+import io.raftkv.node.member.NotServingReason;
 import io.raftkv.node.member.ServingGate;
+import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.RaftEngine;
-import io.raftkv.raft.RaftEngine.EngineRole;
+import io.raftkv.snapshot.HeldSnapshot;
 import io.raftkv.snapshot.PublishedSnapshot;
+import io.raftkv.snapshot.SnapshotHold;
 import io.raftkv.snapshot.SnapshotStore;
-import io.raftkv.snapshot.SnapshotStore.HeldSnapshot;
 import io.raftkv.store.StateHeader;
+import io.raftkv.wal.LogHold;
 import io.raftkv.wal.Wal;
-import io.raftkv.wal.Wal.LogHold;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
@@ -29,7 +28,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -59,7 +57,7 @@ public final class OutgoingBackups {
     private final Duration requestTimeout;
 
     OutgoingBackups(
-            NodeParts parts,
+            NodeResources parts,
             RaftEngine engine,
             Supplier<StateHeader> state,
             Supplier<Optional<PublishedSnapshot>> newestSnapshot,
@@ -81,16 +79,16 @@ public final class OutgoingBackups {
     }
 
     /** See {@link NodeService#backup}. */
-    OutgoingBackup prepare(Consistency consistency, Optional<BackupEnd> continued) throws IOException {
+    OutgoingBackup prepare(ReadConsistency consistency, Optional<ParentBackup> continued) throws IOException {
         requireReady(consistency);
         return continued.isPresent() ? continuation(continued.get()) : alone();
     }
 
     /** See {@link NodeService#pastBackup}. */
-    OutgoingBackup preparePast(Consistency consistency) throws IOException {
+    OutgoingBackup preparePast(ReadConsistency consistency) throws IOException {
         requireReady(consistency);
         LogHold log = wal.hold(1);
-        SnapshotStore.Hold files = null;
+        SnapshotHold files = null;
         try {
             StateHeader end = state.get();
             awaitLog(end);
@@ -113,13 +111,13 @@ public final class OutgoingBackups {
         return alone();
     }
 
-    private void requireReady(Consistency consistency) {
+    private void requireReady(ReadConsistency consistency) {
         requireSound();
         if (engine.status().role() == EngineRole.INACTIVE) {
             throw gate.refusal()
                     .orElseGet(() -> new ApiException(ErrorCode.NOT_READY, "this node's Raft engine is not running"));
         }
-        if (consistency == Consistency.LINEARIZABLE) {
+        if (consistency == ReadConsistency.LINEARIZABLE) {
             confirm();
         }
     }
@@ -132,7 +130,7 @@ public final class OutgoingBackups {
                 .map(newest -> newest.manifest().index())
                 .orElseGet(() -> engine.status().appliedIndex());
         LogHold log = wal.hold(snapshotIndexMin + 1);
-        SnapshotStore.Hold files = null;
+        SnapshotHold files = null;
         try {
             PublishedSnapshot snapshot = snapshot();
             files = snapshots.hold(snapshot);
@@ -147,7 +145,7 @@ public final class OutgoingBackups {
         }
     }
 
-    private OutgoingBackup continuation(BackupEnd parent) throws IOException {
+    private OutgoingBackup continuation(ParentBackup parent) throws IOException {
         if (!parent.clusterId().equals(self.clusterId()) || parent.epoch() != self.epoch()) {
             throw cannotContinue(
                     parent,
@@ -198,7 +196,7 @@ public final class OutgoingBackups {
      * The last entry itself must be in the log, because only its term shows whether it is the same entry as in the
      * other backup.
      */
-    private void requireSameHistory(BackupEnd parent) {
+    private void requireSameHistory(ParentBackup parent) {
         LogPosition last = parent.last();
         if (wal.firstIndex() > last.index()) {
             throw cannotContinue(
@@ -214,14 +212,14 @@ public final class OutgoingBackups {
         }
     }
 
-    private static ApiException cannotContinue(BackupEnd parent, String reason) {
+    private static ApiException cannotContinue(ParentBackup parent, String reason) {
         return new ApiException(
                 ErrorCode.NO_CONTINUATION,
                 parent.name() + " cannot be continued: " + reason + ". Create a full backup instead");
     }
 
     /** @param end read at once, so that hash and count are those of the index */
-    private Held held(BackupStart start, StateHeader end, LogHold log, SnapshotStore.Hold files) throws IOException {
+    private Held held(BackupStart start, StateHeader end, LogHold log, SnapshotHold files) throws IOException {
         BackupSource source = new BackupSource(
                 start,
                 dataDirectory,
@@ -233,7 +231,7 @@ public final class OutgoingBackups {
 
     /** A starting node may still learn that it must not serve. A draining node knows everything already. */
     private void requireSound() {
-        if (gate.isClosed(ServingGate.Reason.STARTING)) {
+        if (gate.isClosed(NotServingReason.STARTING)) {
             throw gate.refusal().orElseThrow();
         }
         Optional<ApiException> refusal = gate.faultRefusal();
@@ -287,7 +285,7 @@ public final class OutgoingBackups {
         }
     }
 
-    private static void release(LogHold log, SnapshotStore.Hold files) {
+    private static void release(LogHold log, SnapshotHold files) {
         log.close();
         if (files != null) {
             files.close();
@@ -297,9 +295,9 @@ public final class OutgoingBackups {
     private final class Held implements OutgoingBackup {
         private final PreparedBackup prepared;
         private final LogHold log;
-        private final SnapshotStore.Hold files;
+        private final SnapshotHold files;
 
-        Held(PreparedBackup prepared, LogHold log, SnapshotStore.Hold files) {
+        Held(PreparedBackup prepared, LogHold log, SnapshotHold files) {
             this.prepared = prepared;
             this.log = log;
             this.files = files;
@@ -337,40 +335,6 @@ public final class OutgoingBackups {
         @Override
         public void close() {
             release(log, files);
-        }
-    }
-
-    /** A backup that a node is about to send. The snapshot and log that it needs are kept until it is closed. */
-    public interface OutgoingBackup extends AutoCloseable {
-        /** The usual name of the archive, without its suffix. */
-        String name();
-
-        /** The instant that it represents: the last entry in it. */
-        LogPosition last();
-
-        /** Size of all its files before compression. Apart from a few headers, the archive is never larger. */
-        long contentBytes();
-
-        /**
-         * Writes the archive. If this fails, no reader accepts what was written so far.
-         *
-         * @throws io.raftkv.api.ApiException if this node learns meanwhile that its data must not be used
-         */
-        void writeTo(OutputStream target) throws IOException;
-
-        @Override
-        void close();
-    }
-
-    /**
-     * The end of a backup that an incremental backup continues.
-     *
-     * @param name of that backup, for people and catalogues
-     * @param epoch of its last entry
-     */
-    public record BackupEnd(String name, UUID clusterId, long epoch, LogPosition last) {
-        public BackupEnd {
-            Check.argument(BackupStart.Continuation.isName(name), "'%s' is not the name of a backup", name);
         }
     }
 

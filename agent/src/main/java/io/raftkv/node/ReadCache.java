@@ -50,27 +50,6 @@ public final class ReadCache {
         this.current = new Generation();
     }
 
-    /** @param hits reads answered from the cache, {@code misses} those that went to the key space */
-    public record Stats(
-            boolean enabled,
-            long entries,
-            long maxEntries,
-            long bytes,
-            long hits,
-            long misses,
-            long evictionsBySize,
-            long evictionsByAge) {
-        /** 0 to 1; 0 before the first read. */
-        public double hitRate() {
-            long reads = hits + misses;
-            return reads == 0 ? 0 : (double) hits / reads;
-        }
-
-        public long evictions() {
-            return evictionsBySize + evictionsByAge;
-        }
-    }
-
     /** The cached value, or {@code null}; does not read the key space and counts only a hit. */
     public StoredValue getIfPresent(Bytes key) {
         if (!enabled) {
@@ -122,9 +101,9 @@ public final class ReadCache {
         current = new Generation();
     }
 
-    public Stats stats() {
+    public ReadCacheStats stats() {
         Generation generation = current;
-        return new Stats(
+        return new ReadCacheStats(
                 enabled,
                 generation.values.estimatedSize(),
                 maxEntries,

@@ -1,25 +1,21 @@
 package io.raftkv.node;
 
 import io.raftkv.api.ApiException;
-import io.raftkv.api.NodeApi.VersionResponse;
-import io.raftkv.api.PeerHello;
+import io.raftkv.api.PeerStorageStatus;
 import io.raftkv.api.Problem;
 import io.raftkv.api.Quorum;
 import io.raftkv.api.TokenApi;
+import io.raftkv.api.VersionResponse;
 import io.raftkv.auth.StoredAccess;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.MemoryBudget;
-import io.raftkv.node.KeyValueService.ReaderPool;
-import io.raftkv.node.NodeEvents.NodeListener;
-import io.raftkv.node.NodeEvents.ReplayWatch;
-import io.raftkv.node.NodeOptions.NodeParts;
-import io.raftkv.node.StoredState.SnapshotMembers;
 import io.raftkv.node.expiry.Deadlines;
 import io.raftkv.node.expiry.Expiry;
 import io.raftkv.node.expiry.SessionService;
 import io.raftkv.node.expiry.Sessions;
 import io.raftkv.node.member.AccessDirectory;
 import io.raftkv.node.member.AskedAgents;
+import io.raftkv.node.member.BootId;
 import io.raftkv.node.member.CarriedTokens;
 import io.raftkv.node.member.ClusterService;
 import io.raftkv.node.member.ClusterView;
@@ -32,25 +28,24 @@ import io.raftkv.node.member.JoinProcedure;
 import io.raftkv.node.member.LeaderDuties;
 import io.raftkv.node.member.Leadership;
 import io.raftkv.node.member.LeadershipTransfer;
+import io.raftkv.node.member.LeaseRecord;
 import io.raftkv.node.member.LeaseService;
 import io.raftkv.node.member.LogReach;
-import io.raftkv.node.member.LogReach.ReachRecord;
 import io.raftkv.node.member.LoggedMembers;
+import io.raftkv.node.member.MatchIndexStore;
 import io.raftkv.node.member.MemberDirectory;
 import io.raftkv.node.member.MembershipIntents;
 import io.raftkv.node.member.MembershipService;
 import io.raftkv.node.member.NodeIdentity;
-import io.raftkv.node.member.NodeIdentity.BootId;
+import io.raftkv.node.member.NotServingReason;
 import io.raftkv.node.member.OperationLeases;
-import io.raftkv.node.member.OperationLeases.LeaseRecord;
 import io.raftkv.node.member.PeerExchange;
-import io.raftkv.node.member.PeerExchange.PeerTable;
-import io.raftkv.node.member.PeerExchange.PeerUrls;
+import io.raftkv.node.member.PeerHelloCache;
+import io.raftkv.node.member.PeerUrls;
 import io.raftkv.node.member.PeerVerification;
 import io.raftkv.node.member.PromoteProcedure;
 import io.raftkv.node.member.RemoveProcedure;
 import io.raftkv.node.member.ServingGate;
-import io.raftkv.node.member.ServingGate.Reason;
 import io.raftkv.node.member.StartInquiry;
 import io.raftkv.node.member.StateHashHistory;
 import io.raftkv.node.member.StoppedEngine;
@@ -64,10 +59,10 @@ import io.raftkv.node.start.StartRefusedException;
 import io.raftkv.node.watch.Watches;
 import io.raftkv.node.write.CommandWriter;
 import io.raftkv.raft.EngineOptions;
+import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.Proposer;
 import io.raftkv.raft.RaftEngine;
-import io.raftkv.raft.RaftEngine.EngineRole;
-import io.raftkv.raft.RaftEngine.EngineStatus;
 import io.raftkv.raft.ReplicatedState;
 import java.io.IOException;
 import java.time.Clock;
@@ -98,15 +93,15 @@ public final class RunningNode implements AutoCloseable {
     private static final long FINAL_SNAPSHOT_OPERATIONS_MIN = 2_000;
     private static final Duration FINAL_SNAPSHOT_TIME_MIN = Duration.ofSeconds(5);
 
-    private final NodeParts parts;
+    private final NodeResources parts;
     private final ServingGate gate = new ServingGate();
     private final MemberDirectory directory = new MemberDirectory();
     private final AccessDirectory access;
     private final TokenChanges tokens;
     private final PeerUrls peerUrls;
     private final LeaseRecord leaseRecord = new LeaseRecord();
-    private final ReachRecord reachRecord = new ReachRecord();
-    private final PeerTable peers = new PeerTable(System::nanoTime);
+    private final MatchIndexStore reachRecord = new MatchIndexStore();
+    private final PeerHelloCache peers = new PeerHelloCache(System::nanoTime);
     private final DiskReserve reserve;
     private final DeletedFiles deletedFiles;
     private final VoterStorage voterStorage;
@@ -149,7 +144,7 @@ public final class RunningNode implements AutoCloseable {
      * @throws IOException if the engine cannot start
      */
     public static RunningNode start(
-            NodeParts parts,
+            NodeResources parts,
             EngineStarter starter,
             ClusterContacts client,
             NodeListener listener,
@@ -160,7 +155,7 @@ public final class RunningNode implements AutoCloseable {
     }
 
     private RunningNode(
-            NodeParts parts,
+            NodeResources parts,
             EngineStarter starter,
             ClusterContacts client,
             NodeListener listener,
@@ -173,7 +168,7 @@ public final class RunningNode implements AutoCloseable {
         NodeOptions options = new NodeOptions(config);
         Duration contactWindow = options.contactWindow();
         this.parts = parts;
-        gate.close(Reason.STARTING, new Problem(Problem.STARTING, "this node is starting"));
+        gate.close(NotServingReason.STARTING, new Problem(Problem.STARTING, "this node is starting"));
         ReadCache cache = new ReadCache(
                 config.cache().enabled(),
                 config.cache().maxSize(),
@@ -228,7 +223,7 @@ public final class RunningNode implements AutoCloseable {
         long lastIndexAtStart = parts.wal().wal().lastIndex();
         engine = mayTakePart(client) ? starter.start(options.engine(parts, state, reachRecord::of, events)) : stopped();
         fence.watch(engine);
-        ReplayWatch replay = new ReplayWatch(engine, lastIndexAtStart, listener, System::nanoTime);
+        ReplayTimer replay = new ReplayTimer(engine, lastIndexAtStart, listener, System::nanoTime);
         Leadership leadership = new Leadership(engine, directory);
         events.onNewLeader(leadership::announceNewLeader);
         proposer = new Proposer(engine, options.proposer(), System::currentTimeMillis, deadlines::reading, listener);
@@ -498,8 +493,8 @@ public final class RunningNode implements AutoCloseable {
         return later;
     }
 
-    private PeerHello.Storage storage() {
-        return new PeerHello.Storage(
+    private PeerStorageStatus storage() {
+        return new PeerStorageStatus(
                 reserve.freeBytes(),
                 reserve.reserveBytes(),
                 deletedFiles.areProven(),

@@ -7,10 +7,10 @@ import io.raftkv.raft.Membership;
 import io.raftkv.raft.ReplicatedState;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.store.ApplyResult;
 import io.raftkv.store.ChangeTrail;
 import io.raftkv.store.Changes;
-import io.raftkv.store.KvStateMachine.AppliedRun;
-import io.raftkv.store.KvStateMachine.Entry;
+import io.raftkv.store.CommittedEntry;
 import io.raftkv.store.StateHeader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,12 +39,12 @@ final class SampledState implements ReplicatedState {
     }
 
     @Override
-    public AppliedRun apply(List<Entry> run) {
+    public ApplyResult apply(List<CommittedEntry> run) {
         int cut = cutAfter(run);
         if (cut < 0) {
             return state.apply(run);
         }
-        AppliedRun first = state.apply(run.subList(0, cut + 1));
+        ApplyResult first = state.apply(run.subList(0, cut + 1));
         if (first.header().applied().equals(run.get(cut).position())) {
             hashes.own(first.header().applied().index(), first.header().hash().toHex());
         }
@@ -76,7 +76,7 @@ final class SampledState implements ReplicatedState {
         return state.install(directory);
     }
 
-    private int cutAfter(List<Entry> run) {
+    private int cutAfter(List<CommittedEntry> run) {
         for (int i = 0; i < run.size(); i++) {
             if (run.get(i).position().index() % intervalEntries == 0) {
                 return i;
@@ -85,9 +85,9 @@ final class SampledState implements ReplicatedState {
         return -1;
     }
 
-    private static AppliedRun joined(AppliedRun first, AppliedRun second) {
+    private static ApplyResult joined(ApplyResult first, ApplyResult second) {
         Changes changes = new Changes();
-        for (AppliedRun part : List.of(first, second)) {
+        for (ApplyResult part : List.of(first, second)) {
             part.changes().forEach((key, value) -> {
                 if (value == null) {
                     changes.remove(key.space(), key.key());
@@ -100,6 +100,6 @@ final class SampledState implements ReplicatedState {
         results.addAll(second.results());
         ChangeTrail trail =
                 first.trail().followedBy(second.trail(), first.header().revision());
-        return new AppliedRun(results, changes, trail, second.header());
+        return new ApplyResult(results, changes, trail, second.header());
     }
 }

@@ -2,10 +2,9 @@ package io.raftkv.node;
 
 import io.raftkv.check.Daemon;
 import io.raftkv.disk.Disk;
-import io.raftkv.node.NodeEvents.NodeListener;
 import io.raftkv.snapshot.PublishedSnapshot;
+import io.raftkv.snapshot.SnapshotHold;
 import io.raftkv.snapshot.SnapshotStore;
-import io.raftkv.snapshot.SnapshotStore.Hold;
 import io.raftkv.snapshot.SnapshotVerification;
 import java.io.IOException;
 import java.time.Duration;
@@ -74,7 +73,7 @@ final class SnapshotScrub implements AutoCloseable {
 
     void read(PublishedSnapshot snapshot) {
         Pace pace = new Pace(System.nanoTime());
-        try (Hold held = store.hold(snapshot)) {
+        try (SnapshotHold held = store.hold(snapshot)) {
             List<String> problems = SnapshotVerification.FULL.problems(disk, snapshot.directory(), pace::read);
             for (String problem : problems) {
                 log.error(

@@ -4,8 +4,7 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.CompactResponse;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.check.Daemon;
-import io.raftkv.disk.Disk.ForceFailedException;
-import io.raftkv.node.NodeOptions.NodeParts;
+import io.raftkv.disk.FsyncFailedException;
 import io.raftkv.node.member.ServingGate;
 import io.raftkv.raft.RaftEngine;
 import io.raftkv.store.KeySpaceFailure;
@@ -30,7 +29,7 @@ final class SpaceReclaimer implements AutoCloseable {
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(30);
     private static final long NEVER = -1;
 
-    private final NodeParts parts;
+    private final NodeResources parts;
     private final RaftEngine engine;
     private final DiskReserve reserve;
     private final ServingGate gate;
@@ -43,7 +42,7 @@ final class SpaceReclaimer implements AutoCloseable {
     private volatile boolean compacting;
 
     SpaceReclaimer(
-            NodeParts parts, RaftEngine engine, DiskReserve reserve, ServingGate gate, Consumer<Throwable> fatal) {
+            NodeResources parts, RaftEngine engine, DiskReserve reserve, ServingGate gate, Consumer<Throwable> fatal) {
         this.parts = parts;
         this.engine = engine;
         this.reserve = reserve;
@@ -114,7 +113,7 @@ final class SpaceReclaimer implements AutoCloseable {
                     result.durationMs());
             return result;
         } catch (IOException | KeySpaceFailure | CompletionException e) {
-            if (ForceFailedException.isBehind(e) && !thread.isShutdown()) {
+            if (FsyncFailedException.isBehind(e) && !thread.isShutdown()) {
                 fatal.accept(e);
             }
             throw RequestedSnapshots.notMade(e);

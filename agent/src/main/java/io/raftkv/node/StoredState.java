@@ -3,24 +3,19 @@ package io.raftkv.node;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.LogPosition;
 import io.raftkv.disk.Disk;
-import io.raftkv.disk.Disk.ForceFailedException;
-import io.raftkv.node.member.ClusterView;
-import io.raftkv.node.member.MemberDirectory;
-import io.raftkv.node.member.MemberDirectory.MemberRecord;
-import io.raftkv.node.member.NodeIdentity;
-import io.raftkv.node.member.SystemRecords;
+import io.raftkv.disk.FsyncFailedException;
 import io.raftkv.raft.GroupConfiguration;
 import io.raftkv.raft.Membership;
-import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.ReplicatedState;
 import io.raftkv.rocks.StoredKeySpace;
 import io.raftkv.snapshot.ManifestFile;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
-import io.raftkv.snapshot.SnapshotManifest.Member;
 import io.raftkv.snapshot.SnapshotOrigin;
 import io.raftkv.snapshot.SnapshotPublisher;
 import io.raftkv.snapshot.SnapshotStore;
+import io.raftkv.store.ApplyResult;
+import io.raftkv.store.CommittedEntry;
 import io.raftkv.store.KeySpaceReader;
 import io.raftkv.store.KvStateMachine;
 import io.raftkv.store.StateHeader;
@@ -28,7 +23,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,7 +71,7 @@ public final class StoredState implements ReplicatedState {
     }
 
     @Override
-    public KvStateMachine.AppliedRun apply(List<KvStateMachine.Entry> run) {
+    public ApplyResult apply(List<CommittedEntry> run) {
         return machine.apply(run);
     }
 
@@ -121,48 +115,11 @@ public final class StoredState implements ReplicatedState {
         try {
             store.prune(snapshotsKept);
         } catch (IOException e) {
-            if (ForceFailedException.isBehind(e)) {
+            if (FsyncFailedException.isBehind(e)) {
                 throw e;
             }
             // Too many snapshots only cost disk space; the next attempt deletes them.
             LOG.warn("cannot delete old snapshots reason={}", e.toString());
-        }
-    }
-
-    /** The members that a snapshot names: the configuration in force at its index, joined with the records in it. */
-    static final class SnapshotMembers {
-        private SnapshotMembers() {}
-
-        static SnapshotOrigin origin(NodeIdentity self) {
-            return new SnapshotOrigin(
-                    self.clusterId(),
-                    self.epoch(),
-                    self.nodeId() + " raftkv-agent/" + self.version(),
-                    SnapshotMembers::of);
-        }
-
-        static List<Member> of(KeySpaceReader state) {
-            Optional<Membership> membership = StoredState.membership(state);
-            if (membership.isEmpty()) {
-                return List.of();
-            }
-            MemberDirectory directory = new MemberDirectory();
-            directory.load(state);
-            return Stream.concat(
-                            membership.get().voters().stream().map(peer -> member(peer, ClusterView.VOTER, directory)),
-                            membership.get().nonvoters().stream()
-                                    .map(peer -> member(peer, ClusterView.NONVOTER, directory)))
-                    .toList();
-        }
-
-        private static Member member(PeerAddress peer, String suffrage, MemberDirectory directory) {
-            Optional<MemberRecord> record =
-                    directory.contents().byAddress(peer.toString()).map(SystemRecords.Versioned::value);
-            return new Member(
-                    record.map(MemberRecord::nodeId).orElse(peer.host()),
-                    peer.toString(),
-                    record.map(MemberRecord::http).orElse(null),
-                    suffrage);
         }
     }
 }

@@ -1,10 +1,9 @@
 package io.raftkv.node;
 
 import io.raftkv.check.Daemon;
-import io.raftkv.node.NodeEvents.ReplayWatch;
 import io.raftkv.node.member.EpochOpening;
+import io.raftkv.node.member.NotServingReason;
 import io.raftkv.node.member.ServingGate;
-import io.raftkv.node.member.ServingGate.Reason;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -22,7 +21,7 @@ final class Upkeep implements AutoCloseable {
 
     private final ServingGate gate;
     private final EpochOpening epoch;
-    private final ReplayWatch replay;
+    private final ReplayTimer replay;
     private final SnapshotScrub scrub;
     private final List<Runnable> looks;
     private final Consumer<Throwable> fatal;
@@ -32,7 +31,7 @@ final class Upkeep implements AutoCloseable {
     Upkeep(
             ServingGate gate,
             EpochOpening epoch,
-            ReplayWatch replay,
+            ReplayTimer replay,
             SnapshotScrub scrub,
             List<Runnable> looks,
             Consumer<Throwable> fatal) {
@@ -54,7 +53,7 @@ final class Upkeep implements AutoCloseable {
     /** State from an earlier epoch must not be served, because its revisions could match again. */
     private void openWhenReady() {
         if (epoch.isOpen()) {
-            gate.open(Reason.STARTING);
+            gate.open(NotServingReason.STARTING);
             if (gate.refusal().isEmpty()) {
                 log.info("node is serving");
             }

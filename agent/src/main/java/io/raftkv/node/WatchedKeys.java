@@ -1,11 +1,10 @@
 package io.raftkv.node;
 
 import io.raftkv.api.ApiException;
-import io.raftkv.node.KvService.Consistency;
-import io.raftkv.node.KvService.ListQuery;
 import io.raftkv.node.member.Leadership;
 import io.raftkv.node.member.ServingGate;
 import io.raftkv.node.watch.Change;
+import io.raftkv.node.watch.RangeContents;
 import io.raftkv.node.watch.WatchedNode;
 import io.raftkv.raft.RaftEngine;
 import io.raftkv.store.KeyRange;
@@ -54,10 +53,10 @@ final class WatchedKeys implements WatchedNode {
     }
 
     @Override
-    public CompletableFuture<Content> content(KeyRange range, boolean values, int keysMax, long bytesMax) {
+    public CompletableFuture<RangeContents> content(KeyRange range, boolean values, int keysMax, long bytesMax) {
         return running.keys()
-                .list(new ListQuery(range, false, keysMax, values, bytesMax), Consistency.STALE)
-                .thenApply(page -> new Content(
+                .list(new ListQuery(range, false, keysMax, values, bytesMax), ReadConsistency.STALE)
+                .thenApply(page -> new RangeContents(
                         page.revision(),
                         page.items().stream()
                                 .map(item -> Change.present(item.key(), item.revision(), item.value()))

@@ -2,26 +2,22 @@ package io.raftkv.offline;
 
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
+import io.raftkv.backup.ArchivedState;
 import io.raftkv.backup.BackupInvalidException;
-import io.raftkv.backup.BackupManifest.ArchivedState;
 import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupSource;
 import io.raftkv.backup.BackupStart;
 import io.raftkv.backup.BackupWriter;
-import io.raftkv.backup.BackupWriter.WrittenArchive;
 import io.raftkv.backup.PreparedBackup;
-import io.raftkv.backup.PreparedBackup.BackupSource;
+import io.raftkv.backup.WrittenArchive;
 import io.raftkv.check.Check;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.TemporaryDirectory;
 import io.raftkv.node.start.DirectoryReading;
-import io.raftkv.offline.InspectCommand.NodeReport;
-import io.raftkv.offline.OfflineSubcommand.Lines;
-import io.raftkv.offline.OfflineSubcommand.WorkDirectory;
-import io.raftkv.offline.RebuiltState.Replay;
 import io.raftkv.rocks.DisposableState;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotInvalidException;
-import io.raftkv.snapshot.SnapshotManifest.Member;
+import io.raftkv.snapshot.SnapshotMember;
 import io.raftkv.snapshot.SnapshotOrigin;
 import io.raftkv.snapshot.SnapshotPublisher;
 import io.raftkv.snapshot.SnapshotStore;
@@ -29,10 +25,10 @@ import io.raftkv.snapshot.SnapshotVerification;
 import io.raftkv.store.KvStateMachine;
 import io.raftkv.store.StateHeader;
 import io.raftkv.store.StateTotals;
-import io.raftkv.wal.SegmentHeader.SegmentInfo;
-import io.raftkv.wal.WalScan.WalReport;
+import io.raftkv.wal.SegmentInfo;
+import io.raftkv.wal.WalCorruptException;
+import io.raftkv.wal.WalReport;
 import io.raftkv.wal.WalVerdict;
-import io.raftkv.wal.WalVerdict.WalCorruptException;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -74,7 +70,7 @@ final class BackupCommand extends OfflineSubcommand {
     private static final int BUFFER_BYTES = 256 << 10;
 
     @Mixin
-    private WorkDirectory workDirectory;
+    private WorkDirOption workDirectory;
 
     @Option(
             names = "--whole-log",
@@ -115,8 +111,8 @@ final class BackupCommand extends OfflineSubcommand {
                     choice.words());
         }
 
-        Lines lines() {
-            return new Lines()
+        TextOutputBuilder lines() {
+            return new TextOutputBuilder()
                     .field("data dir", dataDir)
                     .field("cluster", clusterId)
                     .field("backup", words);
@@ -173,8 +169,8 @@ final class BackupCommand extends OfflineSubcommand {
      * @param lastIndex of the last entry that is taken
      * @param leftOut entries after it that this node holds
      */
-    record BackupChoice(DirectoryReading reading, boolean alone, Reach.Base base, long lastIndex, long leftOut) {
-        private record Candidate(Reach.Base base, long last) {
+    record BackupChoice(DirectoryReading reading, boolean alone, ReplayBase base, long lastIndex, long leftOut) {
+        private record Candidate(ReplayBase base, long last) {
             static final Comparator<Candidate> BEST = Comparator.comparingLong(Candidate::last)
                     .thenComparing(candidate -> candidate.base().index())
                     .reversed();
@@ -233,7 +229,7 @@ final class BackupCommand extends OfflineSubcommand {
             }
         }
 
-        private static boolean isWhole(Disk disk, Reach.Base base) throws IOException {
+        private static boolean isWhole(Disk disk, ReplayBase base) throws IOException {
             Optional<Path> snapshot = base.snapshot().map(PublishedSnapshot::directory);
             return snapshot.isEmpty() || SnapshotVerification.FULL.isPassedBy(disk, snapshot.get());
         }
@@ -289,7 +285,7 @@ final class BackupCommand extends OfflineSubcommand {
             try (DisposableState state =
                     DisposableState.empty(disk, directory.path().resolve("state"), RebuiltState.OPTIONS)) {
                 StateHeader header =
-                        Replay.run(disk, choice.reading().path(), choice.lastIndex(), new KvStateMachine(state));
+                        WalReplayer.run(disk, choice.reading().path(), choice.lastIndex(), new KvStateMachine(state));
                 Check.invariant(StateTotals.of(state).matches(header), "the rebuilt state does not match its header");
                 SnapshotPublisher publisher = new SnapshotPublisher(disk, new SnapshotStore(disk, directory.path()));
                 PublishedSnapshot snapshot = publisher.create(state, origin(disk, choice.reading(), header));
@@ -303,8 +299,8 @@ final class BackupCommand extends OfflineSubcommand {
         private static SnapshotOrigin origin(Disk disk, DirectoryReading reading, StateHeader header)
                 throws IOException {
             LatestRecords records = LatestRecords.of(disk, reading);
-            List<Member> members = NodeReport.members(reading, records).stream()
-                    .map(member -> new Member(
+            List<SnapshotMember> members = OfflineNodeReport.members(reading, records).stream()
+                    .map(member -> new SnapshotMember(
                             member.name(), member.address(), records.httpOf(member.address()), member.suffrage()))
                     .toList();
             UUID clusterId = reading.clusterId()

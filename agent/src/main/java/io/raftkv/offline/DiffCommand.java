@@ -5,8 +5,6 @@ import io.raftkv.api.OfflineException;
 import io.raftkv.command.Space;
 import io.raftkv.disk.Disk;
 import io.raftkv.node.start.DirectoryReading;
-import io.raftkv.offline.OfflineSubcommand.Lines;
-import io.raftkv.offline.OfflineSubcommand.WorkDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,7 +27,7 @@ import picocli.CommandLine.Parameters;
         footer = {"  raftkv-agent offline diff /mnt/node1/raftkv /mnt/node2/raftkv"})
 final class DiffCommand extends OfflineSubcommand {
     @Mixin
-    private WorkDirectory workDirectory;
+    private WorkDirOption workDirectory;
 
     @Option(
             names = "--limit",
@@ -80,10 +78,10 @@ final class DiffCommand extends OfflineSubcommand {
             long term,
             long epoch,
             boolean same,
-            Side a,
-            Side b,
+            DiffCommand.Comparison.Side a,
+            DiffCommand.Comparison.Side b,
             long differingKeys,
-            List<StateDiff.Difference> differences) {
+            List<KeyDifference> differences) {
         /** One of the two nodes, and how far its data goes beyond the compared index. */
         record Side(String dataDir, String stateHash, long keyCount, long revision, long reaches) {}
 
@@ -93,7 +91,7 @@ final class DiffCommand extends OfflineSubcommand {
             requireOneCluster(a, b);
             Reach reachOfA = Reach.of(a);
             Reach reachOfB = Reach.of(b);
-            Reach.Place place = common(a, reachOfA, b, reachOfB);
+            EpochLogPosition place = common(a, reachOfA, b, reachOfB);
             long index = place.index();
             try (RebuiltState stateOfA =
                             RebuiltState.of(disk, a, reachOfA.baseOf(index).orElseThrow(), index, workDirectory);
@@ -138,13 +136,13 @@ final class DiffCommand extends OfflineSubcommand {
             }
         }
 
-        private static Reach.Place common(DirectoryReading a, Reach ofA, DirectoryReading b, Reach ofB)
+        private static EpochLogPosition common(DirectoryReading a, Reach ofA, DirectoryReading b, Reach ofB)
                 throws OfflineException {
             long highest = Math.min(ofA.highest().orElse(-1L), ofB.highest().orElse(-1L));
             long lowest = Math.max(ofA.lowest().orElse(0L), ofB.lowest().orElse(0L));
             for (long index = highest; index >= lowest; index--) {
                 if (ofA.baseOf(index).isPresent() && ofB.baseOf(index).isPresent()) {
-                    Optional<Reach.Place> place = ofA.placeOf(index);
+                    Optional<EpochLogPosition> place = ofA.placeOf(index);
                     if (place.isPresent() && place.equals(ofB.placeOf(index))) {
                         return place.get();
                     }
@@ -157,8 +155,8 @@ final class DiffCommand extends OfflineSubcommand {
                     "start both, wait until they have caught up, stop them, and compare again");
         }
 
-        Lines lines() {
-            Lines lines = new Lines()
+        TextOutputBuilder lines() {
+            TextOutputBuilder lines = new TextOutputBuilder()
                     .field("result", same ? "same" : "DIFFERENT: " + differingKeys + " keys")
                     .field("at index", index + " (term " + term + ", epoch " + epoch + ")")
                     .field("cluster", clusterId)
@@ -184,7 +182,7 @@ final class DiffCommand extends OfflineSubcommand {
                     "" + side.reaches());
         }
 
-        private static List<String> row(StateDiff.Difference difference) {
+        private static List<String> row(KeyDifference difference) {
             return List.of(
                     difference.space(),
                     (difference.encoding().equals("base64") ? "base64:" : "") + difference.key(),

@@ -2,14 +2,11 @@ package io.raftkv.offline;
 
 import io.raftkv.api.Problem;
 import io.raftkv.command.CommandCodec;
-import io.raftkv.command.CommandCodec.CommandFormatException;
+import io.raftkv.command.CommandFormatException;
 import io.raftkv.disk.Disk;
 import io.raftkv.node.start.DirectoryReading;
 import io.raftkv.node.start.Identity;
-import io.raftkv.node.start.StartRefusedException.Replacement;
-import io.raftkv.offline.CheckCommand.CheckResult;
-import io.raftkv.offline.CheckCommand.Finding;
-import io.raftkv.offline.CheckCommand.Finding.Severity;
+import io.raftkv.node.start.ReplaceRemedy;
 import io.raftkv.raft.GroupConfiguration;
 import io.raftkv.rocks.RocksKeySpace;
 import io.raftkv.snapshot.FoundSnapshot;
@@ -17,13 +14,13 @@ import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotStore;
 import io.raftkv.snapshot.SnapshotVerification;
 import io.raftkv.store.KeySpaceFailure;
-import io.raftkv.store.KeySpaceReader;
+import io.raftkv.store.KeySpaceView;
 import io.raftkv.store.StateTotals;
 import io.raftkv.wal.WalEntry;
-import io.raftkv.wal.WalEntry.EntryType;
+import io.raftkv.wal.WalEntryType;
 import io.raftkv.wal.WalExamination;
+import io.raftkv.wal.WalReport;
 import io.raftkv.wal.WalScan;
-import io.raftkv.wal.WalScan.WalReport;
 import io.raftkv.wal.WalVerdict;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -42,17 +39,17 @@ final class DirectoryCheck {
     private final Disk disk;
     private final DirectoryReading reading;
     private final String restore;
-    private final List<Finding> findings = new ArrayList<>();
+    private final List<IntegrityFinding> findings = new ArrayList<>();
 
     private DirectoryCheck(Disk disk, DirectoryReading reading) {
         this.disk = disk;
         this.reading = reading;
         String nodeId = reading.identity().map(Identity::nodeId).orElse("NODE");
-        this.restore = "in a cluster, " + Replacement.of(nodeId) + ". If the node runs standalone, restore a backup";
+        this.restore = "in a cluster, " + ReplaceRemedy.of(nodeId) + ". If the node runs standalone, restore a backup";
     }
 
     /** @throws IOException if a directory cannot be listed; a file that cannot be read is a finding */
-    static CheckResult of(Disk disk, DirectoryReading reading) throws IOException {
+    static IntegrityReport of(Disk disk, DirectoryReading reading) throws IOException {
         DirectoryCheck check = new DirectoryCheck(disk, reading);
         check.raft();
         check.published();
@@ -61,7 +58,7 @@ final class DirectoryCheck {
             check.snapshot(snapshot);
         }
         check.together();
-        return new CheckResult(
+        return new IntegrityReport(
                 reading.path().toString(),
                 reading.snapshots().size(),
                 reading.log().map(report -> report.segments().size()).orElse(0),
@@ -75,14 +72,20 @@ final class DirectoryCheck {
         }
         if (disk.exists(raft)) {
             add(
-                    Severity.DAMAGE,
+                    IntegritySeverity.DAMAGE,
                     "VOTE_LOST",
                     raft,
                     null,
                     reading.raftText(),
                     "a node that has lost its vote must not vote again: " + restore);
         } else {
-            add(Severity.NOTE, "NO_MEMBER", raft, null, "missing: this directory does not belong to a member", "");
+            add(
+                    IntegritySeverity.NOTE,
+                    "NO_MEMBER",
+                    raft,
+                    null,
+                    "missing: this directory does not belong to a member",
+                    "");
         }
     }
 
@@ -92,7 +95,7 @@ final class DirectoryCheck {
         boolean needed = reading.identity().isEmpty() && reading.snapshots().size() > 1;
         store.markDamage()
                 .ifPresent(problem -> add(
-                        needed ? Severity.DAMAGE : Severity.WARNING,
+                        needed ? IntegritySeverity.DAMAGE : IntegritySeverity.WARNING,
                         "MARK_DAMAGED",
                         reading.path().resolve("published"),
                         null,
@@ -107,10 +110,16 @@ final class DirectoryCheck {
         Optional<UUID> expected = reading.identity().map(Identity::clusterId);
         for (WalVerdict verdict : WalExamination.of(disk, reading.path(), expected)) {
             if (verdict instanceof WalVerdict.Fault fault) {
-                add(Severity.DAMAGE, "LOG_DAMAGED", fault.file(), fault.offsetBytes(), fault.reason(), restore);
+                add(
+                        IntegritySeverity.DAMAGE,
+                        "LOG_DAMAGED",
+                        fault.file(),
+                        fault.offsetBytes(),
+                        fault.reason(),
+                        restore);
             } else if (verdict instanceof WalVerdict.TornTail torn) {
                 add(
-                        Severity.NOTE,
+                        IntegritySeverity.NOTE,
                         "TORN_TAIL",
                         torn.file(),
                         torn.offsetBytes(),
@@ -125,14 +134,14 @@ final class DirectoryCheck {
     /** The bytes may be exactly what was written, and this program may still not understand them. */
     private void content(WalEntry entry, Path file, long offset, long length) {
         try {
-            if (entry.type() == EntryType.DATA) {
+            if (entry.type() == WalEntryType.DATA) {
                 CommandCodec.decode(entry.payload());
-            } else if (entry.type() == EntryType.CONFIGURATION) {
+            } else if (entry.type() == WalEntryType.CONFIGURATION) {
                 GroupConfiguration.decode(entry.payload());
             }
         } catch (CommandFormatException | IllegalArgumentException e) {
             add(
-                    Severity.DAMAGE,
+                    IntegritySeverity.DAMAGE,
                     "ENTRY_NOT_UNDERSTOOD",
                     file,
                     offset,
@@ -146,7 +155,7 @@ final class DirectoryCheck {
                 .ifPresent(identity -> report.segments().stream()
                         .filter(segment -> segment.epoch() > identity.epoch())
                         .forEach(segment -> add(
-                                Severity.DAMAGE,
+                                IntegritySeverity.DAMAGE,
                                 "LATER_EPOCH",
                                 segment.file(),
                                 null,
@@ -158,7 +167,7 @@ final class DirectoryCheck {
 
     private void snapshot(FoundSnapshot found) {
         boolean chosen = reading.isChosen(found);
-        Severity severity = chosen ? Severity.DAMAGE : Severity.WARNING;
+        IntegritySeverity severity = chosen ? IntegritySeverity.DAMAGE : IntegritySeverity.WARNING;
         String remedy =
                 chosen ? restore : "the node starts without it; move it away when you are sure that you do not need it";
         try {
@@ -177,7 +186,7 @@ final class DirectoryCheck {
 
     /** Whether the keys in a snapshot are what its manifest says. */
     private static Optional<String> content(PublishedSnapshot snapshot) {
-        try (KeySpaceReader.View view = RocksKeySpace.openReadOnly(snapshot.directory())) {
+        try (KeySpaceView view = RocksKeySpace.openReadOnly(snapshot.directory())) {
             Optional<String> contradiction = snapshot.manifest().contradiction(view.header());
             if (contradiction.isPresent()) {
                 return contradiction;
@@ -196,10 +205,10 @@ final class DirectoryCheck {
 
     /** Problems between files that are each intact: a log that does not continue the snapshot, or a missing log. */
     private void together() {
-        boolean explained = findings.stream().anyMatch(finding -> finding.severity() == Severity.DAMAGE);
+        boolean explained = findings.stream().anyMatch(finding -> finding.severity() == IntegritySeverity.DAMAGE);
         if (reading.refusal().isPresent() && !explained) {
             add(
-                    Severity.DAMAGE,
+                    IntegritySeverity.DAMAGE,
                     "START_REFUSED",
                     reading.path(),
                     null,
@@ -208,7 +217,7 @@ final class DirectoryCheck {
         }
     }
 
-    private void add(Severity severity, String code, Path file, Long offset, String problem, String remedy) {
-        findings.add(new Finding(severity, file.toString(), offset, new Problem(code, problem, remedy)));
+    private void add(IntegritySeverity severity, String code, Path file, Long offset, String problem, String remedy) {
+        findings.add(new IntegrityFinding(severity, file.toString(), offset, new Problem(code, problem, remedy)));
     }
 }

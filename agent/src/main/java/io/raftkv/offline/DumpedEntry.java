@@ -2,18 +2,16 @@ package io.raftkv.offline;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
-import io.raftkv.command.Command.Condition;
-import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandCodec;
-import io.raftkv.command.CommandCodec.CommandFormatException;
+import io.raftkv.command.CommandFormatException;
+import io.raftkv.command.Condition;
 import io.raftkv.command.Lifetime;
+import io.raftkv.command.Mutation;
 import io.raftkv.command.Space;
 import io.raftkv.offline.DumpedEntry.DumpedChange;
-import io.raftkv.offline.OfflineSubcommand.Lines;
-import io.raftkv.offline.StateDiff.ShownBytes;
 import io.raftkv.raft.GroupConfiguration;
 import io.raftkv.wal.WalEntry;
-import io.raftkv.wal.WalEntry.EntryType;
+import io.raftkv.wal.WalEntryType;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,11 +42,11 @@ record DumpedEntry(
         List<String> nonvoters = List.of();
         String problem = null;
         try {
-            if (entry.type() == EntryType.DATA) {
+            if (entry.type() == WalEntryType.DATA) {
                 for (Command command : CommandCodec.decode(entry.payload()).commands()) {
                     changes.addAll(changes(command, values));
                 }
-            } else if (entry.type() == EntryType.CONFIGURATION) {
+            } else if (entry.type() == WalEntryType.CONFIGURATION) {
                 GroupConfiguration members = GroupConfiguration.decode(entry.payload());
                 voters = members.voters().stream().map(Object::toString).toList();
                 nonvoters = members.nonvoters().stream().map(Object::toString).toList();
@@ -60,7 +58,7 @@ record DumpedEntry(
                 entry.index(),
                 entry.term(),
                 entry.type().name().toLowerCase(Locale.ROOT),
-                entry.type() == EntryType.DATA ? entry.stampMillis() : null,
+                entry.type() == WalEntryType.DATA ? entry.stampMillis() : null,
                 file.getFileName().toString(),
                 offset,
                 lengthBytes,
@@ -111,10 +109,11 @@ record DumpedEntry(
         });
     }
 
-    Lines lines() {
-        Lines lines = new Lines()
+    TextOutputBuilder lines() {
+        TextOutputBuilder lines = new TextOutputBuilder()
                 .line(index + "  term " + term + "  " + type + "  "
-                        + (stampMillis == null ? "" : Lines.time(stampMillis) + "  ") + file + " at byte " + offset
+                        + (stampMillis == null ? "" : TextOutputBuilder.time(stampMillis) + "  ") + file + " at byte "
+                        + offset
                         + ", "
                         + lengthBytes + " bytes");
         changes.forEach(change -> lines.line("    " + change.text()));
@@ -143,9 +142,9 @@ record DumpedEntry(
     record DumpedChange(
             String what,
             String space,
-            ShownBytes key,
+            PrintableBytes key,
             Integer sizeBytes,
-            ShownBytes value,
+            PrintableBytes value,
             Long number,
             Long ttlMs,
             Long session) {
@@ -162,18 +161,19 @@ record DumpedEntry(
             }
             return new DumpedChange(
                     "put",
-                    ShownBytes.name(space),
-                    ShownBytes.of(put.key()),
+                    PrintableBytes.name(space),
+                    PrintableBytes.of(put.key()),
                     put.value().length(),
                     // Cluster records may contain secrets, even if only as hashes.
-                    values && space == Space.DATA ? ShownBytes.of(put.value()) : null,
+                    values && space == Space.DATA ? PrintableBytes.of(put.value()) : null,
                     null,
                     put.lifetime() instanceof Lifetime.Ttl ttl ? ttl.millis() : null,
                     put.lifetime() instanceof Lifetime.Session bound ? bound.id() : null);
         }
 
         static DumpedChange ofKey(String what, Space space, Bytes key, Long revision) {
-            return new DumpedChange(what, ShownBytes.name(space), ShownBytes.of(key), null, null, revision, null, null);
+            return new DumpedChange(
+                    what, PrintableBytes.name(space), PrintableBytes.of(key), null, null, revision, null, null);
         }
 
         static DumpedChange numbered(String what, Long number) {

@@ -5,13 +5,10 @@ import io.raftkv.api.OfflineException;
 import io.raftkv.check.Check;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Space;
-import io.raftkv.disk.Disk;
 import io.raftkv.node.start.DirectoryReading;
-import io.raftkv.offline.OfflineSubcommand.Lines;
-import io.raftkv.offline.OfflineSubcommand.WorkDirectory;
-import io.raftkv.offline.StateDiff.ShownBytes;
 import io.raftkv.store.KeyRange;
 import io.raftkv.store.KeySpaceReader;
+import io.raftkv.store.ScanVisitor;
 import io.raftkv.store.StateHeader;
 import io.raftkv.store.StoredValue;
 import java.io.BufferedReader;
@@ -40,7 +37,7 @@ import picocli.CommandLine.Parameters;
         })
 final class HashCommand extends OfflineSubcommand {
     @Mixin
-    private WorkDirectory workDirectory;
+    private WorkDirOption workDirectory;
 
     @Option(
             names = "--at-index",
@@ -77,102 +74,9 @@ final class HashCommand extends OfflineSubcommand {
         try (StoppedDirectory stopped = StoppedDirectory.toRead(disk, directory)) {
             DirectoryReading reading = stopped.readingWithoutDigests(disk);
             sayDamage(reading);
-            StateFigures figures = StateFigures.at(disk, reading, index, workDirectory.path(), sampleSize, seed);
+            StateHashReport figures = StateHashReport.at(disk, reading, index, workDirectory.path(), sampleSize, seed);
             print("StateHash", figures, figures.lines());
             return AgentExitCode.OK;
-        }
-    }
-
-    /**
-     * What {@code offline hash} finds: the state at one index, counted from its keys.
-     *
-     * @param committed up to which index everything is certainly committed; beyond it, entries may be of an attempt
-     *     that never reached a majority
-     * @param replayedFrom the snapshot's index, 0 for the beginning of the log
-     * @param sample keys chosen over the whole key space, {@code null} unless asked for
-     */
-    record StateFigures(
-            String dataDir,
-            String clusterId,
-            long index,
-            long term,
-            long epoch,
-            String stateHash,
-            long keyCount,
-            long dataBytes,
-            long revision,
-            long stampMillis,
-            long committed,
-            long replayedFrom,
-            List<KeySample.SampledKey> sample) {
-        /**
-         * @param sampleSize how many keys to name as well
-         * @param seed of their choice
-         * @throws OfflineException if the state at {@code index} cannot be rebuilt, or is damaged
-         */
-        static StateFigures at(
-                Disk disk, DirectoryReading reading, Long index, Path workDirectory, int sampleSize, long seed)
-                throws IOException {
-            Reach reach = Reach.of(reading);
-            long wanted = index != null ? index : highest(reading, reach);
-            Reach.Base base = reach.baseOf(wanted)
-                    .orElseThrow(() -> new OfflineException(
-                            AgentExitCode.NOT_FOUND,
-                            "the state at index " + wanted + " cannot be rebuilt from " + reading.path(),
-                            "--at-index with one of: " + reach.text()));
-            try (RebuiltState state = RebuiltState.of(disk, reading, base, wanted, workDirectory)) {
-                KeySample sample = new KeySample(state.reader(), sampleSize, seed);
-                state.verifiedTotals(reading, sample);
-                StateHeader header = state.header();
-                return new StateFigures(
-                        reading.path().toString(),
-                        reading.clusterId().map(Object::toString).orElse(null),
-                        header.applied().index(),
-                        header.applied().term(),
-                        header.epoch(),
-                        header.hash().toHex(),
-                        header.keyCount(),
-                        header.dataBytes(),
-                        header.revision(),
-                        header.stampMillis(),
-                        reach.knownCommitted(),
-                        base.index(),
-                        sampleSize == 0 ? null : sample.keys());
-            }
-        }
-
-        private static long highest(DirectoryReading reading, Reach reach) throws OfflineException {
-            return reach.highest()
-                    .orElseThrow(() -> RebuiltState.damaged(
-                            reading,
-                            "no state can be rebuilt from " + reading.path()
-                                    + ": no snapshot can be used, and the log does not begin with entry 1"));
-        }
-
-        Lines lines() {
-            Lines lines = new Lines()
-                    .field("state hash", stateHash)
-                    .field("index", index + " (term " + term + ", epoch " + epoch + ")")
-                    .field("keys", keyCount + " (" + dataBytes + " bytes)")
-                    .field("revision", revision)
-                    .field("stamp", Lines.time(stampMillis))
-                    .field("cluster", clusterId)
-                    .field(
-                            "committed",
-                            index <= committed
-                                    ? "yes"
-                                    : "up to " + committed + "; only the other members know whether " + (committed + 1)
-                                            + " to " + index + " are committed too");
-            if (sample != null) {
-                lines.table(
-                        List.of("SAMPLED KEY", "REVISION"),
-                        sample.stream()
-                                .map(one -> List.of(
-                                        new ShownBytes(one.key(), one.encoding()).text(),
-                                        Long.toString(one.revision())))
-                                .toList());
-            }
-            return lines;
         }
     }
 
@@ -217,7 +121,7 @@ final class HashCommand extends OfflineSubcommand {
             return picked.stream()
                     .sorted(Comparator.comparing(Picked::key))
                     .map(one -> {
-                        ShownBytes shown = ShownBytes.of(one.key());
+                        PrintableBytes shown = PrintableBytes.of(one.key());
                         return new SampledKey(shown.data(), shown.encoding(), one.revision());
                     })
                     .toList();
@@ -255,7 +159,7 @@ final class HashCommand extends OfflineSubcommand {
         }
 
         @Override
-        public void scan(Space space, KeyRange range, boolean reverse, Visitor visitor) {
+        public void scan(Space space, KeyRange range, boolean reverse, ScanVisitor visitor) {
             boolean sampled = space == Space.DATA && size > 0;
             reader.scan(space, range, reverse, (key, value) -> {
                 if (sampled) {

@@ -4,14 +4,9 @@ import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
 import io.raftkv.command.Bytes;
 import io.raftkv.node.start.DirectoryReading;
-import io.raftkv.offline.KeyHistory.KeySelection;
-import io.raftkv.offline.KeyHistory.Period;
-import io.raftkv.offline.OfflineSubcommand.Lines;
-import io.raftkv.offline.OfflineSubcommand.WorkDirectory;
-import io.raftkv.offline.StateDiff.ShownBytes;
-import io.raftkv.store.KeyEnd;
+import io.raftkv.store.ExpiryCause;
+import io.raftkv.store.KeyChange;
 import io.raftkv.store.KeyRange;
-import io.raftkv.store.KvStateMachine.KeyChange;
 import io.raftkv.store.StateHeader;
 import io.raftkv.store.StoredValue;
 import java.io.IOException;
@@ -45,7 +40,7 @@ import picocli.CommandLine.Parameters;
         })
 final class HistoryCommand extends OfflineSubcommand {
     @Mixin
-    private WorkDirectory workDirectory;
+    private WorkDirOption workDirectory;
 
     @Option(names = "--key", paramLabel = "KEY", description = "Show only this key. Can be repeated.")
     private List<String> keys = List.of();
@@ -94,20 +89,20 @@ final class HistoryCommand extends OfflineSubcommand {
     @Override
     AgentExitCode run() throws IOException {
         requireNotNegative("--values", valueBytes, 100);
-        KeySelection selection = selection();
+        HistoryKeyFilter selection = selection();
         try (StoppedDirectory stopped = StoppedDirectory.toRead(disk, directory)) {
             DirectoryReading reading = stopped.readingWithoutDigests(disk);
             sayDamage(reading);
             new KeyHistory(disk, reading, workDirectory.path(), selection, new Printed())
                     .tell(
-                            new Period(Optional.ofNullable(since), Optional.ofNullable(until)),
+                            new ReplayPeriod(Optional.ofNullable(since), Optional.ofNullable(until)),
                             Optional.ofNullable(earlierState),
                             Optional.ofNullable(keptState));
             return AgentExitCode.OK;
         }
     }
 
-    private KeySelection selection() throws OfflineException {
+    private HistoryKeyFilter selection() throws OfflineException {
         List<Bytes> single = new ArrayList<>();
         for (String key : keys) {
             single.add(bytes(key));
@@ -117,8 +112,8 @@ final class HistoryCommand extends OfflineSubcommand {
             ranges.add(KeyRange.prefix(bytes(prefix)));
         }
         return single.isEmpty() && ranges.isEmpty()
-                ? KeySelection.of(List.of(), List.of(KeyRange.ALL))
-                : KeySelection.of(single, ranges);
+                ? HistoryKeyFilter.of(List.of(), List.of(KeyRange.ALL))
+                : HistoryKeyFilter.of(single, ranges);
     }
 
     private Bytes bytes(String text) throws OfflineException {
@@ -130,13 +125,13 @@ final class HistoryCommand extends OfflineSubcommand {
     }
 
     /** One line for each thing that is told. */
-    private final class Printed implements KeyHistory.Listener {
+    private final class Printed implements KeyHistoryListener {
         @Override
         public void begins(StateHeader state, boolean continues, boolean complete) {
             printLine(
                     "HistoryStart",
                     HistoryPoint.of(state, continues, complete),
-                    new Lines().line("from " + HistoryPoint.words(state)));
+                    new TextOutputBuilder().line("from " + HistoryPoint.words(state)));
         }
 
         @Override
@@ -159,7 +154,7 @@ final class HistoryCommand extends OfflineSubcommand {
         }
 
         private void show(ShownChange change) {
-            printLine("KeyChange", change, new Lines().line(change.text()));
+            printLine("KeyChange", change, new TextOutputBuilder().line(change.text()));
         }
 
         @Override
@@ -167,7 +162,7 @@ final class HistoryCommand extends OfflineSubcommand {
             printLine(
                     "HistoryEnd",
                     HistoryPoint.of(state, null, null),
-                    new Lines().line("to " + HistoryPoint.words(state)));
+                    new TextOutputBuilder().line("to " + HistoryPoint.words(state)));
         }
     }
 
@@ -192,7 +187,7 @@ final class HistoryCommand extends OfflineSubcommand {
         }
 
         static String words(StateHeader state) {
-            String time = state.stampMillis() == 0 ? "the beginning" : Lines.time(state.stampMillis());
+            String time = state.stampMillis() == 0 ? "the beginning" : TextOutputBuilder.time(state.stampMillis());
             return time + ", index " + state.applied().index();
         }
     }
@@ -213,10 +208,10 @@ final class HistoryCommand extends OfflineSubcommand {
             Long index,
             Long stampMillis,
             Long revision,
-            ShownBytes key,
+            PrintableBytes key,
             boolean replaced,
             Integer sizeBytes,
-            ShownBytes value,
+            PrintableBytes value,
             String cause) {
         static ShownChange of(
                 Long index,
@@ -225,17 +220,17 @@ final class HistoryCommand extends OfflineSubcommand {
                 Bytes key,
                 StoredValue before,
                 StoredValue after,
-                KeyEnd.Cause cause,
+                ExpiryCause cause,
                 int valueBytes) {
             return new ShownChange(
                     after == null ? "deleted" : "put",
                     index,
                     stampMillis,
                     revision,
-                    ShownBytes.of(key),
+                    PrintableBytes.of(key),
                     before != null,
                     after == null ? null : after.value().length(),
-                    after == null || valueBytes == 0 ? null : ShownBytes.of(beginning(after.value(), valueBytes)),
+                    after == null || valueBytes == 0 ? null : PrintableBytes.of(beginning(after.value(), valueBytes)),
                     cause == null ? null : cause.name().toLowerCase(Locale.ROOT));
         }
 
@@ -253,7 +248,9 @@ final class HistoryCommand extends OfflineSubcommand {
         }
 
         String text() {
-            String when = stampMillis == null ? "at an unknown time" : Lines.time(stampMillis) + "  index " + index;
+            String when = stampMillis == null
+                    ? "at an unknown time"
+                    : TextOutputBuilder.time(stampMillis) + "  index " + index;
             return when + (revision == null ? "" : "  revision " + revision) + "  " + change + "  " + key.text()
                     + (sizeBytes == null ? "" : "  " + sizeBytes + " bytes")
                     + (value == null ? "" : "  " + value.text())

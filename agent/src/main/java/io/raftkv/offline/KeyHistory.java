@@ -5,27 +5,21 @@ import io.raftkv.command.Bytes;
 import io.raftkv.command.Space;
 import io.raftkv.disk.Disk;
 import io.raftkv.node.start.DirectoryReading;
-import io.raftkv.offline.Reach.Base;
 import io.raftkv.rocks.RocksKeySpace;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.store.KeyRange;
 import io.raftkv.store.KeySpaceFailure;
 import io.raftkv.store.KeySpaceReader;
-import io.raftkv.store.KvStateMachine.KeyChange;
+import io.raftkv.store.KeySpaceView;
 import io.raftkv.store.StateHeader;
 import io.raftkv.store.StoredValue;
 import io.raftkv.wal.WalScan;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /**
  * What happened to some keys, as far as one log tells. It is replayed from a snapshot, because only the state decides
@@ -34,69 +28,12 @@ import java.util.stream.Collectors;
  * <p>Several logs tell one history if each run keeps the state at its end and the next one goes on after it: what two
  * logs have in common is told once, and where one does not lead on to the next, the two states are compared.
  */
-record KeyHistory(Disk disk, DirectoryReading reading, Path workDirectory, KeySelection selection, Listener listener) {
-    /** Hears everything in order. */
-    interface Listener {
-        /**
-         * @param state from which the log leads on
-         * @param continues whether it is the earlier state
-         * @param complete whether no change of these keys can be missing between the earlier state and this one. Without
-         *     an earlier state: whether there was nothing before
-         */
-        void begins(StateHeader state, boolean continues, boolean complete);
-
-        /**
-         * After {@link #begins}, and before the first change: what is known of the time before.
-         *
-         * @param before in the earlier state, {@code null} when absent there
-         * @param after at the beginning of this log, {@code null} when absent there
-         */
-        void differs(Bytes key, StoredValue before, StoredValue after);
-
-        void changed(KeyChange change);
-
-        void ends(StateHeader state);
-    }
-
-    /** Which part of the log is told: entries from {@code since} on, up to and including {@code until}. */
-    record Period(Optional<Instant> since, Optional<Instant> until) {
-        private boolean isBefore(long stampMillis) {
-            return since.filter(from -> stampMillis < from.toEpochMilli()).isPresent();
-        }
-
-        private boolean isOver(long stampMillis) {
-            return until.filter(to -> stampMillis > to.toEpochMilli()).isPresent();
-        }
-    }
-
-    /**
-     * Which keys, as ranges without a key in common.
-     *
-     * @param single those that were named one by one
-     */
-    record KeySelection(SortedSet<Bytes> single, List<KeyRange> ranges) {
-        static KeySelection of(List<Bytes> single, List<KeyRange> ranges) {
-            List<KeyRange> whole = ranges.stream()
-                    .filter(range -> ranges.stream().noneMatch(other -> !other.equals(range) && covers(other, range)))
-                    .distinct()
-                    .sorted(Comparator.comparing(KeyRange::start))
-                    .toList();
-            return new KeySelection(
-                    single.stream()
-                            .filter(key -> whole.stream().noneMatch(range -> range.contains(key)))
-                            .collect(Collectors.toCollection(TreeSet::new)),
-                    whole);
-        }
-
-        /** Ranges of prefixes are never half in one another. */
-        private static boolean covers(KeyRange outer, KeyRange inner) {
-            return outer.intersect(inner).equals(inner);
-        }
-
-        boolean contains(Bytes key) {
-            return single.contains(key) || ranges.stream().anyMatch(range -> range.contains(key));
-        }
-    }
+record KeyHistory(
+        Disk disk,
+        DirectoryReading reading,
+        Path workDirectory,
+        HistoryKeyFilter selection,
+        KeyHistoryListener listener) {
 
     /** @param from the state after this entry is the first that is told of */
     private record Span(long from, long to) {}
@@ -106,7 +43,7 @@ record KeyHistory(Disk disk, DirectoryReading reading, Path workDirectory, KeySe
      * @param keptState where the state at the end is to be kept
      * @throws OfflineException if no state can be rebuilt from this directory
      */
-    void tell(Period period, Optional<Path> earlierState, Optional<Path> keptState) throws IOException {
+    void tell(ReplayPeriod period, Optional<Path> earlierState, Optional<Path> keptState) throws IOException {
         Reach reach = Reach.of(reading);
         Span span = span(reach, period);
         try {
@@ -119,7 +56,7 @@ record KeyHistory(Disk disk, DirectoryReading reading, Path workDirectory, KeySe
                 }
                 return;
             }
-            try (KeySpaceReader.View earlier = RocksKeySpace.openReadOnly(earlierState.get())) {
+            try (KeySpaceView earlier = RocksKeySpace.openReadOnly(earlierState.get())) {
                 goOn(reach, span, earlier, keptState);
             }
         } catch (KeySpaceFailure e) {
@@ -196,13 +133,13 @@ record KeyHistory(Disk disk, DirectoryReading reading, Path workDirectory, KeySe
     }
 
     /** From the first state that leads on to the end of the log, or from a later one if that is early enough. */
-    private Span span(Reach reach, Period period) throws IOException {
+    private Span span(Reach reach, ReplayPeriod period) throws IOException {
         long end = reach.highest()
                 .orElseThrow(() -> RebuiltState.damaged(reading, "no state can be rebuilt from " + reading.path()));
-        Base first = reach.reachOfBases().entrySet().stream()
+        ReplayBase first = reach.reachOfBases().entrySet().stream()
                 .filter(base -> base.getValue() == end)
                 .map(Map.Entry::getKey)
-                .min(Comparator.comparingLong(Base::index))
+                .min(Comparator.comparingLong(ReplayBase::index))
                 .orElseThrow();
         if (period.since().isEmpty() && period.until().isEmpty()) {
             return new Span(first.index(), end);

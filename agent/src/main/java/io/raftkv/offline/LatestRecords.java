@@ -5,20 +5,22 @@ import io.raftkv.command.Bytes;
 import io.raftkv.command.Space;
 import io.raftkv.disk.Disk;
 import io.raftkv.node.member.MemberDirectory;
+import io.raftkv.node.member.MemberRecords;
 import io.raftkv.node.start.DirectoryReading;
-import io.raftkv.offline.RebuiltState.Replay;
 import io.raftkv.rocks.RocksKeySpace;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.store.Changes;
-import io.raftkv.store.Changes.SpaceKey;
 import io.raftkv.store.KeyRange;
 import io.raftkv.store.KeySpace;
 import io.raftkv.store.KeySpaceFailure;
 import io.raftkv.store.KeySpaceReader;
+import io.raftkv.store.KeySpaceView;
 import io.raftkv.store.KvStateMachine;
+import io.raftkv.store.ScanVisitor;
+import io.raftkv.store.SpaceKey;
 import io.raftkv.store.StateHeader;
 import io.raftkv.store.StoredValue;
-import io.raftkv.wal.WalVerdict.WalCorruptException;
+import io.raftkv.wal.WalCorruptException;
 import java.io.IOException;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -31,7 +33,7 @@ import java.util.TreeMap;
  * @param state what the state says of itself there; its hash is not computed
  * @param problem why there are none; empty when they could be read
  */
-record LatestRecords(MemberDirectory.Contents contents, Optional<StateHeader> state, String problem) {
+record LatestRecords(MemberRecords contents, Optional<StateHeader> state, String problem) {
     /** @throws IOException if a file cannot be read; what is damaged is a problem */
     static LatestRecords of(Disk disk, DirectoryReading reading) throws IOException {
         Reach reach = Reach.of(reading);
@@ -39,12 +41,12 @@ record LatestRecords(MemberDirectory.Contents contents, Optional<StateHeader> st
         if (end.isEmpty()) {
             return none("the state cannot be rebuilt from this directory");
         }
-        Optional<PublishedSnapshot> snapshot = reach.baseOf(end.get()).flatMap(Reach.Base::snapshot);
-        try (KeySpaceReader.View view = snapshot.map(PublishedSnapshot::directory)
+        Optional<PublishedSnapshot> snapshot = reach.baseOf(end.get()).flatMap(ReplayBase::snapshot);
+        try (KeySpaceView view = snapshot.map(PublishedSnapshot::directory)
                         .map(RocksKeySpace::openReadOnly)
                         .orElse(null);
                 RecordsKeySpace records = new RecordsKeySpace(Optional.ofNullable(view))) {
-            StateHeader header = Replay.run(disk, reading.path(), end.get(), new KvStateMachine(records));
+            StateHeader header = WalReplayer.run(disk, reading.path(), end.get(), new KvStateMachine(records));
             MemberDirectory directory = new MemberDirectory();
             directory.load(records);
             return new LatestRecords(directory.contents(), Optional.of(header), "");
@@ -54,7 +56,7 @@ record LatestRecords(MemberDirectory.Contents contents, Optional<StateHeader> st
     }
 
     private static LatestRecords none(String problem) {
-        return new LatestRecords(new MemberDirectory.Contents(Map.of(), Map.of()), Optional.empty(), problem);
+        return new LatestRecords(new MemberRecords(Map.of(), Map.of()), Optional.empty(), problem);
     }
 
     /** The name of the member at a Raft address; the address itself where no record tells. */
@@ -75,7 +77,7 @@ record LatestRecords(MemberDirectory.Contents contents, Optional<StateHeader> st
      * effect. So its state hash means nothing, and its size is that of the keys after the snapshot.
      */
     static final class RecordsKeySpace implements KeySpace {
-        private final Optional<KeySpaceReader.View> snapshot;
+        private final Optional<KeySpaceView> snapshot;
         /** A removed key has an empty value here. */
         private final NavigableMap<SpaceKey, Optional<StoredValue>> changed = new TreeMap<>();
 
@@ -84,7 +86,7 @@ record LatestRecords(MemberDirectory.Contents contents, Optional<StateHeader> st
         /**
          * @param snapshot what the log continues; empty for the beginning of everything. Stays the caller's to close
          */
-        RecordsKeySpace(Optional<KeySpaceReader.View> snapshot) {
+        RecordsKeySpace(Optional<KeySpaceView> snapshot) {
             this.snapshot = snapshot;
             this.header = snapshot.map(KeySpaceReader::header).orElse(StateHeader.EMPTY);
         }
@@ -109,7 +111,7 @@ record LatestRecords(MemberDirectory.Contents contents, Optional<StateHeader> st
         }
 
         @Override
-        public void scan(Space space, KeyRange range, boolean reverse, Visitor visitor) {
+        public void scan(Space space, KeyRange range, boolean reverse, ScanVisitor visitor) {
             Check.argument(space == Space.SYSTEM && !reverse, "only system records can be stored, in order");
             NavigableMap<Bytes, StoredValue> records = new TreeMap<>();
             snapshot.ifPresent(view -> view.scan(space, range, false, (key, value) -> {
@@ -142,7 +144,7 @@ record LatestRecords(MemberDirectory.Contents contents, Optional<StateHeader> st
         }
 
         @Override
-        public View view() {
+        public KeySpaceView view() {
             throw new UnsupportedOperationException("concurrent reads are not supported during replay");
         }
 

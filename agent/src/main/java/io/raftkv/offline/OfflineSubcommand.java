@@ -7,17 +7,11 @@ import io.raftkv.api.OfflineException;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.node.start.DirectoryReading;
-import io.raftkv.wal.WalScan.WalReport;
+import io.raftkv.wal.WalReport;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Path;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -76,14 +70,14 @@ abstract class OfflineSubcommand implements Callable<Integer> {
     }
 
     /** The result, on standard output. */
-    void print(String kind, Object data, Lines lines) {
+    void print(String kind, Object data, TextOutputBuilder lines) {
         PrintWriter out = command.commandLine().getOut();
         out.println(format == Format.json ? json(kind, data, true) : lines.toString());
         out.flush();
     }
 
     /** One of many results: in JSON one object a line. Shown at the latest when the command ends. */
-    void printLine(String kind, Object data, Lines lines) {
+    void printLine(String kind, Object data, TextOutputBuilder lines) {
         // There may be millions: println would flush each.
         command.commandLine()
                 .getOut()
@@ -101,7 +95,7 @@ abstract class OfflineSubcommand implements Callable<Integer> {
     }
 
     /** Details about a refusal, for people. Programs get them from {@code --dry-run}. */
-    void explain(Lines lines) {
+    void explain(TextOutputBuilder lines) {
         if (format == Format.table) {
             say(lines.toString());
         }
@@ -129,73 +123,5 @@ abstract class OfflineSubcommand implements Callable<Integer> {
         document.put("kind", kind);
         document.setAll((ObjectNode) Json.mapper().valueToTree(data));
         return pretty ? document.toPrettyString() : Json.text(document);
-    }
-
-    /** A result for people: aligned fields, tables and plain lines. */
-    static final class Lines {
-        private static final String FIELD = "%-13s %s";
-
-        private final List<String> lines = new ArrayList<>();
-
-        /** A field, left out when there is no value. */
-        Lines field(String name, Object value) {
-            if (value != null) {
-                lines.add(String.format(FIELD, name, value));
-            }
-            return this;
-        }
-
-        Lines line(String text) {
-            lines.add(text);
-            return this;
-        }
-
-        /** @param rows of as many cells as there are headings; with none, nothing is printed */
-        Lines table(List<String> headings, List<List<String>> rows) {
-            if (rows.isEmpty()) {
-                return this;
-            }
-            List<List<String>> all = new ArrayList<>();
-            all.add(headings);
-            all.addAll(rows);
-            lines.add("");
-            for (List<String> row : all) {
-                lines.add(IntStream.range(0, row.size())
-                        .mapToObj(column -> column + 1 == row.size()
-                                ? row.get(column)
-                                : String.format("%-" + width(all, column) + "s", row.get(column)))
-                        .collect(Collectors.joining("  "))
-                        .stripTrailing());
-            }
-            return this;
-        }
-
-        private static int width(List<List<String>> rows, int column) {
-            return rows.stream().mapToInt(row -> row.get(column).length()).max().orElse(1);
-        }
-
-        /** A time to the second; {@code null} for 0, which stands for none. */
-        static String time(long millis) {
-            return millis == 0 ? null : Instant.ofEpochMilli(millis).toString();
-        }
-
-        @Override
-        public String toString() {
-            return String.join(System.lineSeparator(), lines);
-        }
-    }
-
-    /** Where states are rebuilt. */
-    static final class WorkDirectory {
-        @Option(
-                names = "--work-dir",
-                paramLabel = "DIR",
-                description = "Where to rebuild the state (default: the system's temporary directory). If it"
-                        + " is on the same file system as the data, no files are copied.")
-        private Path path;
-
-        Path path() {
-            return path != null ? path : Path.of(System.getProperty("java.io.tmpdir"));
-        }
     }
 }

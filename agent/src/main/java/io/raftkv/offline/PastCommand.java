@@ -1,11 +1,11 @@
 package io.raftkv.offline;
 
 import io.raftkv.api.AgentExitCode;
-import io.raftkv.api.HistoryApi.Event;
-import io.raftkv.api.HistoryApi.HistoryResponse;
-import io.raftkv.api.HistoryApi.Measure;
-import io.raftkv.api.HistoryApi.Sample;
-import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.api.HistoryEvent;
+import io.raftkv.api.HistoryMetric;
+import io.raftkv.api.HistoryResolution;
+import io.raftkv.api.HistoryResponse;
+import io.raftkv.api.HistorySample;
 import io.raftkv.api.OfflineException;
 import io.raftkv.past.Past;
 import java.io.IOException;
@@ -34,22 +34,22 @@ import picocli.CommandLine.Parameters;
         })
 class PastCommand extends OfflineSubcommand {
     private static final Duration UNASKED = Duration.ofHours(1);
-    private static final List<Measure> SHOWN = List.of(
-            Measure.GETS,
-            Measure.PUTS,
-            Measure.DELETES,
-            Measure.REFUSALS,
-            Measure.ERRORS,
-            Measure.PUT_P99_MICROS,
-            Measure.KEYS,
-            Measure.FREE_BYTES);
+    private static final List<HistoryMetric> SHOWN = List.of(
+            HistoryMetric.GETS,
+            HistoryMetric.PUTS,
+            HistoryMetric.DELETES,
+            HistoryMetric.REFUSALS,
+            HistoryMetric.ERRORS,
+            HistoryMetric.PUT_P99_MICROS,
+            HistoryMetric.KEYS,
+            HistoryMetric.FREE_BYTES);
 
     @Option(
             names = "--step",
             paramLabel = "STEP",
             defaultValue = "minute",
             description = "Sample interval: minute (default) or hour.")
-    private Step step;
+    private HistoryResolution step;
 
     @Option(
             names = "--since",
@@ -128,12 +128,12 @@ class PastCommand extends OfflineSubcommand {
         }
     }
 
-    private static Lines lines(HistoryResponse history) {
-        List<String> headings = Stream.concat(Stream.of("time"), SHOWN.stream().map(Measure::toString))
+    private static TextOutputBuilder lines(HistoryResponse history) {
+        List<String> headings = Stream.concat(Stream.of("time"), SHOWN.stream().map(HistoryMetric::toString))
                 .map(name -> name.toUpperCase(Locale.ROOT))
                 .toList();
-        return new Lines()
-                .field("since", history.oldestMillis() == null ? null : Lines.time(history.oldestMillis()))
+        return new TextOutputBuilder()
+                .field("since", history.oldestMillis() == null ? null : TextOutputBuilder.time(history.oldestMillis()))
                 .field("corrupt", history.damaged() == 0 ? null : history.damaged() + " records skipped")
                 .table(
                         headings,
@@ -143,13 +143,13 @@ class PastCommand extends OfflineSubcommand {
                         history.events().stream().map(PastCommand::row).toList());
     }
 
-    private static List<String> row(Sample sample) {
+    private static List<String> row(HistorySample sample) {
         return Stream.concat(Stream.of(sample.time()), SHOWN.stream().map(sample::get))
                 .map(Object::toString)
                 .toList();
     }
 
-    private static List<String> row(Event event) {
+    private static List<String> row(HistoryEvent event) {
         String details = new TreeMap<>(event.details())
                 .entrySet().stream().map(Object::toString).collect(Collectors.joining(" "));
         return List.of(event.time().toString(), event.code(), details);

@@ -2,10 +2,6 @@ package io.raftkv.offline;
 
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
-import io.raftkv.check.Check;
-import io.raftkv.command.CommandCodec;
-import io.raftkv.command.CommandCodec.CommandFormatException;
-import io.raftkv.command.LogPosition;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.TemporaryDirectory;
 import io.raftkv.node.start.DirectoryReading;
@@ -13,23 +9,17 @@ import io.raftkv.rocks.RocksKeySpace;
 import io.raftkv.rocks.RocksOptions;
 import io.raftkv.rocks.StateSource;
 import io.raftkv.snapshot.PublishedSnapshot;
-import io.raftkv.snapshot.SnapshotManifest.FileEntry;
+import io.raftkv.snapshot.SnapshotFileEntry;
+import io.raftkv.store.KeyChange;
 import io.raftkv.store.KeySpaceFailure;
 import io.raftkv.store.KeySpaceReader;
 import io.raftkv.store.KvStateMachine;
-import io.raftkv.store.KvStateMachine.KeyChange;
 import io.raftkv.store.StateHeader;
 import io.raftkv.store.StateTotals;
-import io.raftkv.wal.WalEntry;
-import io.raftkv.wal.WalEntry.EntryType;
-import io.raftkv.wal.WalScan;
-import io.raftkv.wal.WalVerdict.WalCorruptException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -54,7 +44,7 @@ final class RebuiltState implements AutoCloseable {
      * @param workDirectory where to build it
      * @throws OfflineException if the snapshot is damaged, or there is no room for a copy
      */
-    static RebuiltState of(Disk disk, DirectoryReading reading, Reach.Base base, long index, Path workDirectory)
+    static RebuiltState of(Disk disk, DirectoryReading reading, ReplayBase base, long index, Path workDirectory)
             throws IOException {
         if (!Files.isDirectory(workDirectory)) {
             throw new OfflineException(
@@ -93,7 +83,7 @@ final class RebuiltState implements AutoCloseable {
      * @param listener hears every change on the way
      */
     void replay(DirectoryReading reading, long upTo, Consumer<KeyChange> listener) throws IOException {
-        Replay.run(disk, reading.path(), upTo, new KvStateMachine(keySpace, listener));
+        WalReplayer.run(disk, reading.path(), upTo, new KvStateMachine(keySpace, listener));
     }
 
     /** @param copy a directory that does not exist; the copy stays when this is closed */
@@ -137,10 +127,10 @@ final class RebuiltState implements AutoCloseable {
                 "raftkv-agent offline check " + reading.path() + " to list the corruption");
     }
 
-    private void build(DirectoryReading reading, Reach.Base base, long index) throws IOException {
+    private void build(DirectoryReading reading, ReplayBase base, long index) throws IOException {
         Optional<PublishedSnapshot> snapshot = base.snapshot();
         if (snapshot.isPresent()) {
-            for (FileEntry file : snapshot.get().manifest().files()) {
+            for (SnapshotFileEntry file : snapshot.get().manifest().files()) {
                 transfer(snapshot.get().directory(), file.name());
             }
         }
@@ -151,7 +141,7 @@ final class RebuiltState implements AutoCloseable {
                 throw damaged(reading, snapshot.get().directory() + ": " + contradiction.get());
             }
         }
-        Replay.run(disk, reading.path(), index, new KvStateMachine(keySpace));
+        WalReplayer.run(disk, reading.path(), index, new KvStateMachine(keySpace));
     }
 
     private void transfer(Path from, String name) throws IOException {
@@ -181,71 +171,5 @@ final class RebuiltState implements AutoCloseable {
             keySpace.close();
         }
         directory.close();
-    }
-
-    /** Applies the entries of a log to a state, in runs, as a running node does. */
-    static final class Replay implements WalScan.EntryVisitor {
-        private static final int RUN_ENTRIES_MAX = 256;
-        private static final long RUN_BYTES_MAX = 8L << 20;
-
-        private final KvStateMachine machine;
-        private final long appliedBefore;
-        private final List<KvStateMachine.Entry> run = new ArrayList<>();
-        private long runBytes;
-        private LogPosition last;
-
-        private Replay(KvStateMachine machine) {
-            this.machine = machine;
-            this.last = machine.keySpace().header().applied();
-            this.appliedBefore = last.index();
-        }
-
-        /**
-         * Applies everything after what the state has applied already.
-         *
-         * @param upTo last entry to apply; the log must reach it from the state's applied index on
-         */
-        static StateHeader run(Disk disk, Path directory, long upTo, KvStateMachine machine) throws IOException {
-            Replay replay = new Replay(machine);
-            if (replay.last.index() < upTo) {
-                new WalScan(disk, directory)
-                        .from(replay.last.index())
-                        .upTo(upTo)
-                        .run(replay);
-                replay.applyRun();
-            }
-            StateHeader header = machine.skip(replay.last);
-            Check.invariant(header.applied().index() == upTo, "replayed to %s, expected %s", header.applied(), upTo);
-            return header;
-        }
-
-        @Override
-        public void entry(WalEntry entry, Path file, long offset, long length) throws IOException {
-            if (entry.index() <= appliedBefore) {
-                return;
-            }
-            Check.invariant(entry.index() == last.index() + 1, "entry %s follows %s", entry.index(), last);
-            last = new LogPosition(entry.term(), entry.index());
-            if (entry.type() != EntryType.DATA) {
-                return;
-            }
-            try {
-                run.add(new KvStateMachine.Entry(last, CommandCodec.decode(entry.payload())));
-            } catch (CommandFormatException e) {
-                throw new WalCorruptException(file, offset, "entry " + entry.index() + ": " + e.getMessage());
-            }
-            runBytes += length;
-            if (run.size() >= RUN_ENTRIES_MAX || runBytes >= RUN_BYTES_MAX) {
-                applyRun();
-            }
-        }
-
-        private void applyRun() {
-            if (!run.isEmpty()) {
-                machine.apply(run);
-                run.clear();
-                runBytes = 0;
-            }
-        }
     }
 }

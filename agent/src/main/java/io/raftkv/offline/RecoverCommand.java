@@ -7,8 +7,6 @@ import io.raftkv.node.start.ForcedRecovery;
 import io.raftkv.node.start.Identity;
 import io.raftkv.node.start.RecoveryReversal;
 import io.raftkv.node.start.StartRefusedException;
-import io.raftkv.offline.InspectCommand.NodeReport;
-import io.raftkv.offline.OfflineSubcommand.Lines;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -127,7 +125,7 @@ final class RecoverCommand extends OfflineSubcommand {
             Long keyCount,
             Long revision,
             Long uncertain,
-            List<NodeReport.Member> abandoned,
+            List<InspectedMember> abandoned,
             String kept) {
         /** @param kept where the files of before are; {@code null} until it was carried out */
         static RecoveryReport of(ForcedRecovery recovery, LatestRecords records, Path kept) {
@@ -144,23 +142,25 @@ final class RecoverCommand extends OfflineSubcommand {
                     recovery.newEpoch().orElse(null),
                     last,
                     recovery.last().term(),
-                    reading.log().map(log -> Lines.time(log.lastStampMillis())).orElse(null),
+                    reading.log()
+                            .map(log -> TextOutputBuilder.time(log.lastStampMillis()))
+                            .orElse(null),
                     records.state().map(state -> state.keyCount()).orElse(null),
                     records.state().map(state -> state.revision()).orElse(null),
                     committed < last ? committed + 1 : null,
-                    NodeReport.members(reading, records).stream()
+                    OfflineNodeReport.members(reading, records).stream()
                             .filter(member -> !member.self())
                             .toList(),
                     Objects.toString(kept, null));
         }
 
-        Lines lines() {
+        TextOutputBuilder lines() {
             if (newEpoch == null) {
-                return new Lines()
+                return new TextOutputBuilder()
                         .line(nodeId + " is already the only voter of cluster " + clusterId + " epoch " + epoch
                                 + ": nothing to do, start the agent");
             }
-            Lines lines = new Lines()
+            TextOutputBuilder lines = new TextOutputBuilder()
                     .field("recover", nodeId + " of cluster " + clusterId)
                     .field("data dir", dataDir)
                     .field(
@@ -199,8 +199,8 @@ final class RecoverCommand extends OfflineSubcommand {
                     action, before.nodeId(), before.clusterId().toString(), before.epoch());
         }
 
-        Lines lines() {
-            return new Lines()
+        TextOutputBuilder lines() {
+            return new TextOutputBuilder()
                     .line(action + ": " + nodeId + " is a member of cluster " + clusterId + " epoch " + epoch
                             + ", as it was before the recovery");
         }

@@ -3,16 +3,12 @@ package io.raftkv.offline;
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
 import io.raftkv.disk.Disk;
-import io.raftkv.disk.Disk.DiskFile;
+import io.raftkv.disk.DiskFile;
 import io.raftkv.node.start.DirectoryReading;
-import io.raftkv.offline.CheckCommand.Finding;
-import io.raftkv.offline.HashCommand.StateFigures;
-import io.raftkv.offline.OfflineSubcommand.Lines;
-import io.raftkv.offline.OfflineSubcommand.WorkDirectory;
 import io.raftkv.snapshot.FoundSnapshot;
 import io.raftkv.snapshot.PublishedSnapshot;
+import io.raftkv.snapshot.SnapshotFileEntry;
 import io.raftkv.snapshot.SnapshotManifest;
-import io.raftkv.snapshot.SnapshotManifest.FileEntry;
 import io.raftkv.snapshot.SnapshotVerification;
 import io.raftkv.wal.WalSalvage;
 import java.io.IOException;
@@ -48,7 +44,7 @@ import picocli.CommandLine.Parameters;
         footer = {"  raftkv-agent offline repair --to /var/lib/raftkv-repaired /var/lib/raftkv"})
 final class RepairCommand extends OfflineSubcommand {
     @Mixin
-    private WorkDirectory workDirectory;
+    private WorkDirOption workDirectory;
 
     @Option(
             names = "--to",
@@ -72,8 +68,8 @@ final class RepairCommand extends OfflineSubcommand {
 
     private AgentExitCode repair(DirectoryReading reading) throws IOException {
         Salvage salvage = Salvage.of(disk, reading);
-        List<Finding> notSaved = DirectoryCheck.of(disk, reading).findings().stream()
-                .filter(finding -> finding.severity() != Finding.Severity.NOTE)
+        List<IntegrityFinding> notSaved = DirectoryCheck.of(disk, reading).findings().stream()
+                .filter(finding -> finding.severity() != IntegritySeverity.NOTE)
                 .toList();
         SalvageCopy copy = new SalvageCopy(disk, target, sizeBytes(disk, reading.path(), salvage));
         if (dryRun) {
@@ -83,8 +79,8 @@ final class RepairCommand extends OfflineSubcommand {
         }
         copy.write(salvage);
         // The proof: the copy can be rebuilt into a state, counted key by key.
-        StateFigures figures =
-                StateFigures.at(disk, DirectoryReading.of(disk, target), null, workDirectory.path(), 0, 0);
+        StateHashReport figures =
+                StateHashReport.at(disk, DirectoryReading.of(disk, target), null, workDirectory.path(), 0, 0);
         RepairReport done = RepairReport.of(reading.path(), salvage, notSaved, target.toString(), figures);
         print("Repair", done, done.lines());
         say("To restore the cluster from it: tar czf repaired.tar.gz -C " + target
@@ -127,14 +123,14 @@ final class RepairCommand extends OfflineSubcommand {
             long lastStampMillis,
             Long keyCount,
             String stateHash,
-            List<Finding> notSaved) {
+            List<IntegrityFinding> notSaved) {
         RepairReport {
             notSaved = List.copyOf(notSaved);
         }
 
         /** @param figures of the state in the copy; {@code null}, like {@code copy}, as long as there is none */
         static RepairReport of(
-                Path dataDir, Salvage salvage, List<Finding> notSaved, String copy, StateFigures figures) {
+                Path dataDir, Salvage salvage, List<IntegrityFinding> notSaved, String copy, StateHashReport figures) {
             return new RepairReport(
                     dataDir.toString(),
                     copy,
@@ -148,8 +144,8 @@ final class RepairCommand extends OfflineSubcommand {
                     notSaved);
         }
 
-        Lines lines() {
-            Lines lines = new Lines()
+        TextOutputBuilder lines() {
+            TextOutputBuilder lines = new TextOutputBuilder()
                     .field(copy == null ? "would copy" : "copied", dataDir)
                     .field("to", copy)
                     .field("cluster", clusterId)
@@ -160,7 +156,7 @@ final class RepairCommand extends OfflineSubcommand {
                                     ? "nothing after the snapshot"
                                     : "entries " + (snapshotIndex + 1) + " to " + lastIndex)
                     .field("reaches", "index " + lastIndex + ", term " + lastTerm)
-                    .field("time", Lines.time(lastStampMillis))
+                    .field("time", TextOutputBuilder.time(lastStampMillis))
                     .field("keys", keyCount)
                     .field("state hash", stateHash);
             if (!notSaved.isEmpty()) {
@@ -270,7 +266,7 @@ final class RepairCommand extends OfflineSubcommand {
             Path copy = part.resolve("snapshots").resolve(snapshot.directory().getFileName());
             disk.createDirectories(copy);
             copy(snapshot.directory(), copy, SnapshotManifest.FILE_NAME);
-            for (FileEntry entry : snapshot.manifest().files()) {
+            for (SnapshotFileEntry entry : snapshot.manifest().files()) {
                 copy(snapshot.directory(), copy, entry.name());
             }
             disk.syncDirectory(copy);

@@ -4,8 +4,6 @@ import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
 import io.raftkv.command.Space;
 import io.raftkv.disk.Disk;
-import io.raftkv.offline.OfflineSubcommand.Lines;
-import io.raftkv.offline.StateDiff.ShownBytes;
 import io.raftkv.rocks.RocksKeySpace;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotInvalidException;
@@ -13,7 +11,7 @@ import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.snapshot.SnapshotStore;
 import io.raftkv.snapshot.SnapshotVerification;
 import io.raftkv.store.KeySpaceFailure;
-import io.raftkv.store.KeySpaceReader;
+import io.raftkv.store.KeySpaceView;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -93,15 +91,15 @@ final class SnapshotDiffCommand extends OfflineSubcommand {
      * @param keys the first of the differences, no values
      */
     record SnapshotComparison(
-            Side a,
-            Side b,
-            StateDiff.Tally added,
-            StateDiff.Tally removed,
-            StateDiff.Tally changed,
-            StateDiff.Tally rewritten,
+            SnapshotDiffCommand.SnapshotComparison.Side a,
+            SnapshotDiffCommand.SnapshotComparison.Side b,
+            DiffTotals added,
+            DiffTotals removed,
+            DiffTotals changed,
+            DiffTotals rewritten,
             List<String> membersAdded,
             List<String> membersRemoved,
-            List<StateDiff.Difference> keys) {
+            List<KeyDifference> keys) {
         record Side(
                 String snapshot,
                 String clusterId,
@@ -119,7 +117,7 @@ final class SnapshotDiffCommand extends OfflineSubcommand {
                         manifest.epoch(),
                         manifest.term(),
                         manifest.index(),
-                        Lines.time(manifest.stampMillis()),
+                        TextOutputBuilder.time(manifest.stampMillis()),
                         manifest.keyCount(),
                         manifest.dataBytes(),
                         manifest.stateHash());
@@ -131,8 +129,8 @@ final class SnapshotDiffCommand extends OfflineSubcommand {
                 Path directoryA, SnapshotManifest manifestA, Path directoryB, SnapshotManifest manifestB, int keys) {
             List<String> membersA = members(manifestA);
             List<String> membersB = members(manifestB);
-            try (KeySpaceReader.View a = RocksKeySpace.openReadOnly(directoryA);
-                    KeySpaceReader.View b = RocksKeySpace.openReadOnly(directoryB)) {
+            try (KeySpaceView a = RocksKeySpace.openReadOnly(directoryA);
+                    KeySpaceView b = RocksKeySpace.openReadOnly(directoryB)) {
                 StateDiff diff = StateDiff.of(a, b, keys, Space.DATA);
                 return new SnapshotComparison(
                         Side.of(directoryA, manifestA),
@@ -157,8 +155,8 @@ final class SnapshotDiffCommand extends OfflineSubcommand {
             return all.stream().filter(each -> !those.contains(each)).toList();
         }
 
-        Lines lines() {
-            Lines lines = new Lines()
+        TextOutputBuilder lines() {
+            TextOutputBuilder lines = new TextOutputBuilder()
                     .field("added", text(added))
                     .field("removed", text(removed))
                     .field("changed", text(changed))
@@ -179,14 +177,14 @@ final class SnapshotDiffCommand extends OfflineSubcommand {
                     List.of("KEY", "A", "B", "CHANGE"),
                     keys.stream()
                             .map(key -> List.of(
-                                    new ShownBytes(key.key(), key.encoding()).text(),
+                                    new PrintableBytes(key.key(), key.encoding()).text(),
                                     revision(key.revisionA()),
                                     revision(key.revisionB()),
                                     change(key.kind())))
                             .toList());
         }
 
-        private static String text(StateDiff.Tally tally) {
+        private static String text(DiffTotals tally) {
             return tally.keys() + " keys, " + tally.bytes() + " bytes";
         }
 

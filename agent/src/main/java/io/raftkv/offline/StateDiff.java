@@ -5,12 +5,8 @@ import io.raftkv.command.Space;
 import io.raftkv.store.KeyRange;
 import io.raftkv.store.KeySpaceReader;
 import io.raftkv.store.StoredValue;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -22,35 +18,12 @@ final class StateDiff {
     private static final long PAGE_BYTES = 4L << 20;
 
     private final int limit;
-    private final List<Difference> first = new ArrayList<>();
-    private final Map<String, Tally> tallies = new HashMap<>();
+    private final List<KeyDifference> first = new ArrayList<>();
+    private final Map<String, DiffTotals> tallies = new HashMap<>();
     private long count;
 
     private StateDiff(int limit) {
         this.limit = limit;
-    }
-
-    /**
-     * A key that is not the same on both sides. Its value is not shown.
-     *
-     * @param space {@code data}, or {@code system} for the cluster's own records
-     * @param key as text; as base64 where it is not UTF-8
-     * @param revisionA {@code null} where it is absent
-     * @param kind {@code only_a}, {@code only_b}, {@code revision} or {@code value}
-     */
-    record Difference(String space, String key, String encoding, Long revisionA, Long revisionB, String kind) {}
-
-    /**
-     * Differences of one kind.
-     *
-     * @param bytes of these keys and their values, in B where they are there, else in A
-     */
-    record Tally(long keys, long bytes) {
-        static final Tally NONE = new Tally(0, 0);
-
-        private Tally plus(long more) {
-            return new Tally(keys + 1, bytes + more);
-        }
     }
 
     static StateDiff of(KeySpaceReader a, KeySpaceReader b, int limit, Space... spaces) {
@@ -67,12 +40,12 @@ final class StateDiff {
         void differs(Bytes key, StoredValue inA, StoredValue inB);
     }
 
-    /** @param kind as in {@link Difference} */
-    Tally tally(String kind) {
-        return tallies.getOrDefault(kind, Tally.NONE);
+    /** @param kind as in {@link KeyDifference} */
+    DiffTotals tally(String kind) {
+        return tallies.getOrDefault(kind, DiffTotals.NONE);
     }
 
-    List<Difference> first() {
+    List<KeyDifference> first() {
         return List.copyOf(first);
     }
 
@@ -108,13 +81,13 @@ final class StateDiff {
         count++;
         String kind = kind(a, b);
         long bytes = (long) key.length() + (b == null ? a : b).value().length();
-        tallies.merge(kind, Tally.NONE.plus(bytes), (before, one) -> before.plus(bytes));
+        tallies.merge(kind, DiffTotals.NONE.plus(bytes), (before, one) -> before.plus(bytes));
         if (first.size() >= limit) {
             return;
         }
-        ShownBytes shown = ShownBytes.of(key);
-        first.add(new Difference(
-                ShownBytes.name(space),
+        PrintableBytes shown = PrintableBytes.of(key);
+        first.add(new KeyDifference(
+                PrintableBytes.name(space),
                 shown.data(),
                 shown.encoding(),
                 a == null ? null : a.revision(),
@@ -168,49 +141,6 @@ final class StateDiff {
         Entry next() {
             peek();
             return page.remove();
-        }
-    }
-
-    /**
-     * A key or value as it is shown.
-     *
-     * @param data as text; as base64 where it is not UTF-8
-     * @param encoding {@code utf8} or {@code base64}
-     */
-    record ShownBytes(String data, String encoding) {
-        static ShownBytes of(Bytes bytes) {
-            return isUtf8(bytes)
-                    ? new ShownBytes(bytes.toUtf8(), "utf8")
-                    : new ShownBytes(Base64.getEncoder().encodeToString(bytes.unsafeArray()), "base64");
-        }
-
-        static String name(Space space) {
-            return space == Space.DATA ? "data" : "system";
-        }
-
-        /** On one line, and harmless to a terminal. */
-        String text() {
-            if (encoding.equals("base64")) {
-                return "base64:" + data;
-            }
-            StringBuilder line = new StringBuilder();
-            data.codePoints().forEach(point -> {
-                if (Character.isISOControl(point)) {
-                    line.append(String.format("\\u%04x", point));
-                } else {
-                    line.appendCodePoint(point);
-                }
-            });
-            return line.toString();
-        }
-
-        private static boolean isUtf8(Bytes bytes) {
-            try {
-                StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes.unsafeArray()));
-                return true;
-            } catch (CharacterCodingException e) {
-                return false;
-            }
         }
     }
 }

@@ -2,18 +2,17 @@ package io.raftkv.offline;
 
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
+import io.raftkv.backup.ArchivedState;
 import io.raftkv.backup.BackupExtractor;
 import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.backup.BackupKey;
-import io.raftkv.backup.BackupKey.BackupKeyException;
-import io.raftkv.backup.BackupManifest.ArchivedState;
+import io.raftkv.backup.BackupKeyException;
 import io.raftkv.backup.BackupProgress;
 import io.raftkv.backup.InsufficientSpaceException;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.backup.RestorePointSearch;
 import io.raftkv.backup.RestoreTarget;
-import io.raftkv.backup.RestoreTarget.PointOutOfReachException;
-import io.raftkv.offline.OfflineSubcommand.Lines;
+import io.raftkv.backup.TargetNotCoveredException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -123,7 +122,7 @@ final class UnpackCommand extends OfflineSubcommand {
             UnpackReport done = UnpackReport.of("done", point[0], clusterId, target.path());
             print("Unpacking", done, done.lines());
             return AgentExitCode.OK;
-        } catch (PointOutOfReachException e) {
+        } catch (TargetNotCoveredException e) {
             throw new OfflineException(
                     AgentExitCode.NOT_FOUND,
                     e.getMessage(),
@@ -212,10 +211,10 @@ final class UnpackCommand extends OfflineSubcommand {
                     point.warnings());
         }
 
-        Lines lines() {
-            Lines lines = new Lines()
+        TextOutputBuilder lines() {
+            TextOutputBuilder lines = new TextOutputBuilder()
                     .field(action.equals("done") ? "unpacked" : "would unpack", dataDir)
-                    .field("up to", "index " + index + ", term " + term + ", " + Lines.time(stampMillis))
+                    .field("up to", "index " + index + ", term " + term + ", " + TextOutputBuilder.time(stampMillis))
                     .field("from", "snapshot " + snapshotIndex + ", then " + logEntries + " log entries")
                     .field(
                             "cluster",

@@ -2,10 +2,9 @@ package io.raftkv.offline;
 
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
-import io.raftkv.offline.OfflineSubcommand.Lines;
 import io.raftkv.wal.WalEntry;
+import io.raftkv.wal.WalReport;
 import io.raftkv.wal.WalScan;
-import io.raftkv.wal.WalScan.WalReport;
 import io.raftkv.wal.WalVerdict;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -60,7 +59,7 @@ final class WalDumpCommand extends OfflineSubcommand {
         printLine(
                 "WalVerdict",
                 new Verdict(verdict.describe(), verdict.usable(), report.firstIndex(), report.lastIndex()),
-                new Lines()
+                new TextOutputBuilder()
                         .line(
                                 report.isEmpty()
                                         ? "no entries: " + verdict.describe()

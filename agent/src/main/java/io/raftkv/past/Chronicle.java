@@ -1,13 +1,12 @@
 package io.raftkv.past;
 
 import io.raftkv.api.AgentExitCode;
-import io.raftkv.api.HistoryApi.Event;
-import io.raftkv.api.HistoryApi.HistoryResponse;
-import io.raftkv.api.HistoryApi.Measure;
-import io.raftkv.api.HistoryApi.Sample;
-import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.api.HistoryEvent;
+import io.raftkv.api.HistoryMetric;
+import io.raftkv.api.HistoryResolution;
+import io.raftkv.api.HistoryResponse;
+import io.raftkv.api.HistorySample;
 import io.raftkv.check.Daemon;
-import io.raftkv.past.Readings.Reading;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,8 +31,12 @@ public final class Chronicle {
 
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
     private static final String BOOT = "boot";
-    private static final Set<String> BEGINS_OR_ENDS =
-            Set.of(Event.STARTED, Event.STOPPED, Event.FAILED, Event.VANISHED, Event.NOT_STARTED);
+    private static final Set<String> BEGINS_OR_ENDS = Set.of(
+            HistoryEvent.STARTED,
+            HistoryEvent.STOPPED,
+            HistoryEvent.FAILED,
+            HistoryEvent.VANISHED,
+            HistoryEvent.NOT_STARTED);
     private static final int TASKS_MAX = 256;
     private static final long LOOK_MILLIS = 1_000;
     /** How long the end of the process waits for its last record. */
@@ -71,7 +74,7 @@ public final class Chronicle {
 
     /** @param details names and values in turn. It waits in memory until the agent has started */
     public void happened(String code, Object... details) {
-        Event event = Event.of(Instant.now(), code, details);
+        HistoryEvent event = HistoryEvent.of(Instant.now(), code, details);
         later(() -> past.add(event));
     }
 
@@ -85,10 +88,10 @@ public final class Chronicle {
         Instant now = Instant.now();
         long nanos = System.nanoTime();
         begin(() -> {
-            List<Event> earlier = open();
-            past.add(Event.of(
+            List<HistoryEvent> earlier = open();
+            past.add(HistoryEvent.of(
                     since,
-                    Event.STARTED,
+                    HistoryEvent.STARTED,
                     "version",
                     version,
                     "epoch",
@@ -97,7 +100,7 @@ public final class Chronicle {
                     bootId(),
                     Past.DATA_DIRECTORY,
                     dataDirectory.toAbsolutePath().normalize()));
-            minutes = new Minutes(past, now, Reading.atStart(nanos));
+            minutes = new Minutes(past, now, MetricsReading.atStart(nanos));
             conditions = new Conditions(earlier);
             readings = source;
         });
@@ -106,10 +109,11 @@ public final class Chronicle {
     /** The agent cannot start. Its data directory stays as it is, so only a service remembers that. */
     public void notStarted(AgentExitCode exitCode, String reason) {
         if (cacheDirectory.isPresent()) {
-            Event event = Event.of(Instant.now(), Event.NOT_STARTED, "exit_code", exitCode.value(), "reason", reason);
+            HistoryEvent event = HistoryEvent.of(
+                    Instant.now(), HistoryEvent.NOT_STARTED, "exit_code", exitCode.value(), "reason", reason);
             begin(() -> {
                 tasks.clear();
-                Optional<Event> last =
+                Optional<HistoryEvent> last =
                         lastOfLife(open()).filter(other -> other.code().equals(event.code()));
                 if (last.filter(other -> reason.startsWith(other.details().getOrDefault("reason", "")))
                         .isEmpty()) {
@@ -123,7 +127,7 @@ public final class Chronicle {
 
     /** The agent was told to stop, and has answered its last request. */
     public void stopped(String reason) {
-        end(Event.of(Instant.now(), Event.STOPPED, "reason", reason), LAST_RECORD_MAX);
+        end(HistoryEvent.of(Instant.now(), HistoryEvent.STOPPED, "reason", reason), LAST_RECORD_MAX);
     }
 
     /** The agent ends by itself, now. */
@@ -132,7 +136,8 @@ public final class Chronicle {
             notStarted(exitCode, reason);
         } else {
             end(
-                    Event.of(Instant.now(), Event.FAILED, "exit_code", exitCode.value(), "reason", reason),
+                    HistoryEvent.of(
+                            Instant.now(), HistoryEvent.FAILED, "exit_code", exitCode.value(), "reason", reason),
                     FAILURE_RECORD_MAX);
         }
     }
@@ -142,7 +147,7 @@ public final class Chronicle {
      *
      * @return fails with an {@link IOException} if there is no history; empty if too much is waiting
      */
-    public Optional<CompletableFuture<HistoryResponse>> tell(Step step, Instant since, Instant until) {
+    public Optional<CompletableFuture<HistoryResponse>> tell(HistoryResolution step, Instant since, Instant until) {
         CompletableFuture<HistoryResponse> answer = new CompletableFuture<>();
         // Half of the queue stays free for events.
         boolean taken = tasks.size() < TASKS_MAX / 2
@@ -163,7 +168,7 @@ public final class Chronicle {
         return taken ? Optional.of(answer) : Optional.empty();
     }
 
-    private void end(Event last, Duration patience) {
+    private void end(HistoryEvent last, Duration patience) {
         later(() -> {
             ended = true;
             past.add(last);
@@ -217,7 +222,7 @@ public final class Chronicle {
 
     private void look() throws IOException {
         if (readings != null) {
-            for (Event event : readings.show(conditions, Instant.now())) {
+            for (HistoryEvent event : readings.show(conditions, Instant.now())) {
                 past.add(event);
             }
             if (minutes.isOver(Instant.now())) {
@@ -233,34 +238,35 @@ public final class Chronicle {
     }
 
     /** @return the events so far. If the last process has left no word of its end, that is added now */
-    private List<Event> open() throws IOException {
+    private List<HistoryEvent> open() throws IOException {
         try {
             past = Past.toWrite(directory());
         } catch (IOException e) {
             unopened = e;
             throw e;
         }
-        List<Event> earlier = past.events();
-        Optional<Event> start = lastOfLife(earlier).filter(event -> event.code().equals(Event.STARTED));
+        List<HistoryEvent> earlier = past.events();
+        Optional<HistoryEvent> start =
+                lastOfLife(earlier).filter(event -> event.code().equals(HistoryEvent.STARTED));
         if (start.isPresent()) {
             boolean rebooted = !bootId().equals(start.get().details().get(BOOT));
-            past.add(Event.of(lastSignOfLife(start.get().time()), Event.VANISHED, "rebooted", rebooted));
+            past.add(HistoryEvent.of(lastSignOfLife(start.get().time()), HistoryEvent.VANISHED, "rebooted", rebooted));
         }
         return earlier;
     }
 
     private Instant lastSignOfLife(Instant start) throws IOException {
         Instant now = Instant.now();
-        HistoryResponse life = past.tell(Step.MINUTE, start, now, now);
-        Instant last = life.events().stream().map(Event::time).reduce(start, (earlier, later) -> later);
-        for (Sample sample : life.samples()) {
-            Instant alive = sample.time().plusSeconds(sample.get(Measure.SECONDS));
+        HistoryResponse life = past.tell(HistoryResolution.MINUTE, start, now, now);
+        Instant last = life.events().stream().map(HistoryEvent::time).reduce(start, (earlier, later) -> later);
+        for (HistorySample sample : life.samples()) {
+            Instant alive = sample.time().plusSeconds(sample.get(HistoryMetric.SECONDS));
             last = alive.isAfter(last) ? alive : last;
         }
         return last.plusMillis(1);
     }
 
-    private static Optional<Event> lastOfLife(List<Event> events) {
+    private static Optional<HistoryEvent> lastOfLife(List<HistoryEvent> events) {
         return events.stream()
                 .filter(event -> BEGINS_OR_ENDS.contains(event.code()))
                 .reduce((earlier, later) -> later);

@@ -1,9 +1,9 @@
 package io.raftkv.past;
 
-import io.raftkv.api.HistoryApi.Event;
-import io.raftkv.api.NodeApi.StatsResponse.DiskStats;
+import io.raftkv.api.DiskStats;
+import io.raftkv.api.HistoryEvent;
 import io.raftkv.api.Problem;
-import io.raftkv.node.member.ClusterService.PeerFigures;
+import io.raftkv.node.member.PeerStats;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,14 +20,14 @@ final class Conditions {
     static final Duration LASTING = Duration.ofSeconds(5);
 
     private static final Map<String, String> EVENT_OF_PROBLEM = Map.of(
-            Problem.FILES_DELETED, Event.FILES_GONE,
-            Problem.FILES_MISSING, Event.FILES_GONE,
-            Problem.REPLICAS_DIFFER, Event.DATA_DIFFERS,
-            Problem.DIVERGED, Event.FENCED,
-            Problem.SUPERSEDED, Event.FENCED,
-            Problem.OLD_COPY, Event.FENCED,
-            Problem.REPLACED, Event.FENCED,
-            Problem.REMOVED, Event.FENCED);
+            Problem.FILES_DELETED, HistoryEvent.FILES_GONE,
+            Problem.FILES_MISSING, HistoryEvent.FILES_GONE,
+            Problem.REPLICAS_DIFFER, HistoryEvent.DATA_DIFFERS,
+            Problem.DIVERGED, HistoryEvent.FENCED,
+            Problem.SUPERSEDED, HistoryEvent.FENCED,
+            Problem.OLD_COPY, HistoryEvent.FENCED,
+            Problem.REPLACED, HistoryEvent.FENCED,
+            Problem.REMOVED, HistoryEvent.FENCED);
 
     /** Events of problems that the node still has. */
     private final Set<String> told = new HashSet<>();
@@ -37,13 +37,13 @@ final class Conditions {
     private final Set<String> silent = new HashSet<>();
     private boolean roomLow;
     /** {@code null} unless there is room again, and that is not told yet. */
-    private Event roomBack;
+    private HistoryEvent roomBack;
 
     /** @param earlier events of earlier processes, which may have left a shortage open */
-    Conditions(List<Event> earlier) {
-        for (Event event : earlier) {
-            roomLow = event.code().equals(Event.ROOM_LOW)
-                    || (roomLow && !event.code().equals(Event.ROOM_BACK));
+    Conditions(List<HistoryEvent> earlier) {
+        for (HistoryEvent event : earlier) {
+            roomLow = event.code().equals(HistoryEvent.ROOM_LOW)
+                    || (roomLow && !event.code().equals(HistoryEvent.ROOM_BACK));
         }
     }
 
@@ -51,8 +51,8 @@ final class Conditions {
      * @param disk asked only when it matters, because that looks at files
      * @param led the other members if this node leads, else none
      */
-    List<Event> look(Instant now, List<Problem> problems, Supplier<DiskStats> disk, List<PeerFigures> led) {
-        List<Event> events = new ArrayList<>();
+    List<HistoryEvent> look(Instant now, List<Problem> problems, Supplier<DiskStats> disk, List<PeerStats> led) {
+        List<HistoryEvent> events = new ArrayList<>();
         lookAtProblems(problems, now, events);
         if (roomLow || problems.stream().anyMatch(problem -> problem.code().equals(Problem.NO_SPACE))) {
             lookAtRoom(disk.get(), now, events);
@@ -61,45 +61,50 @@ final class Conditions {
         return events;
     }
 
-    private void lookAtProblems(List<Problem> problems, Instant now, List<Event> events) {
+    private void lookAtProblems(List<Problem> problems, Instant now, List<HistoryEvent> events) {
         Set<String> present = new HashSet<>();
         for (Problem problem : problems) {
             String code = EVENT_OF_PROBLEM.get(problem.code());
             if (code != null && present.add(code) && told.add(code)) {
-                events.add(Event.of(now, code, "problem", problem.code()));
+                events.add(HistoryEvent.of(now, code, "problem", problem.code()));
             }
         }
         told.retainAll(present);
     }
 
-    private void lookAtRoom(DiskStats disk, Instant now, List<Event> events) {
+    private void lookAtRoom(DiskStats disk, Instant now, List<HistoryEvent> events) {
         if (disk.freeBytes() < disk.reserveBytes()) {
             if (!roomLow) {
-                events.add(Event.of(
-                        now, Event.ROOM_LOW, "free_bytes", disk.freeBytes(), "reserve_bytes", disk.reserveBytes()));
+                events.add(HistoryEvent.of(
+                        now,
+                        HistoryEvent.ROOM_LOW,
+                        "free_bytes",
+                        disk.freeBytes(),
+                        "reserve_bytes",
+                        disk.reserveBytes()));
             }
             roomLow = true;
             roomBack = null;
         } else if (roomLow && roomBack == null) {
-            roomBack = Event.of(now, Event.ROOM_BACK, "free_bytes", disk.freeBytes());
+            roomBack = HistoryEvent.of(now, HistoryEvent.ROOM_BACK, "free_bytes", disk.freeBytes());
         } else if (roomLow && hasLasted(roomBack.time(), now)) {
             events.add(roomBack);
             roomLow = false;
         }
     }
 
-    private void lookAtMembers(List<PeerFigures> peers, Instant now, List<Event> events) {
-        List<String> ids = peers.stream().map(PeerFigures::id).toList();
+    private void lookAtMembers(List<PeerStats> peers, Instant now, List<HistoryEvent> events) {
+        List<String> ids = peers.stream().map(PeerStats::id).toList();
         heard.keySet().retainAll(ids);
         silent.retainAll(ids);
-        for (PeerFigures peer : peers) {
+        for (PeerStats peer : peers) {
             Instant last = peer.lastContactMillis() == null
                     ? heard.getOrDefault(peer.id(), now)
                     : now.minusMillis(peer.lastContactMillis());
             heard.put(peer.id(), last);
             if (hasLasted(last, now) ? silent.add(peer.id()) : silent.remove(peer.id())) {
-                String code = silent.contains(peer.id()) ? Event.MEMBER_SILENT : Event.MEMBER_BACK;
-                events.add(Event.of(last, code, "member", peer.id()));
+                String code = silent.contains(peer.id()) ? HistoryEvent.MEMBER_SILENT : HistoryEvent.MEMBER_BACK;
+                events.add(HistoryEvent.of(last, code, "member", peer.id()));
             }
         }
     }

@@ -1,8 +1,7 @@
 package io.raftkv.past;
 
-import io.raftkv.api.HistoryApi.Sample;
-import io.raftkv.api.HistoryApi.Step;
-import io.raftkv.past.Readings.Reading;
+import io.raftkv.api.HistoryResolution;
+import io.raftkv.api.HistorySample;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.EnumMap;
@@ -12,26 +11,26 @@ import java.util.Map;
 final class Minutes {
     private final Past past;
     /** What the minute and the hour held at {@link #begun}. */
-    private final Map<Step, Sample> before = new EnumMap<>(Step.class);
+    private final Map<HistoryResolution, HistorySample> before = new EnumMap<>(HistoryResolution.class);
 
     private Instant minute;
-    private Reading begun;
+    private MetricsReading begun;
 
-    Minutes(Past past, Instant now, Reading reading) throws IOException {
+    Minutes(Past past, Instant now, MetricsReading reading) throws IOException {
         this.past = past;
         begin(now, reading);
     }
 
     /** Also if the clock was set back. */
     boolean isOver(Instant now) {
-        return !Step.MINUTE.startOf(now).equals(minute);
+        return !HistoryResolution.MINUTE.startOf(now).equals(minute);
     }
 
     /** May be called at any time, and as often as one likes: each call replaces what the last one wrote of its minute. */
-    void write(Instant now, Reading reading) throws IOException {
+    void write(Instant now, MetricsReading reading) throws IOException {
         try {
-            for (Step step : Step.values()) {
-                Sample sample = reading.since(begun, step.startOf(minute));
+            for (HistoryResolution step : HistoryResolution.values()) {
+                HistorySample sample = reading.since(begun, step.startOf(minute));
                 past.put(step, before.containsKey(step) ? before.get(step).and(sample) : sample);
             }
         } finally {
@@ -41,11 +40,11 @@ final class Minutes {
         }
     }
 
-    private void begin(Instant now, Reading reading) throws IOException {
-        minute = Step.MINUTE.startOf(now);
+    private void begin(Instant now, MetricsReading reading) throws IOException {
+        minute = HistoryResolution.MINUTE.startOf(now);
         begun = reading;
         before.clear();
-        for (Step step : Step.values()) {
+        for (HistoryResolution step : HistoryResolution.values()) {
             past.get(step, minute).ifPresent(sample -> before.put(step, sample));
         }
     }

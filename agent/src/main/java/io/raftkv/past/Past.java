@@ -1,11 +1,10 @@
 package io.raftkv.past;
 
-import io.raftkv.api.HistoryApi.Event;
-import io.raftkv.api.HistoryApi.HistoryResponse;
-import io.raftkv.api.HistoryApi.Measure;
-import io.raftkv.api.HistoryApi.Sample;
-import io.raftkv.api.HistoryApi.Step;
-import io.raftkv.past.Ring.Entry;
+import io.raftkv.api.HistoryEvent;
+import io.raftkv.api.HistoryMetric;
+import io.raftkv.api.HistoryResolution;
+import io.raftkv.api.HistoryResponse;
+import io.raftkv.api.HistorySample;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -29,7 +28,7 @@ import java.util.TreeMap;
 /** The file in which a node remembers itself: a ring of minutes, one of hours, and one of events. One thread at a time. */
 public final class Past implements Closeable {
     public static final String FILE_NAME = "history";
-    /** A detail of {@link Event#STARTED}. */
+    /** A detail of {@link HistoryEvent#STARTED}. */
     public static final String DATA_DIRECTORY = "data_dir";
 
     private static final int SAMPLE_BYTES = 128;
@@ -49,8 +48,8 @@ public final class Past implements Closeable {
 
     private Past(RandomAccessFile file) {
         this.file = file;
-        this.minutes = new Ring(file, 0, slots(Step.MINUTE), SAMPLE_BYTES);
-        this.hours = new Ring(file, minutes.end(), slots(Step.HOUR), SAMPLE_BYTES);
+        this.minutes = new Ring(file, 0, slots(HistoryResolution.MINUTE), SAMPLE_BYTES);
+        this.hours = new Ring(file, minutes.end(), slots(HistoryResolution.HOUR), SAMPLE_BYTES);
         this.events = new Ring(file, hours.end(), EVENTS_MAX, EVENT_BYTES);
     }
 
@@ -80,9 +79,9 @@ public final class Past implements Closeable {
     }
 
     /** Replaces what was known of that minute or hour. A figure beyond its field is kept as the highest that fits. */
-    public void put(Step step, Sample sample) throws IOException {
+    public void put(HistoryResolution step, HistorySample sample) throws IOException {
         ByteBuffer content = ring(step).emptyContent();
-        for (Measure measure : Measure.values()) {
+        for (HistoryMetric measure : HistoryMetric.values()) {
             int bits = Byte.SIZE * bytes(measure);
             long figure = Math.max(0, Math.min(sample.get(measure), (1L << bits) - 1));
             for (int shift = bits - Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
@@ -92,12 +91,12 @@ public final class Past implements Closeable {
         ring(step).put(number(step, sample.time()), content);
     }
 
-    Optional<Sample> get(Step step, Instant time) throws IOException {
+    Optional<HistorySample> get(HistoryResolution step, Instant time) throws IOException {
         return ring(step).get(number(step, time)).map(entry -> sample(step, entry));
     }
 
     /** The longest detail is cut if the event does not fit its record. */
-    public void add(Event event) throws IOException {
+    public void add(HistoryEvent event) throws IOException {
         if (lastEvent < 0) {
             LongSummaryStatistics numbers = new LongSummaryStatistics();
             events.forEach(entry -> numbers.accept(entry.number()));
@@ -119,8 +118,8 @@ public final class Past implements Closeable {
     }
 
     /** In the order in which they were added, which is not always that of their times. */
-    List<Event> events() throws IOException {
-        Map<Long, Event> byNumber = new TreeMap<>();
+    List<HistoryEvent> events() throws IOException {
+        Map<Long, HistoryEvent> byNumber = new TreeMap<>();
         events.forEach(entry -> byNumber.put(entry.number(), event(entry)));
         return List.copyOf(byNumber.values());
     }
@@ -139,9 +138,9 @@ public final class Past implements Closeable {
      *
      * @param until exclusive
      */
-    public HistoryResponse tell(Step step, Instant since, Instant until, Instant now) throws IOException {
-        List<Sample> samples = new ArrayList<>();
-        List<Event> happened = new ArrayList<>();
+    public HistoryResponse tell(HistoryResolution step, Instant since, Instant until, Instant now) throws IOException {
+        List<HistorySample> samples = new ArrayList<>();
+        List<HistoryEvent> happened = new ArrayList<>();
         if (!since.isBefore(until)) {
             return HistoryResponse.of(now, null, step, samples, happened, 0);
         }
@@ -153,16 +152,16 @@ public final class Past implements Closeable {
         });
         damaged += events.forEach(entry -> happened.add(event(entry)));
         happened.removeIf(event -> event.time().isBefore(since) || !event.time().isBefore(until));
-        samples.sort(Comparator.comparing(Sample::time));
-        happened.sort(Comparator.comparing(Event::timeMillis));
+        samples.sort(Comparator.comparing(HistorySample::time));
+        happened.sort(Comparator.comparing(HistoryEvent::timeMillis));
         return HistoryResponse.of(now, oldest(now), step, samples, happened, damaged);
     }
 
     private Instant oldest(Instant now) throws IOException {
         LongSummaryStatistics numbers = new LongSummaryStatistics();
-        long first = firstKept(Step.HOUR, now);
+        long first = firstKept(HistoryResolution.HOUR, now);
         hours.forEach(entry -> numbers.accept(entry.number() >= first ? entry.number() : Long.MAX_VALUE));
-        return numbers.getMin() == Long.MAX_VALUE ? null : time(Step.HOUR, numbers.getMin());
+        return numbers.getMin() == Long.MAX_VALUE ? null : time(HistoryResolution.HOUR, numbers.getMin());
     }
 
     @Override
@@ -171,7 +170,7 @@ public final class Past implements Closeable {
     }
 
     /** Part of the format, like the order of the measures. */
-    private static int bytes(Measure measure) {
+    private static int bytes(HistoryMetric measure) {
         return switch (measure) {
             case ROLE -> 1;
             case SECONDS, LEADER_CHANGES, STARTS, SNAPSHOTS, CPU_PERCENT, LOAD_PERCENT -> 2;
@@ -182,8 +181,8 @@ public final class Past implements Closeable {
         };
     }
 
-    private static Sample sample(Step step, Entry entry) {
-        return Sample.of(time(step, entry.number()), measure -> {
+    private static HistorySample sample(HistoryResolution step, RingBufferEntry entry) {
+        return HistorySample.of(time(step, entry.number()), measure -> {
             long figure = 0;
             for (int i = 0; i < bytes(measure); i++) {
                 figure = figure << Byte.SIZE
@@ -193,7 +192,7 @@ public final class Past implements Closeable {
         });
     }
 
-    private static Event event(Entry entry) {
+    private static HistoryEvent event(RingBufferEntry entry) {
         long timeMillis = entry.content().getLong();
         List<String> lines = StandardCharsets.UTF_8
                 .decode(entry.content())
@@ -206,27 +205,27 @@ public final class Past implements Closeable {
             String[] detail = line.split("=", 2);
             details.put(detail[0], detail.length == 2 ? detail[1] : "");
         }
-        return new Event(timeMillis, lines.get(0), details);
+        return new HistoryEvent(timeMillis, lines.get(0), details);
     }
 
-    private Ring ring(Step step) {
-        return step == Step.MINUTE ? minutes : hours;
+    private Ring ring(HistoryResolution step) {
+        return step == HistoryResolution.MINUTE ? minutes : hours;
     }
 
-    private static int slots(Step step) {
+    private static int slots(HistoryResolution step) {
         return (int) step.kept().dividedBy(step.length());
     }
 
     /** A slot keeps an older sample if the agent did not run when its turn came again. */
-    private static long firstKept(Step step, Instant now) {
+    private static long firstKept(HistoryResolution step, Instant now) {
         return number(step, now) - slots(step) + 1;
     }
 
-    private static long number(Step step, Instant time) {
+    private static long number(HistoryResolution step, Instant time) {
         return Math.floorDiv(time.getEpochSecond(), step.length().toSeconds());
     }
 
-    private static Instant time(Step step, long number) {
+    private static Instant time(HistoryResolution step, long number) {
         return Instant.ofEpochSecond(number * step.length().toSeconds());
     }
 }

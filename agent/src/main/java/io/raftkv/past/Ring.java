@@ -21,9 +21,6 @@ record Ring(RandomAccessFile file, long start, int slots, int recordBytes) {
 
     private static final int SLOTS_READ_AT_ONCE = 512;
 
-    /** @param number unsigned, 32 bits */
-    record Entry(long number, ByteBuffer content) {}
-
     long end() {
         return start + (long) slots * recordBytes;
     }
@@ -41,19 +38,19 @@ record Ring(RandomAccessFile file, long start, int slots, int recordBytes) {
         file.write(record.array());
     }
 
-    Optional<Entry> get(long number) throws IOException {
+    Optional<RingBufferEntry> get(long number) throws IOException {
         return entry(read(Math.floorMod(number, slots), 1), 0).filter(entry -> entry.number() == number);
     }
 
     /** @return how many records are damaged */
-    int forEach(Consumer<Entry> reader) throws IOException {
+    int forEach(Consumer<RingBufferEntry> reader) throws IOException {
         byte[] unused = new byte[recordBytes];
         int damaged = 0;
         for (int first = 0; first < slots; first += SLOTS_READ_AT_ONCE) {
             byte[] bytes = read(first, Math.min(SLOTS_READ_AT_ONCE, slots - first));
             for (int at = 0; at < bytes.length; at += recordBytes) {
                 if (!Arrays.equals(bytes, at, at + recordBytes, unused, 0, recordBytes)) {
-                    Optional<Entry> entry = entry(bytes, at);
+                    Optional<RingBufferEntry> entry = entry(bytes, at);
                     entry.ifPresent(reader);
                     damaged += entry.isEmpty() ? 1 : 0;
                 }
@@ -71,10 +68,10 @@ record Ring(RandomAccessFile file, long start, int slots, int recordBytes) {
         return bytes;
     }
 
-    private Optional<Entry> entry(byte[] bytes, int at) {
+    private Optional<RingBufferEntry> entry(byte[] bytes, int at) {
         ByteBuffer record = ByteBuffer.wrap(bytes, at, recordBytes);
         return record.getInt() == checksum(bytes, at) && record.get() == VERSION
-                ? Optional.of(new Entry(Integer.toUnsignedLong(record.getInt()), record.slice()))
+                ? Optional.of(new RingBufferEntry(Integer.toUnsignedLong(record.getInt()), record.slice()))
                 : Optional.empty();
     }
 

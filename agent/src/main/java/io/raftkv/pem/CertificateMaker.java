@@ -5,7 +5,7 @@ import static io.raftkv.pem.Der.octets;
 import static io.raftkv.pem.Der.sequence;
 
 import io.raftkv.check.Check;
-import io.raftkv.check.Check.InvariantViolation;
+import io.raftkv.check.InvariantViolation;
 import io.raftkv.check.Sha256;
 import java.io.ByteArrayInputStream;
 import java.math.BigInteger;
@@ -68,21 +68,8 @@ public record CertificateMaker(Instant from, Instant until) {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMddHHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-    /** A certificate, and the key that it was made for. */
-    public record Issued(X509Certificate certificate, PrivateKey key) {
-        /** Both in one file, so that they are exchanged at the same moment. */
-        public String pem() {
-            return PemFiles.text(certificate) + PemFiles.text(key);
-        }
-
-        @Override
-        public String toString() {
-            return certificate.getSubjectX500Principal().getName();
-        }
-    }
-
     /** A CA, which signs itself. */
-    public Issued authority(String name) {
+    public IssuedCertificate authority(String name) {
         KeyPair keys = newKeys();
         return signed(
                 name,
@@ -98,7 +85,7 @@ public record CertificateMaker(Instant from, Instant until) {
      * The name and key of one CA, signed by another: a cross certificate (RFC 5280, section 3.2). Whoever trusts the signer
      * takes the certificates of that CA, if this one is shown with them.
      */
-    public X509Certificate crossSigned(Issued signer, X509Certificate authority) {
+    public X509Certificate crossSigned(IssuedCertificate signer, X509Certificate authority) {
         X509Certificate issuer = signer.certificate();
         return certificate(
                 authority.getSubjectX500Principal().getEncoded(),
@@ -116,18 +103,18 @@ public record CertificateMaker(Instant from, Instant until) {
      *
      * @param hosts names and addresses under which it is reached; each {@link CertificateNames#isHost is a host}
      */
-    public Issued node(Issued authority, String name, List<String> hosts) {
+    public IssuedCertificate node(IssuedCertificate authority, String name, List<String> hosts) {
         Check.argument(!hosts.isEmpty(), "the certificate of %s names no host", name);
         byte[][] names = hosts.stream().map(CertificateMaker::alternativeName).toArray(byte[][]::new);
         return holder(authority, name, sequence(AS_SERVER, AS_CLIENT), extension(ALTERNATIVE_NAMES, sequence(names)));
     }
 
     /** It names no host, and no server can use it. */
-    public Issued client(Issued authority, String name) {
+    public IssuedCertificate client(IssuedCertificate authority, String name) {
         return holder(authority, name, sequence(AS_CLIENT), new byte[0]);
     }
 
-    private Issued holder(Issued authority, String name, byte[] uses, byte[] names) {
+    private IssuedCertificate holder(IssuedCertificate authority, String name, byte[] uses, byte[] names) {
         KeyPair keys = newKeys();
         X509Certificate issuer = authority.certificate();
         return signed(
@@ -150,8 +137,9 @@ public record CertificateMaker(Instant from, Instant until) {
                         authority.getExtensionValue("2.5.29.14"), octets(octets(keyId(authority.getPublicKey()))));
     }
 
-    private Issued signed(String name, KeyPair keys, byte[] issuer, PrivateKey issuerKey, byte[]... extensions) {
-        return new Issued(
+    private IssuedCertificate signed(
+            String name, KeyPair keys, byte[] issuer, PrivateKey issuerKey, byte[]... extensions) {
+        return new IssuedCertificate(
                 certificate(subject(name), keys.getPublic(), issuer, issuerKey, extensions), keys.getPrivate());
     }
 

@@ -1,6 +1,5 @@
 package io.raftkv.pem;
 
-import io.raftkv.pem.CertificateDefect.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,7 +25,7 @@ final class CertificateReload {
             }
         }
         Credentials next = files.read();
-        List<Kind> tolerated =
+        List<CertificateDefectKind> tolerated =
                 defects(files, active).stream().map(CertificateDefect::kind).toList();
         for (CertificateDefect defect : defects(files, next)) {
             if (!tolerated.contains(defect.kind())) {
@@ -35,7 +34,7 @@ final class CertificateReload {
         }
         if (!files.usage().raftPort()) {
             requireIntermediate(files, active, next);
-            if (tolerated.contains(Kind.WRONG_NAME)) {
+            if (tolerated.contains(CertificateDefectKind.WRONG_NAME)) {
                 requireKnownName(files, active, next);
             }
         }

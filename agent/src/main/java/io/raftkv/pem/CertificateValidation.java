@@ -1,8 +1,6 @@
 package io.raftkv.pem;
 
 import io.raftkv.check.ProblemWords;
-import io.raftkv.pem.CertificateDefect.Kind;
-import io.raftkv.pem.CertificateDefect.Severity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -58,12 +56,16 @@ public final class CertificateValidation {
             checkPath();
             checkNames();
         } catch (GeneralSecurityException | IOException e) {
-            add(Kind.INVALID_PATH, Severity.WARNING, "cannot be validated: " + ProblemWords.of(e));
+            add(
+                    CertificateDefectKind.INVALID_PATH,
+                    CertificateDefectSeverity.WARNING,
+                    "cannot be validated: " + ProblemWords.of(e));
         }
         checkTrust();
         usage.peerName()
                 .flatMap(name -> name.objectionTo(chain.leaf()))
-                .ifPresent(objection -> add(Kind.WRONG_NAME, Severity.FATAL, objection));
+                .ifPresent(
+                        objection -> add(CertificateDefectKind.WRONG_NAME, CertificateDefectSeverity.FATAL, objection));
         return List.copyOf(defects);
     }
 
@@ -80,16 +82,19 @@ public final class CertificateValidation {
             if (!link.equals(chain.leaf())) {
                 String place = chain.certificates().contains(link) ? "the certificate file" : trustStore();
                 add(
-                        Kind.CA_NOT_VALID,
-                        Severity.WARNING,
+                        CertificateDefectKind.CA_NOT_VALID,
+                        CertificateDefectSeverity.WARNING,
                         "depends on the CA certificate '" + CertificateNames.subject(link) + "', which " + state
                                 + ": put a valid certificate of that CA into " + place);
             } else if (expired) {
-                add(Kind.EXPIRED, Severity.FATAL, state + ": renew this node's certificate");
+                add(
+                        CertificateDefectKind.EXPIRED,
+                        CertificateDefectSeverity.FATAL,
+                        state + ": renew this node's certificate");
             } else {
                 add(
-                        Kind.NOT_YET_VALID,
-                        usage.raftPort() ? Severity.FATAL : Severity.WARNING,
+                        CertificateDefectKind.NOT_YET_VALID,
+                        usage.raftPort() ? CertificateDefectSeverity.FATAL : CertificateDefectSeverity.WARNING,
                         state + ": wait until then, or correct this machine's clock");
             }
         }
@@ -100,7 +105,7 @@ public final class CertificateValidation {
                 path.stream().filter(chain.certificates()::contains).toList();
         for (int i = 1; i < sent.size(); i++) {
             if (!CertificateChain.issued(sent.get(i), sent.get(i - 1))) {
-                wrongIntermediate(sent.get(i - 1), sent.get(i), Severity.WARNING);
+                wrongIntermediate(sent.get(i - 1), sent.get(i), CertificateDefectSeverity.WARNING);
                 return;
             }
         }
@@ -109,7 +114,8 @@ public final class CertificateValidation {
             return;
         }
         // No version has ever started with a leaf that is followed only by unrelated certificates.
-        Severity severity = path.size() == 1 ? Severity.FATAL : Severity.WARNING;
+        CertificateDefectSeverity severity =
+                path.size() == 1 ? CertificateDefectSeverity.FATAL : CertificateDefectSeverity.WARNING;
         chain.unused().stream()
                 .filter(CertificateChain::isCa)
                 .filter(ca ->
@@ -118,9 +124,10 @@ public final class CertificateValidation {
                 .ifPresent(unrelated -> wrongIntermediate(last, unrelated, severity));
     }
 
-    private void wrongIntermediate(X509Certificate certificate, X509Certificate found, Severity severity) {
+    private void wrongIntermediate(
+            X509Certificate certificate, X509Certificate found, CertificateDefectSeverity severity) {
         add(
-                Kind.WRONG_INTERMEDIATE,
+                CertificateDefectKind.WRONG_INTERMEDIATE,
                 severity,
                 "has a broken chain: its CA certificate '" + CertificateNames.subject(found) + "' did not sign '"
                         + CertificateNames.subject(certificate) + "'. Replace it with the certificate of '"
@@ -134,14 +141,14 @@ public final class CertificateValidation {
         }
         if (!usages.contains(SERVER_AUTH)) {
             add(
-                    Kind.NO_SERVER_AUTH,
-                    Severity.WARNING,
+                    CertificateDefectKind.NO_SERVER_AUTH,
+                    CertificateDefectSeverity.WARNING,
                     "lacks the extended key usage serverAuth, so clients reject it: request a server certificate");
         }
         if (usage.mutual() && !usages.contains(CLIENT_AUTH)) {
             add(
-                    Kind.NO_CLIENT_AUTH,
-                    Severity.WARNING,
+                    CertificateDefectKind.NO_CLIENT_AUTH,
+                    CertificateDefectSeverity.WARNING,
                     "lacks the extended key usage clientAuth, which this node needs to connect to other members:"
                             + " request a certificate with both serverAuth and clientAuth");
         }
@@ -149,7 +156,7 @@ public final class CertificateValidation {
 
     /** Validates the path up to its last certificate. Whether that one is trusted is a separate check. */
     private void checkPath() throws GeneralSecurityException, IOException {
-        if (defects.stream().anyMatch(defect -> defect.kind() != Kind.NO_CLIENT_AUTH)) {
+        if (defects.stream().anyMatch(defect -> defect.kind() != CertificateDefectKind.NO_CLIENT_AUTH)) {
             return; // The JDK would only repeat that defect.
         }
         X509ExtendedTrustManager jdk = KeyStores.trustManager(List.of(path.get(path.size() - 1)));
@@ -157,8 +164,8 @@ public final class CertificateValidation {
             jdk.checkServerTrusted(path.toArray(X509Certificate[]::new), AUTH_TYPE);
         } catch (GeneralSecurityException e) {
             add(
-                    Kind.INVALID_PATH,
-                    Severity.WARNING,
+                    CertificateDefectKind.INVALID_PATH,
+                    CertificateDefectSeverity.WARNING,
                     "fails path validation (" + ProblemWords.of(e.getCause() == null ? e : e.getCause())
                             + "): ask the CA for a corrected certificate");
         }
@@ -167,15 +174,15 @@ public final class CertificateValidation {
     private void checkNames() throws CertificateParsingException, IOException {
         if (!usage.raftPort() && chain.leaf().getSubjectAlternativeNames() == null) {
             add(
-                    Kind.NO_ALTERNATIVE_NAME,
-                    Severity.WARNING,
+                    CertificateDefectKind.NO_ALTERNATIVE_NAME,
+                    CertificateDefectSeverity.WARNING,
                     "has no subject alternative name, so browsers and Go clients reject it: request a certificate"
                             + " that lists this node's host names");
         }
         CertificateNames names = CertificateNames.of(chain.leaf());
         if (usage.host().isPresent() && !names.include(usage.host().get())) {
             add(
-                    Kind.WRONG_NAME,
+                    CertificateDefectKind.WRONG_NAME,
                     warningInCluster(),
                     "is for " + names + ", not for this node's advertised host "
                             + usage.host().get()
@@ -193,23 +200,23 @@ public final class CertificateValidation {
         if (fatal || !anchored) {
             X509Certificate last = chain.certificates().get(chain.certificates().size() - 1);
             add(
-                    Kind.UNTRUSTED,
-                    fatal ? Severity.FATAL : warningInCluster(),
+                    CertificateDefectKind.UNTRUSTED,
+                    fatal ? CertificateDefectSeverity.FATAL : warningInCluster(),
                     "is not signed by any CA in " + trustStore() + ": add the certificate of '"
                             + CertificateNames.issuer(last) + "' to the certificate file if it is an intermediate CA,"
                             + " or to " + (files.ca().isPresent() ? "the CA file" : "tls.ca") + " if it is a root CA");
         }
     }
 
-    private Severity warningInCluster() {
-        return usage.clustered() ? Severity.WARNING : Severity.IGNORED;
+    private CertificateDefectSeverity warningInCluster() {
+        return usage.clustered() ? CertificateDefectSeverity.WARNING : CertificateDefectSeverity.IGNORED;
     }
 
     private String trustStore() {
         return files.ca().map(Path::toString).orElse("the system's trust store");
     }
 
-    private void add(Kind kind, Severity severity, String predicate) {
+    private void add(CertificateDefectKind kind, CertificateDefectSeverity severity, String predicate) {
         defects.add(new CertificateDefect(kind, severity, files.certificate() + " " + predicate));
     }
 }

@@ -1,9 +1,9 @@
 package io.raftkv.pem;
 
-import io.raftkv.check.Check.InvariantViolation;
+import io.raftkv.check.InvariantViolation;
 import io.raftkv.check.Sha256;
+import io.raftkv.disk.TextEncodingException;
 import io.raftkv.disk.TextFile;
-import io.raftkv.disk.TextFile.EncodingException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -191,7 +191,7 @@ public final class PemFiles {
         String text;
         try {
             text = TextFile.decode(file.toString(), content);
-        } catch (EncodingException e) {
+        } catch (TextEncodingException e) {
             // The blocks are ASCII. Only the notes around them can be in another encoding, and nobody reads those.
             text = new String(content, StandardCharsets.ISO_8859_1);
         }

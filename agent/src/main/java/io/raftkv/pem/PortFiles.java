@@ -1,6 +1,5 @@
 package io.raftkv.pem;
 
-import io.raftkv.pem.CertificateDefect.Severity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.PrivateKey;
@@ -47,10 +46,10 @@ public record PortFiles(Path certificate, Path key, Optional<Path> ca, Certifica
             PemFiles.truncation(file).ifPresent(warnings::add);
         }
         for (CertificateDefect defect : CertificateValidation.defects(this, chain, authorities)) {
-            if (defect.severity() == Severity.FATAL) {
+            if (defect.severity() == CertificateDefectSeverity.FATAL) {
                 throw new IOException(defect.message());
             }
-            if (defect.severity() == Severity.WARNING) {
+            if (defect.severity() == CertificateDefectSeverity.WARNING) {
                 warnings.add(defect.message());
             }
         }

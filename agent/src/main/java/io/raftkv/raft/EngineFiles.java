@@ -1,10 +1,8 @@
 package io.raftkv.raft;
 
-import io.raftkv.check.Check;
 import io.raftkv.snapshot.SnapshotManifest;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Optional;
 
 /**
  * The files that the engine needs besides the log, prepared before it starts. An engine whose files are missing or
@@ -14,7 +12,7 @@ import java.util.Optional;
 public interface EngineFiles {
 
     /** Checks the term and vote found on disk; never throws because of their content. */
-    TermReading readTermAndVote() throws IOException;
+    TermReadResult readTermAndVote() throws IOException;
 
     /** Replaces term and vote, forced. Founding writes the highest term of snapshot and log, and no vote. */
     void writeTermAndVote(TermAndVote termAndVote) throws IOException;
@@ -32,25 +30,4 @@ public interface EngineFiles {
 
     /** The engine starts from its log alone, which must then start at index 1 or be empty. */
     void placeNoSnapshot() throws IOException;
-
-    /** The result of {@link #readTermAndVote}. */
-    sealed interface TermReading {
-        record Absent() implements TermReading {}
-
-        record Whole(TermAndVote value) implements TermReading {}
-
-        /** @param reason for people, naming the file */
-        record Damaged(String reason) implements TermReading {}
-    }
-
-    /** What a member must never forget (Raft paper, figure 2): its current term and whom it voted for in that term. */
-    public record TermAndVote(long term, Optional<PeerAddress> vote) {
-        public TermAndVote {
-            Check.argument(term >= 0, "term is negative: %s", term);
-        }
-
-        public static TermAndVote withoutVote(long term) {
-            return new TermAndVote(term, Optional.empty());
-        }
-    }
 }

@@ -2,11 +2,7 @@ package io.raftkv.raft;
 
 import io.raftkv.check.Check;
 import io.raftkv.disk.Disk;
-import io.raftkv.raft.EngineOptions.BindAddress;
-import io.raftkv.raft.EngineOptions.EngineListener;
-import io.raftkv.snapshot.SnapshotManifest;
-import io.raftkv.store.KvStateMachine.AppliedRun;
-import io.raftkv.wal.WalRecovery.RecoveredWal;
+import io.raftkv.wal.RecoveredWal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -44,7 +40,7 @@ public record EngineOptions(
         long entryBytesMax,
         long snapshotBandwidthBytes,
         RecoveredWal wal,
-        Compaction compaction,
+        LogCompactionPolicy compaction,
         ReplicatedState state,
         ToLongFunction<PeerAddress> reached,
         EngineListener listener) {
@@ -59,45 +55,5 @@ public record EngineOptions(
         Check.argument(epoch >= 1, "epochs start at 1: %s", epoch);
         Check.argument(foundingIndex >= 0, "bootstrapping index is negative: %s", foundingIndex);
         Check.argument(electionTimeout.toMillis() >= 100, "election timeout below 100 ms: %s", electionTimeout);
-    }
-
-    /**
-     * When log entries may be deleted.
-     *
-     * @param marginEntries kept before the newest published snapshot, for followers that lag a little
-     */
-    public record Compaction(boolean enabled, long marginEntries) {}
-
-    /** Where to listen. @param host a local address, or empty for all interfaces */
-    public record BindAddress(String host, int port) {
-        public BindAddress {
-            Check.argument(port > 0 && port < 65536, "port out of range: %s", port);
-        }
-    }
-
-    /**
-     * Events that the engine reports to the node. Called on engine threads, the first three on the apply thread: be
-     * quick.
-     */
-    public interface EngineListener {
-        /** Entries were committed to the key space. */
-        default void applied(AppliedRun run) {}
-
-        /** The whole state was replaced by a snapshot from the leader. */
-        default void stateReplaced(SnapshotManifest snapshot) {}
-
-        /** This node leads, and has applied every entry of earlier terms. */
-        default void leadershipGained(long term) {}
-
-        default void leadershipLost(long term) {}
-
-        /** This node has begun to follow a leader. */
-        default void leaderFound() {}
-
-        /** The log now ends at this index, and is forced. Whether these entries are committed is not known yet. */
-        default void appended(long lastIndex) {}
-
-        /** Log, state machine or disk has failed. The process must end at once, without answering anybody. */
-        void fatal(Throwable cause);
     }
 }

@@ -1,16 +1,11 @@
 package io.raftkv.raft;
 
-import io.raftkv.check.Check;
 import io.raftkv.check.Daemon;
 import io.raftkv.command.ClockReading;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.CommandResult;
-import io.raftkv.raft.RaftEngine.OutcomeUnknownException;
-import io.raftkv.raft.RaftEngine.ProposalRejectedException;
-import io.raftkv.raft.RaftEngine.ProposalRejectedException.Reason;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -124,31 +119,32 @@ public final class Proposer implements AutoCloseable {
             long bytes,
             long sinceNanos,
             CompletableFuture<CommandResult> future,
-            ProposalTiming timing) {}
+            ProposalTimingListener timing) {}
 
     /** When a batch was taken, when the one before it was, and when its entry was handed over. */
     private record Batch(List<Waiting> commands, long beforeNanos, long takenNanos) {}
 
     /**
      * Proposes one command. Its future fails as that of {@link RaftEngine#propose} does, and with
-     * {@link Reason#OVERLOADED} when the queue is full.
+     * {@link ProposalRejectionReason#OVERLOADED} when the queue is full.
      */
     public CompletableFuture<CommandResult> submit(Command command) {
-        return submit(command, ProposalTiming.UNHEARD);
+        return submit(command, ProposalTimingListener.UNHEARD);
     }
 
     /** As above. @param timing hears where the time went, if the command succeeds */
-    public CompletableFuture<CommandResult> submit(Command command, ProposalTiming timing) {
+    public CompletableFuture<CommandResult> submit(Command command, ProposalTimingListener timing) {
         CompletableFuture<CommandResult> future = new CompletableFuture<>();
         Waiting waiting = new Waiting(command, CommandCodec.sizeBytes(command), clockNanos.getAsLong(), future, timing);
         lock.lock();
         try {
             dropExpired();
             if (closed) {
-                future.completeExceptionally(new ProposalRejectedException(Reason.STOPPED, "the node is stopping"));
+                future.completeExceptionally(
+                        new ProposalRejectedException(ProposalRejectionReason.STOPPED, "the node is stopping"));
             } else if (queue.size() >= queueCapacity) {
                 future.completeExceptionally(new ProposalRejectedException(
-                        Reason.OVERLOADED, "too many writes are waiting (" + queueCapacity + ")"));
+                        ProposalRejectionReason.OVERLOADED, "too many writes are waiting (" + queueCapacity + ")"));
             } else {
                 queue.add(waiting);
                 queuedBytes += waiting.bytes();
@@ -205,7 +201,7 @@ public final class Proposer implements AutoCloseable {
         } finally {
             lock.unlock();
         }
-        fail(refused, new ProposalRejectedException(Reason.STOPPED, "the node is stopping"));
+        fail(refused, new ProposalRejectedException(ProposalRejectionReason.STOPPED, "the node is stopping"));
     }
 
     private void run() {
@@ -307,7 +303,7 @@ public final class Proposer implements AutoCloseable {
         }
         listener.proposed(
                 batch.size(), bytes, clockNanos.getAsLong() - batch.get(0).sinceNanos());
-        CompletableFuture<RaftEngine.Applied> applied;
+        CompletableFuture<ProposalResult> applied;
         try {
             ClockReading clock = CommandGroup.needClock(commands) ? serviceClock.get() : null;
             applied = engine.propose(new CommandGroup(stampMillis, clock, commands));
@@ -318,7 +314,7 @@ public final class Proposer implements AutoCloseable {
         applied.whenComplete((result, failure) -> finish(taken, proposedNanos, result, failure));
     }
 
-    private void finish(Batch taken, long proposedNanos, RaftEngine.Applied applied, Throwable failure) {
+    private void finish(Batch taken, long proposedNanos, ProposalResult applied, Throwable failure) {
         List<Waiting> batch = taken.commands();
         lock.lock();
         try {
@@ -349,7 +345,7 @@ public final class Proposer implements AutoCloseable {
         }
     }
 
-    private void tell(Waiting waiting, Batch taken, RaftEngine.Applied applied) {
+    private void tell(Waiting waiting, Batch taken, ProposalResult applied) {
         long gatheringSince = Math.max(waiting.sinceNanos(), taken.beforeNanos());
         waiting.timing()
                 .took(
@@ -362,51 +358,5 @@ public final class Proposer implements AutoCloseable {
 
     private static void fail(List<Waiting> batch, Throwable cause) {
         batch.forEach(waiting -> waiting.future().completeExceptionally(cause));
-    }
-
-    /** Hears of every batch, for metrics. Called on the proposer's thread: be quick, never throw. */
-    public interface ProposerListener {
-        ProposerListener NONE = new ProposerListener() {};
-
-        /** @param oldestWaitNanos how long the first command of the batch waited */
-        default void proposed(int commands, long bytes, long oldestWaitNanos) {}
-    }
-
-    /**
-     * How commands are grouped.
-     *
-     * @param batchEnabled whether commands share entries at all
-     * @param batchSize most commands in one entry
-     * @param batchBytes most bytes in one entry, as estimated before encoding; one larger command travels alone
-     * @param batchWaitTime longest time that a command waits for others while earlier batches are being written
-     * @param queueCapacity commands that may wait; one more is refused as overload
-     */
-    public record ProposerOptions(
-            boolean batchEnabled, int batchSize, long batchBytes, Duration batchWaitTime, int queueCapacity) {
-        public static final int DEFAULT_QUEUE_CAPACITY = 16_384;
-
-        public ProposerOptions {
-            Check.argument(batchSize >= 1, "batch size below 1: %s", batchSize);
-            Check.argument(batchBytes >= 1, "batch bytes below 1: %s", batchBytes);
-            Check.argument(!batchWaitTime.isNegative(), "batch wait time is negative: %s", batchWaitTime);
-            Check.argument(queueCapacity >= 1, "queue capacity below 1: %s", queueCapacity);
-        }
-    }
-
-    /** Receives the times of one command, on the thread that then completes its future. Be quick, never throw. */
-    @FunctionalInterface
-    public interface ProposalTiming {
-        /** Tells nobody. */
-        ProposalTiming UNHEARD = (queueNanos, gatheringNanos, forceNanos, commitNanos, applyNanos) -> {};
-
-        /**
-         * @param queueNanos until the last batch was sent that had no room for the command
-         * @param gatheringNanos from then until its own batch was sent
-         * @param forceNanos part of {@code commitNanos}: this node's own write and force; -1 if a majority was faster,
-         *     or if unknown
-         * @param commitNanos from there until its entry was committed
-         * @param applyNanos from then until its result was known
-         */
-        void took(long queueNanos, long gatheringNanos, long forceNanos, long commitNanos, long applyNanos);
     }
 }

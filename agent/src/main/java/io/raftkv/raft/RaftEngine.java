@@ -1,10 +1,7 @@
 package io.raftkv.raft;
 
 import io.raftkv.command.CommandGroup;
-import io.raftkv.command.CommandResult;
-import io.raftkv.command.LogPosition;
 import io.raftkv.snapshot.SnapshotManifest;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 public interface RaftEngine extends AutoCloseable {
 
     /** Proposes one log entry; completes after it was applied on this node, with one result per command. */
-    CompletableFuture<Applied> propose(CommandGroup group);
+    CompletableFuture<ProposalResult> propose(CommandGroup group);
 
     /**
      * Confirms leadership with a quorum (Raft thesis, section 6.4) and waits until this node has applied everything
@@ -109,101 +106,4 @@ public interface RaftEngine extends AutoCloseable {
     /** Stops the threads of the group and closes the log. Does not transfer leadership. */
     @Override
     void close();
-
-    /**
-     * The effect of one entry.
-     *
-     * @param applyBegunNanos {@link System#nanoTime} when this node began to apply it
-     * @param forceNanos how long this node's own write and force of it took, -1 when that is not known
-     */
-    record Applied(LogPosition position, List<CommandResult> results, long applyBegunNanos, long forceNanos) {}
-
-    /**
-     * The current state of the engine. Cheap and without waiting; the fields may be from slightly different moments.
-     *
-     * @param leader the leader that this node knows of
-     */
-    public record EngineStatus(
-            EngineRole role,
-            Optional<PeerAddress> leader,
-            long term,
-            long commitIndex,
-            long appliedIndex,
-            long lastLogIndex,
-            Membership membership) {}
-
-    /** The current role of this node's engine (Raft paper, section 5.1; learner: section 4.2.1 of the thesis). */
-    public enum EngineRole {
-        LEADER,
-        FOLLOWER,
-        CANDIDATE,
-        LEARNER,
-        /** Not part of the configuration, or shut down. */
-        INACTIVE;
-
-        /** Whether a member in this role is asked for its vote, and counts where a majority is needed. */
-        public boolean votes() {
-            return this == LEADER || this == FOLLOWER || this == CANDIDATE;
-        }
-    }
-
-    /**
-     * How far a leader has replicated to one member.
-     *
-     * @param matchIndex highest index known to be on the peer's disk, 0 while none is
-     * @param lastContactMillis milliseconds since the peer last answered, -1 if it never did
-     * @param installing whether the member is receiving a snapshot
-     */
-    public record PeerProgress(long matchIndex, long lastContactMillis, boolean installing) {}
-
-    /**
-     * What a node has asked one other.
-     *
-     * @param failures requests that could not be sent, or were not answered in time
-     * @param heartbeats that were answered, and the time that this took altogether
-     */
-    public record PeerTraffic(long sentBytes, long receivedBytes, long failures, long heartbeats, long heartbeatNanos) {
-        public static final PeerTraffic NONE = new PeerTraffic(0, 0, 0, 0, 0);
-    }
-
-    /** The proposal was not made: it certainly has no effect. */
-    public final class ProposalRejectedException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        /** Why. */
-        public enum Reason {
-            NOT_LEADER,
-            OVERLOADED,
-            STOPPED
-        }
-
-        private final Reason reason;
-
-        public ProposalRejectedException(Reason reason, String message) {
-            super(message);
-            this.reason = reason;
-        }
-
-        public Reason reason() {
-            return reason;
-        }
-    }
-
-    /** The proposal was made, but this node cannot say whether it was committed. Do not simply repeat it. */
-    public final class OutcomeUnknownException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        public OutcomeUnknownException(String message) {
-            super(message);
-        }
-    }
-
-    /** A change of the configuration failed. Look at the configuration to see whether it took effect. */
-    public final class MembershipChangeException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        public MembershipChangeException(String message) {
-            super(message);
-        }
-    }
 }

@@ -3,7 +3,8 @@ package io.raftkv.raft;
 import io.raftkv.command.LogPosition;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
-import io.raftkv.store.KvStateMachine;
+import io.raftkv.store.ApplyResult;
+import io.raftkv.store.CommittedEntry;
 import io.raftkv.store.StateHeader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ public interface ReplicatedState {
     StateHeader header();
 
     /** Applies a run of entries in one commit. Entries at or below the applied index are skipped. */
-    KvStateMachine.AppliedRun apply(List<KvStateMachine.Entry> run);
+    ApplyResult apply(List<CommittedEntry> run);
 
     /** Moves the applied position over entries that carry no commands. Does nothing when it is there already. */
     void skip(LogPosition position);

@@ -1,7 +1,6 @@
 package io.raftkv.raft;
 
 import io.raftkv.check.Check;
-import io.raftkv.raft.RaftEngine.ProposalRejectedException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,7 +57,7 @@ public final class SharedRounds<T> {
             if (running > 0) {
                 if (gathering.size() >= waitingMax) {
                     return CompletableFuture.failedFuture(new ProposalRejectedException(
-                            ProposalRejectedException.Reason.OVERLOADED,
+                            ProposalRejectionReason.OVERLOADED,
                             "too many reads are waiting for confirmation (" + gathering.size() + ")"));
                 }
                 gathering.add(caller);

@@ -2,8 +2,6 @@ package io.raftkv.raft;
 
 import io.raftkv.disk.AtomicFile;
 import io.raftkv.disk.Disk;
-import io.raftkv.raft.EngineFiles.TermAndVote;
-import io.raftkv.raft.EngineFiles.TermReading;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -40,10 +38,10 @@ public final class TermAndVoteFile {
     }
 
     /** Checks the file. A temporary file that a crash left behind is ignored. */
-    public TermReading read() throws IOException {
+    public TermReadResult read() throws IOException {
         Optional<byte[]> content = file.read();
         if (content.isEmpty()) {
-            return new TermReading.Absent();
+            return new TermReadResult.Absent();
         }
         String text = new String(content.get(), StandardCharsets.US_ASCII);
         Matcher matcher = CONTENT.matcher(text);
@@ -55,7 +53,7 @@ public final class TermAndVoteFile {
         }
         try {
             String vote = matcher.group(3);
-            return new TermReading.Whole(new TermAndVote(
+            return new TermReadResult.Whole(new TermAndVote(
                     Long.parseLong(matcher.group(2)),
                     vote.equals("-") ? Optional.empty() : Optional.of(PeerAddress.parse(vote))));
         } catch (IllegalArgumentException e) {
@@ -71,8 +69,8 @@ public final class TermAndVoteFile {
         file.write(content);
     }
 
-    private TermReading damaged(String reason) {
-        return new TermReading.Damaged(file.path() + ": " + reason);
+    private TermReadResult damaged(String reason) {
+        return new TermReadResult.Damaged(file.path() + ": " + reason);
     }
 
     private static String checksum(String body) {

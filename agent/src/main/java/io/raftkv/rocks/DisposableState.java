@@ -7,6 +7,8 @@ import io.raftkv.disk.Disk;
 import io.raftkv.store.Changes;
 import io.raftkv.store.KeyRange;
 import io.raftkv.store.KeySpaceFailure;
+import io.raftkv.store.KeySpaceView;
+import io.raftkv.store.ScanVisitor;
 import io.raftkv.store.StateHeader;
 import io.raftkv.store.StoredValue;
 import java.io.IOException;
@@ -83,7 +85,7 @@ public final class DisposableState implements StoredKeySpace {
     }
 
     @Override
-    public View openCheckpoint(Path target) {
+    public KeySpaceView openCheckpoint(Path target) {
         return RocksKeySpace.openReadOnly(target);
     }
 
@@ -114,7 +116,7 @@ public final class DisposableState implements StoredKeySpace {
     }
 
     @Override
-    public void scan(Space space, KeyRange range, boolean reverse, Visitor visitor) {
+    public void scan(Space space, KeyRange range, boolean reverse, ScanVisitor visitor) {
         read(keySpace -> {
             keySpace.scan(space, range, reverse, visitor);
             return null;
@@ -130,7 +132,7 @@ public final class DisposableState implements StoredKeySpace {
     }
 
     @Override
-    public View view() {
+    public KeySpaceView view() {
         Generation generation = retained();
         try {
             return generation.keySpace().view(generation::release);

@@ -4,7 +4,8 @@ import io.raftkv.command.Bytes;
 import io.raftkv.command.Space;
 import io.raftkv.store.KeyRange;
 import io.raftkv.store.KeySpaceFailure;
-import io.raftkv.store.KeySpaceReader;
+import io.raftkv.store.KeySpaceView;
+import io.raftkv.store.ScanVisitor;
 import io.raftkv.store.StateHeader;
 import io.raftkv.store.StoredValue;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 
 /** Reads of one database, at one moment or at its newest state. */
-final class Reads implements KeySpaceReader.View {
+final class Reads implements KeySpaceView {
     private final Database database;
     private final Snapshot snapshot;
     private final Runnable afterClose;
@@ -50,7 +51,7 @@ final class Reads implements KeySpaceReader.View {
     }
 
     @Override
-    public void scan(Space space, KeyRange range, boolean reverse, Visitor visitor) {
+    public void scan(Space space, KeyRange range, boolean reverse, ScanVisitor visitor) {
         // Limits inside RocksDB. Otherwise it would have to skip all deleted keys beyond the range before it can say
         // "no more".
         try (ReadOptions options = options();
@@ -76,7 +77,7 @@ final class Reads implements KeySpaceReader.View {
         return KeyParts.of(database.rocks().getLiveFilesMetaData(), count);
     }
 
-    private static void visit(RocksIterator iterator, boolean reverse, Visitor visitor) throws RocksDBException {
+    private static void visit(RocksIterator iterator, boolean reverse, ScanVisitor visitor) throws RocksDBException {
         if (reverse) {
             iterator.seekToLast();
         } else {

@@ -6,6 +6,8 @@ import io.raftkv.store.Changes;
 import io.raftkv.store.KeyRange;
 import io.raftkv.store.KeySpace;
 import io.raftkv.store.KeySpaceFailure;
+import io.raftkv.store.KeySpaceView;
+import io.raftkv.store.ScanVisitor;
 import io.raftkv.store.StateHeader;
 import io.raftkv.store.StoredValue;
 import java.nio.file.Path;
@@ -52,7 +54,7 @@ public final class RocksKeySpace implements KeySpace {
      *
      * @throws KeySpaceFailure if there is no whole key space in it
      */
-    public static View openReadOnly(Path directory) {
+    public static KeySpaceView openReadOnly(Path directory) {
         Database database = Database.open(directory, FOR_LOOKING, true);
         try {
             return new Reads(database, null, database::close);
@@ -78,7 +80,7 @@ public final class RocksKeySpace implements KeySpace {
     }
 
     @Override
-    public void scan(Space space, KeyRange range, boolean reverse, Visitor visitor) {
+    public void scan(Space space, KeyRange range, boolean reverse, ScanVisitor visitor) {
         reads.scan(space, range, reverse, visitor);
     }
 
@@ -119,11 +121,11 @@ public final class RocksKeySpace implements KeySpace {
     }
 
     @Override
-    public View view() {
+    public KeySpaceView view() {
         return view(() -> {});
     }
 
-    View view(Runnable afterClose) {
+    KeySpaceView view(Runnable afterClose) {
         return new Reads(database, database.rocks().getSnapshot(), afterClose);
     }
 

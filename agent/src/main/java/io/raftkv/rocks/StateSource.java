@@ -2,7 +2,7 @@ package io.raftkv.rocks;
 
 import io.raftkv.check.Check;
 import io.raftkv.disk.Disk;
-import io.raftkv.disk.Disk.DiskFile;
+import io.raftkv.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

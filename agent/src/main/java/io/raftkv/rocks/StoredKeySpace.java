@@ -2,7 +2,7 @@ package io.raftkv.rocks;
 
 import io.raftkv.store.KeySpace;
 import io.raftkv.store.KeySpaceFailure;
-import io.raftkv.store.KeySpaceReader;
+import io.raftkv.store.KeySpaceView;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -26,7 +26,7 @@ public interface StoredKeySpace extends KeySpace {
      *
      * @throws KeySpaceFailure if there is no whole key space in it
      */
-    KeySpaceReader.View openCheckpoint(Path directory);
+    KeySpaceView openCheckpoint(Path directory);
 
     /** Continues with a snapshot instead of the current state. Readers of the old state finish there. */
     void replace(StateSource snapshot) throws IOException;

@@ -45,36 +45,20 @@ final class PublishedMark {
     }
 
     /** The file as it is now; a node that never published knows no snapshots. */
-    Reading read() throws IOException {
+    PublishedMarker read() throws IOException {
         Optional<byte[]> content = file.read();
         if (content.isEmpty()) {
-            return new Reading(disk, FileTime.fromMillis(0), Set.of(), Optional.empty());
+            return new PublishedMarker(disk, FileTime.fromMillis(0), Set.of(), Optional.empty());
         }
         FileTime time = disk.lastModified(file.path());
         Matcher matcher = CONTENT.matcher(new String(content.get(), StandardCharsets.UTF_8));
         return matcher.matches() && Checksum.of(matcher.group(1)).equals(matcher.group(2))
-                ? new Reading(disk, time, Set.of(matcher.group(1).split("\n")), Optional.empty())
-                : new Reading(
+                ? new PublishedMarker(disk, time, Set.of(matcher.group(1).split("\n")), Optional.empty())
+                : new PublishedMarker(
                         disk, time, Set.of(), Optional.of(file.path() + " is corrupt: its checksum does not match"));
     }
 
-    /**
-     * @param lines one per snapshot that was known
-     * @param damage why the file cannot be trusted; then no snapshot counts as known
-     */
-    record Reading(Disk disk, FileTime time, Set<String> lines, Optional<String> damage) {
-        boolean isBroughtIn(PublishedSnapshot snapshot) throws IOException {
-            return !lines.contains(line(snapshot).strip()) || isYounger(snapshot.directory());
-        }
-
-        boolean isYounger(Path directory) throws IOException {
-            Path manifest = directory.resolve(SnapshotManifest.FILE_NAME);
-            return disk.lastModified(directory).compareTo(time) > 0
-                    || (disk.exists(manifest) && disk.lastModified(manifest).compareTo(time) > 0);
-        }
-    }
-
-    private static String line(PublishedSnapshot snapshot) {
+    static String line(PublishedSnapshot snapshot) {
         return snapshot.directory().getFileName() + " " + snapshot.manifestSha256() + "\n";
     }
 }

@@ -32,8 +32,8 @@ public record SnapshotManifest(
         long keyCount,
         long dataBytes,
         String stateHash,
-        List<Member> members,
-        List<FileEntry> files,
+        List<SnapshotMember> members,
+        List<SnapshotFileEntry> files,
         long createdMillis,
         String createdBy) {
     /** Of a state that has never had a key with an end, or a session. */
@@ -57,7 +57,7 @@ public record SnapshotManifest(
         members = List.copyOf(members);
         files = List.copyOf(files);
         Set<String> names = new HashSet<>();
-        for (FileEntry file : files) {
+        for (SnapshotFileEntry file : files) {
             Check.argument(names.add(file.name()), "file listed twice: %s", file.name());
         }
     }
@@ -67,7 +67,7 @@ public record SnapshotManifest(
     }
 
     /** The same data, described for a group with this cluster id, epoch and members. */
-    public SnapshotManifest within(UUID ofCluster, long ofEpoch, List<Member> withMembers) {
+    public SnapshotManifest within(UUID ofCluster, long ofEpoch, List<SnapshotMember> withMembers) {
         return new SnapshotManifest(
                 formatVersion,
                 ofCluster,
@@ -87,7 +87,7 @@ public record SnapshotManifest(
 
     /** Bytes of all files but the manifest itself. */
     public long sizeBytes() {
-        return files.stream().mapToLong(FileEntry::sizeBytes).sum();
+        return files.stream().mapToLong(SnapshotFileEntry::sizeBytes).sum();
     }
 
     /** The first difference between this manifest and the state that it describes, if there is one. */
@@ -103,33 +103,5 @@ public record SnapshotManifest(
                     + header.hash().toHex());
         }
         return Optional.empty();
-    }
-
-    /**
-     * @param http base URL, empty when unknown
-     * @param suffrage {@code Voter} or {@code Nonvoter}
-     */
-    public record Member(String id, String address, String http, String suffrage) {
-        public Member {
-            Objects.requireNonNull(id, "member ID");
-            Objects.requireNonNull(address, "member address");
-            http = Objects.requireNonNullElse(http, "");
-            Check.argument("Voter".equals(suffrage) || "Nonvoter".equals(suffrage), "not a suffrage: %s", suffrage);
-        }
-    }
-
-    /**
-     * @param name a plain file name: archives are untrusted, and no entry may leave the directory
-     * @param sha256 64 hexadecimal digits
-     */
-    public record FileEntry(String name, long sizeBytes, String sha256) {
-        public FileEntry {
-            Check.argument(
-                    name != null && name.matches("[A-Za-z0-9_-][A-Za-z0-9._-]*") && !name.equals(FILE_NAME),
-                    "not the name of a snapshot's file: %s",
-                    name);
-            Check.argument(sizeBytes >= 0, "negative size of %s", name);
-            Check.argument(sha256 != null && sha256.matches("[0-9a-f]{64}"), "not a SHA-256: %s", sha256);
-        }
     }
 }

@@ -1,6 +1,5 @@
 package io.raftkv.snapshot;
 
-import io.raftkv.snapshot.SnapshotManifest.Member;
 import io.raftkv.store.KeySpaceReader;
 import java.util.List;
 import java.util.UUID;
@@ -14,4 +13,4 @@ import java.util.function.Function;
  * @param members finds the members in the checkpoint, so that they belong to its applied index
  */
 public record SnapshotOrigin(
-        UUID clusterId, long epoch, String createdBy, Function<KeySpaceReader, List<Member>> members) {}
+        UUID clusterId, long epoch, String createdBy, Function<KeySpaceReader, List<SnapshotMember>> members) {}

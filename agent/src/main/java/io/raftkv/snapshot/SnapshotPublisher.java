@@ -1,13 +1,12 @@
 package io.raftkv.snapshot;
 
 import io.raftkv.disk.Disk;
-import io.raftkv.disk.Disk.DiskFile;
+import io.raftkv.disk.DiskFile;
 import io.raftkv.rocks.StateSource;
 import io.raftkv.rocks.StoredKeySpace;
-import io.raftkv.snapshot.SnapshotManifest.FileEntry;
 import io.raftkv.store.ClockRecord;
 import io.raftkv.store.KeySpaceFailure;
-import io.raftkv.store.KeySpaceReader;
+import io.raftkv.store.KeySpaceView;
 import io.raftkv.store.StateHeader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,7 +40,9 @@ public final class SnapshotPublisher {
     public static StateSource source(PublishedSnapshot snapshot) {
         return new StateSource(
                 snapshot.directory(),
-                snapshot.manifest().files().stream().map(FileEntry::name).toList());
+                snapshot.manifest().files().stream()
+                        .map(SnapshotFileEntry::name)
+                        .toList());
     }
 
     /**
@@ -83,7 +84,7 @@ public final class SnapshotPublisher {
     private PublishedSnapshot adopt(StoredKeySpace keySpace, Path received, SnapshotManifest manifest, Path staging)
             throws IOException {
         disk.createDirectories(staging);
-        for (FileEntry entry : manifest.files()) {
+        for (SnapshotFileEntry entry : manifest.files()) {
             StateSource.transfer(disk, received, staging, entry.name());
             force(staging.resolve(entry.name()));
             if (!FileDigest.sha256(disk, staging.resolve(entry.name())).equals(entry.sha256())) {
@@ -91,7 +92,7 @@ public final class SnapshotPublisher {
                         received, "file " + entry.name() + " is corrupt: its SHA-256 differs from the manifest");
             }
         }
-        try (KeySpaceReader.View state = keySpace.openCheckpoint(staging)) {
+        try (KeySpaceView state = keySpace.openCheckpoint(staging)) {
             Optional<String> contradiction = manifest.contradiction(state.header());
             if (contradiction.isPresent()) {
                 throw new SnapshotInvalidException(received, contradiction.get());
@@ -122,9 +123,9 @@ public final class SnapshotPublisher {
     }
 
     private static SnapshotManifest manifest(
-            StoredKeySpace keySpace, Path staging, SnapshotOrigin origin, List<FileEntry> files) {
+            StoredKeySpace keySpace, Path staging, SnapshotOrigin origin, List<SnapshotFileEntry> files) {
         // Read from the checkpoint, never noted before it, because the state continues to change while it is made.
-        try (KeySpaceReader.View state = keySpace.openCheckpoint(staging)) {
+        try (KeySpaceView state = keySpace.openCheckpoint(staging)) {
             StateHeader header = state.header();
             return new SnapshotManifest(
                     ClockRecord.isIn(state) ? SnapshotManifest.FORMAT_VERSION : SnapshotManifest.FORMAT_VERSION_FIRST,
@@ -144,11 +145,11 @@ public final class SnapshotPublisher {
         }
     }
 
-    private List<FileEntry> forcedFiles(Path staging) throws IOException {
+    private List<SnapshotFileEntry> forcedFiles(Path staging) throws IOException {
         Optional<PublishedSnapshot> previous = store.newest();
-        Map<String, FileEntry> known = new HashMap<>();
+        Map<String, SnapshotFileEntry> known = new HashMap<>();
         previous.ifPresent(snapshot -> snapshot.manifest().files().forEach(entry -> known.put(entry.name(), entry)));
-        List<FileEntry> files = new ArrayList<>();
+        List<SnapshotFileEntry> files = new ArrayList<>();
         for (Path file : disk.list(staging)) {
             String name = file.getFileName().toString();
             if (name.endsWith(ROCKS_LOG_SUFFIX)) {
@@ -156,11 +157,11 @@ public final class SnapshotPublisher {
                 disk.delete(file);
                 continue;
             }
-            FileEntry entry = known.get(name);
+            SnapshotFileEntry entry = known.get(name);
             // The same file was forced and hashed for the previous snapshot, so only changed files cost time.
             boolean shared = entry != null
                     && disk.isSameFile(file, previous.orElseThrow().directory().resolve(name));
-            files.add(shared ? entry : new FileEntry(name, force(file), FileDigest.sha256(disk, file)));
+            files.add(shared ? entry : new SnapshotFileEntry(name, force(file), FileDigest.sha256(disk, file)));
         }
         return files;
     }

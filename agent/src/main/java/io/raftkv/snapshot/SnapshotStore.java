@@ -2,7 +2,7 @@ package io.raftkv.snapshot;
 
 import io.raftkv.check.Check;
 import io.raftkv.disk.Disk;
-import io.raftkv.disk.Disk.ForceFailedException;
+import io.raftkv.disk.FsyncFailedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * The directory {@code snapshots/}: which snapshots are published, which one a start uses, and how many are kept.
  *
  * <p>Safe for any thread. Publishing and pruning exclude each other. To read a snapshot that might be pruned, take a
- * {@link Hold} first.
+ * {@link SnapshotHold} first.
  */
 public final class SnapshotStore {
     private static final Logger log = LoggerFactory.getLogger(SnapshotStore.class);
@@ -62,12 +62,6 @@ public final class SnapshotStore {
         return directory;
     }
 
-    /** Keeps one snapshot from being pruned. */
-    public interface Hold extends AutoCloseable {
-        @Override
-        void close();
-    }
-
     /**
      * Deletes what an interrupted publication or pruning left, and forces the names of the remaining snapshots. A
      * killed process may have left the name of a snapshot only in the page cache, and the log is deleted because that
@@ -88,7 +82,7 @@ public final class SnapshotStore {
 
     /** Every directory {@code snapshot-…}, usable ones first and the highest of them at the top; verified QUICK. */
     public List<FoundSnapshot> found() throws IOException {
-        PublishedMark.Reading published = mark.read();
+        PublishedMarker published = mark.read();
         List<FoundSnapshot> found = new ArrayList<>();
         for (Path path : disk.list(directory)) {
             if (path.getFileName().toString().startsWith(PREFIX) && disk.isDirectory(path)) {
@@ -217,14 +211,11 @@ public final class SnapshotStore {
     }
 
     /** Protects the snapshot from {@link #prune} until the hold is closed. Closing it prunes if necessary. */
-    public synchronized Hold hold(PublishedSnapshot snapshot) {
+    public synchronized SnapshotHold hold(PublishedSnapshot snapshot) {
         Path path = snapshot.directory();
         holds.merge(path, 1, Integer::sum);
         return () -> release(path);
     }
-
-    /** A snapshot that nobody deletes until the hold is closed. */
-    public record HeldSnapshot(PublishedSnapshot snapshot, Hold hold) {}
 
     /** Finds the lowest usable snapshot from an index on, and protects it. */
     public synchronized Optional<HeldSnapshot> holdLowest(long indexMin) throws IOException {
@@ -240,7 +231,7 @@ public final class SnapshotStore {
                 prune(keepOnceReleased);
             } catch (IOException e) {
                 log.warn("cannot delete old snapshots reason={}", e.toString());
-                forceFailure = ForceFailedException.isBehind(e) ? e : forceFailure;
+                forceFailure = FsyncFailedException.isBehind(e) ? e : forceFailure;
             }
         }
     }
@@ -285,7 +276,7 @@ public final class SnapshotStore {
         return found().stream().flatMap(found -> found.snapshot().stream());
     }
 
-    private FoundSnapshot look(Path path, PublishedMark.Reading published) throws IOException {
+    private FoundSnapshot look(Path path, PublishedMarker published) throws IOException {
         try {
             SnapshotManifest manifest = SnapshotVerification.QUICK.verify(disk, path);
             if (!path.getFileName().toString().equals(PREFIX + manifest.index())) {

@@ -1,8 +1,7 @@
 package io.raftkv.snapshot;
 
 import io.raftkv.disk.Disk;
-import io.raftkv.disk.Disk.DiskFile;
-import io.raftkv.snapshot.SnapshotManifest.FileEntry;
+import io.raftkv.disk.DiskFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,7 +39,7 @@ public enum SnapshotVerification {
     public SnapshotManifest verify(Disk disk, Path snapshot) throws IOException {
         SnapshotManifest manifest = ManifestFile.read(disk, snapshot);
         long left = digestedTableBytes;
-        for (FileEntry entry : manifest.files()) {
+        for (SnapshotFileEntry entry : manifest.files()) {
             boolean table = entry.name().endsWith(TABLE_SUFFIX);
             verify(disk, snapshot, entry, table ? entry.sizeBytes() <= left : this != QUICK, AT_ONCE);
             left -= table ? Math.min(left, entry.sizeBytes()) : 0;
@@ -49,7 +48,7 @@ public enum SnapshotVerification {
     }
 
     /** Checks the size and SHA-256 of one file of a snapshot. */
-    public static void verifyFile(Disk disk, Path snapshot, FileEntry entry) throws IOException {
+    public static void verifyFile(Disk disk, Path snapshot, SnapshotFileEntry entry) throws IOException {
         verify(disk, snapshot, entry, true, AT_ONCE);
     }
 
@@ -77,7 +76,7 @@ public enum SnapshotVerification {
     public List<String> problems(Disk disk, Path snapshot, IntConsumer pace) throws IOException {
         List<String> problems = new ArrayList<>();
         try {
-            for (FileEntry entry : ManifestFile.read(disk, snapshot).files()) {
+            for (SnapshotFileEntry entry : ManifestFile.read(disk, snapshot).files()) {
                 try {
                     verify(disk, snapshot, entry, this == FULL, pace);
                 } catch (SnapshotInvalidException e) {
@@ -90,7 +89,7 @@ public enum SnapshotVerification {
         return problems;
     }
 
-    private static void verify(Disk disk, Path snapshot, FileEntry entry, boolean digest, IntConsumer pace)
+    private static void verify(Disk disk, Path snapshot, SnapshotFileEntry entry, boolean digest, IntConsumer pace)
             throws IOException {
         Path file = snapshot.resolve(entry.name());
         if (!disk.exists(file) || disk.isDirectory(file)) {

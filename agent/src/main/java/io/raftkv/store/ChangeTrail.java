@@ -1,6 +1,5 @@
 package io.raftkv.store;
 
-import io.raftkv.command.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,21 +10,14 @@ import java.util.List;
  * @param after the revision since which these are all changes: that of the state before, or that with which one of the
  *     entries opened an epoch
  */
-public record ChangeTrail(long after, List<Step> steps) {
-    /**
-     * @param previous the revision that the key had; 0 if it was absent
-     * @param first whether its command changed nothing before it
-     * @param value {@code null} if the key was deleted
-     * @param cause {@code null} if a client made the change
-     */
-    public record Step(long revision, long previous, boolean first, Bytes key, Bytes value, KeyEnd.Cause cause) {}
+public record ChangeTrail(long after, List<AppliedKeyChange> steps) {
 
     /** @param revision of the state between the two */
     public ChangeTrail followedBy(ChangeTrail next, long revision) {
         if (next.after != revision) {
             return next;
         }
-        List<Step> both = new ArrayList<>(steps);
+        List<AppliedKeyChange> both = new ArrayList<>(steps);
         both.addAll(next.steps);
         return new ChangeTrail(after, both);
     }

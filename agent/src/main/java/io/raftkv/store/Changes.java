@@ -4,7 +4,6 @@ import io.raftkv.check.Check;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Space;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -13,16 +12,6 @@ import java.util.function.BiConsumer;
 
 /** The net effect of some entries on the key space: per key its new value, or {@code null} when it was removed. */
 public final class Changes {
-    /** A key in its space. */
-    public record SpaceKey(Space space, Bytes key) implements Comparable<SpaceKey> {
-        private static final Comparator<SpaceKey> ORDER =
-                Comparator.comparing(SpaceKey::space).thenComparing(SpaceKey::key);
-
-        @Override
-        public int compareTo(SpaceKey other) {
-            return ORDER.compare(this, other);
-        }
-    }
 
     // Sorted: iteration order must not depend on hash codes anywhere near the state machine.
     private final SortedMap<SpaceKey, StoredValue> byKey = new TreeMap<>();

@@ -9,7 +9,7 @@ public interface KeySpace extends KeySpaceReader, AutoCloseable {
     void commit(Changes changes, StateHeader header);
 
     /** A consistent view of this instant. */
-    View view();
+    KeySpaceView view();
 
     @Override
     void close();

@@ -4,7 +4,7 @@ import io.raftkv.command.Bytes;
 import io.raftkv.command.Space;
 import java.util.List;
 
-/** Reads of one state. A key space itself reads the newest; a {@link View} reads one instant. Safe for any thread. */
+/** Reads of one state. A key space itself reads the newest; a {@link KeySpaceView} reads one instant. Safe for any thread. */
 public interface KeySpaceReader {
     /**
      * @return the value, or {@code null} when the key is absent
@@ -19,7 +19,7 @@ public interface KeySpaceReader {
     Bytes local(String name);
 
     /** Visits keys of a range in order (descending when {@code reverse}) until the visitor says stop. */
-    void scan(Space space, KeyRange range, boolean reverse, Visitor visitor);
+    void scan(Space space, KeyRange range, boolean reverse, ScanVisitor visitor);
 
     /**
      * Ranges of about the same size that cover all keys, for several threads to read side by side.
@@ -28,18 +28,5 @@ public interface KeySpaceReader {
      */
     default List<KeyRange> parts(int count) {
         return List.of(KeyRange.ALL);
-    }
-
-    /** Receives the keys of a scan. */
-    @FunctionalInterface
-    interface Visitor {
-        /** @return whether to go on */
-        boolean visit(Bytes key, StoredValue value);
-    }
-
-    /** One instant of the state, unaffected by later commits; close it soon, it holds back space reclamation. */
-    interface View extends KeySpaceReader, AutoCloseable {
-        @Override
-        void close();
     }
 }

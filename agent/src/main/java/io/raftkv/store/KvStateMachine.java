@@ -5,7 +5,6 @@ import io.raftkv.command.Bytes;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.CommandResult;
 import io.raftkv.command.LogPosition;
-import io.raftkv.command.Space;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -32,44 +31,12 @@ public final class KvStateMachine {
         this.listener = listener;
     }
 
-    /** A committed entry that carries commands. */
-    public record Entry(LogPosition position, CommandGroup group) {}
-
-    /**
-     * What one mutation did to one key.
-     *
-     * @param position of its entry
-     * @param stampMillis time of the state there
-     * @param revision counter after it: that of the new value, if there is one
-     * @param before {@code null} when the key was absent
-     * @param after {@code null} when it was removed
-     * @param cause {@code null} if a client made the change
-     */
-    public record KeyChange(
-            LogPosition position,
-            long stampMillis,
-            long revision,
-            Space space,
-            Bytes key,
-            StoredValue before,
-            StoredValue after,
-            KeyEnd.Cause cause) {}
-
     /** The effect of one entry: a result per command, and the net changes that were committed. */
     public record Applied(List<CommandResult> results, Changes changes, StateHeader header) {}
 
-    /**
-     * The effect of several entries.
-     *
-     * @param results per entry its results, one per command; empty for an entry that was skipped
-     * @param changes the net effect of all of them
-     */
-    public record AppliedRun(
-            List<List<CommandResult>> results, Changes changes, ChangeTrail trail, StateHeader header) {}
-
     /** Applies one entry and commits its effect. An entry at or below the applied index is skipped, without results. */
     public Applied apply(LogPosition position, CommandGroup group) {
-        AppliedRun run = apply(List.of(new Entry(position, group)));
+        ApplyResult run = apply(List.of(new CommittedEntry(position, group)));
         return new Applied(run.results().get(0), run.changes(), run.header());
     }
 
@@ -77,7 +44,7 @@ public final class KvStateMachine {
      * Applies entries in order and commits their effect at once: the state afterwards is that of applying them one by
      * one, at the price of one commit. Indexes rise but may leave gaps, where entries without commands stand.
      */
-    public AppliedRun apply(List<Entry> entries) {
+    public ApplyResult apply(List<CommittedEntry> entries) {
         StateHeader before = keySpace.header();
         if (!before.hash().equals(known)) {
             recent.clear(); // a snapshot took the place of the state
@@ -85,7 +52,7 @@ public final class KvStateMachine {
         known = null;
         Transition transition = new Transition(keySpace, before, recent, hasher, listener);
         List<List<CommandResult>> results = new ArrayList<>(entries.size());
-        for (Entry entry : entries) {
+        for (CommittedEntry entry : entries) {
             results.add(isApplied(entry.position(), transition.position()) ? List.of() : transition.apply(entry));
         }
         StateHeader after = transition.header();
@@ -93,7 +60,7 @@ public final class KvStateMachine {
             keySpace.commit(transition.changes(), after);
         }
         known = after.hash();
-        return new AppliedRun(results, transition.changes(), transition.trail(), after);
+        return new ApplyResult(results, transition.changes(), transition.trail(), after);
     }
 
     /** Moves the applied position over an entry that carries no command. */

@@ -33,26 +33,17 @@ final class RecentValues {
                 (int) Math.max(PLACES_MIN, Long.highestOneBit(Math.min(PLACES_MAX, heapBytes / HEAP_BYTES_PER_PLACE)));
     }
 
-    /**
-     * What counts of a value.
-     *
-     * @param bytes of key and value
-     * @param hash its share of the {@link StateHash}
-     * @param end {@code null} for a key that stays; no others are kept here
-     */
-    record Figures(long revision, long bytes, StateHash hash, KeyEnd end) {}
-
     /** @return {@code null} if nothing is known here; the store may have a value */
-    Figures of(Space space, Bytes key) {
+    ValueMetadata of(Space space, Bytes key) {
         int place = space == Space.DATA ? find(key) : -1;
         if (place < 0) {
             return null;
         }
         int at = place * LONGS;
-        return new Figures(figures[at], figures[at + 1], new StateHash(figures[at + 2], figures[at + 3]), null);
+        return new ValueMetadata(figures[at], figures[at + 1], new StateHash(figures[at + 2], figures[at + 3]), null);
     }
 
-    void put(Space space, Bytes key, Figures value) {
+    void put(Space space, Bytes key, ValueMetadata value) {
         if (space != Space.DATA || key.length() > KEY_BYTES_MAX) {
             return;
         }

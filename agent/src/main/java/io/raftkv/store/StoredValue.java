@@ -37,7 +37,7 @@ public record StoredValue(long revision, Bytes value, KeyEnd end) {
         return new StoredValue(
                 head.getLong() & ~HAS_END,
                 Bytes.wrap(Arrays.copyOfRange(bytes, headBytes, bytes.length)),
-                hasEnd ? new KeyEnd(KeyEnd.Kind.ofCode(head.get()), head.getLong()) : null);
+                hasEnd ? new KeyEnd(ExpiryKind.ofCode(head.get()), head.getLong()) : null);
     }
 
     /** Of what comes before the value. */

@@ -1,18 +1,16 @@
 package io.raftkv.store;
 
-import io.raftkv.check.Check.InvariantViolation;
+import io.raftkv.check.InvariantViolation;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.ClockReading;
 import io.raftkv.command.Command;
-import io.raftkv.command.Command.Condition;
-import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandResult;
-import io.raftkv.command.CommandResult.MutationResult;
+import io.raftkv.command.Condition;
 import io.raftkv.command.Lifetime;
 import io.raftkv.command.LogPosition;
+import io.raftkv.command.Mutation;
+import io.raftkv.command.MutationResult;
 import io.raftkv.command.Space;
-import io.raftkv.store.KvStateMachine.KeyChange;
-import io.raftkv.store.RecentValues.Figures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -64,7 +62,7 @@ final class Transition implements Command.Cases<CommandResult> {
         this.hash = header.hash();
     }
 
-    List<CommandResult> apply(KvStateMachine.Entry entry) {
+    List<CommandResult> apply(CommittedEntry entry) {
         position = entry.position();
         // A leader whose clock lies behind its predecessor's must not take time back.
         stampMillis = Math.max(stampMillis, entry.group().stampMillis());
@@ -108,7 +106,7 @@ final class Transition implements Command.Cases<CommandResult> {
         List<Condition> conditions = write.conditions();
         for (int i = 0; i < conditions.size(); i++) {
             Condition condition = conditions.get(i);
-            Figures present = figures(write.space(), condition.key());
+            ValueMetadata present = figures(write.space(), condition.key());
             if (!holds(condition, present)) {
                 return new CommandResult.ConditionFailed(i, condition.key(), present == null ? 0 : present.revision());
             }
@@ -151,7 +149,7 @@ final class Transition implements Command.Cases<CommandResult> {
                 putSession(end.id(), new SessionRecord(session.ttlMillis(), session.name(), session.by(), entry));
                 return new CommandResult.SessionEnded(false);
             }
-            mutate(Space.DATA, new Mutation.Delete(KeyEnd.Kind.SESSION.keyOf(entry)), KeyEnd.Cause.SESSION);
+            mutate(Space.DATA, new Mutation.Delete(ExpiryKind.SESSION.keyOf(entry)), ExpiryCause.SESSION);
         }
         mutate(Space.SYSTEM, new Mutation.Delete(SessionRecord.key(end.id())), null);
         return new CommandResult.SessionEnded(true);
@@ -164,9 +162,9 @@ final class Transition implements Command.Cases<CommandResult> {
         }
         int deleted = 0;
         for (Condition.RevisionIs due : expire.keys()) {
-            Figures present = figures(Space.DATA, due.key());
+            ValueMetadata present = figures(Space.DATA, due.key());
             if (holds(due, present) && present != null && isOver(present.end())) {
-                change(Space.DATA, new Mutation.Delete(due.key()), present, KeyEnd.Cause.EXPIRED);
+                change(Space.DATA, new Mutation.Delete(due.key()), present, ExpiryCause.EXPIRED);
                 deleted++;
             }
         }
@@ -174,7 +172,7 @@ final class Transition implements Command.Cases<CommandResult> {
     }
 
     private boolean isOver(KeyEnd end) {
-        return end != null && end.kind() == KeyEnd.Kind.DEADLINE && end.number() <= clockMillis;
+        return end != null && end.kind() == ExpiryKind.DEADLINE && end.number() <= clockMillis;
     }
 
     private void raiseClock(ClockReading reading) {
@@ -214,7 +212,7 @@ final class Transition implements Command.Cases<CommandResult> {
         return entries;
     }
 
-    private static boolean holds(Condition condition, Figures present) {
+    private static boolean holds(Condition condition, ValueMetadata present) {
         if (condition instanceof Condition.RevisionIs expected) {
             return expected.revision() == (present == null ? 0 : present.revision());
         }
@@ -222,11 +220,11 @@ final class Transition implements Command.Cases<CommandResult> {
     }
 
     /** @param cause {@code null} if a client asked for it */
-    private MutationResult mutate(Space space, Mutation mutation, KeyEnd.Cause cause) {
+    private MutationResult mutate(Space space, Mutation mutation, ExpiryCause cause) {
         return change(space, mutation, figures(space, mutation.key()), cause);
     }
 
-    private MutationResult change(Space space, Mutation mutation, Figures present, KeyEnd.Cause cause) {
+    private MutationResult change(Space space, Mutation mutation, ValueMetadata present, ExpiryCause cause) {
         Bytes key = mutation.key();
         if (present == null && !(mutation instanceof Mutation.Put)) {
             return new MutationResult(0, false);
@@ -242,7 +240,7 @@ final class Transition implements Command.Cases<CommandResult> {
         if (space == Space.DATA) {
             long previous = present == null ? 0 : present.revision();
             trail.steps()
-                    .add(new ChangeTrail.Step(
+                    .add(new AppliedKeyChange(
                             revision, previous, first, key, next == null ? null : next.value(), cause));
         }
         if (present != null) {
@@ -258,7 +256,7 @@ final class Transition implements Command.Cases<CommandResult> {
             return new MutationResult(0, true);
         }
         changes.put(space, key, next);
-        Figures written = remembered(space, key, next);
+        ValueMetadata written = remembered(space, key, next);
         hash = hash.plus(written.hash());
         count(space, 1, written.bytes());
         if (next.end() != null) {
@@ -295,8 +293,8 @@ final class Transition implements Command.Cases<CommandResult> {
     }
 
     /** Of the present value, {@code null} when there is none. */
-    private Figures figures(Space space, Bytes key) {
-        Figures known = recent.of(space, key);
+    private ValueMetadata figures(Space space, Bytes key) {
+        ValueMetadata known = recent.of(space, key);
         if (known != null) {
             return known;
         }
@@ -304,9 +302,9 @@ final class Transition implements Command.Cases<CommandResult> {
         return present == null ? null : remembered(space, key, present);
     }
 
-    private Figures remembered(Space space, Bytes key, StoredValue value) {
+    private ValueMetadata remembered(Space space, Bytes key, StoredValue value) {
         long bytes = key.length() + value.value().length();
-        Figures figures = new Figures(value.revision(), bytes, hasher.of(space, key, value), value.end());
+        ValueMetadata figures = new ValueMetadata(value.revision(), bytes, hasher.of(space, key, value), value.end());
         recent.put(space, key, figures);
         return figures;
     }

@@ -1,12 +1,12 @@
 package io.raftkv.turn;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.api.ClusterApi.LeaderResponse;
-import io.raftkv.api.ClusterApi.NodesResponse;
+import io.raftkv.api.HealthResponse;
 import io.raftkv.api.Json;
-import io.raftkv.api.LeaseApi.LeaseRequest;
-import io.raftkv.api.LeaseApi.LeaseResponse;
-import io.raftkv.api.NodeApi.HealthResponse;
+import io.raftkv.api.LeaderResponse;
+import io.raftkv.api.LeaseRequest;
+import io.raftkv.api.LeaseResponse;
+import io.raftkv.api.NodesResponse;
 import io.raftkv.check.ProblemWords;
 import java.io.IOException;
 import java.time.Duration;

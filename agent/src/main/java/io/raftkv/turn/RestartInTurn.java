@@ -1,10 +1,10 @@
 package io.raftkv.turn;
 
 import io.raftkv.api.AgentExitCode;
-import io.raftkv.api.ClusterApi.LeaderResponse;
-import io.raftkv.api.ClusterApi.NodesResponse.NodeView;
-import io.raftkv.api.LeaseApi.LeaseRequest;
-import io.raftkv.api.NodeApi.HealthResponse;
+import io.raftkv.api.HealthResponse;
+import io.raftkv.api.LeaderResponse;
+import io.raftkv.api.LeaseRequest;
+import io.raftkv.api.NodeView;
 import io.raftkv.api.Problem;
 import io.raftkv.api.Quorum;
 import java.io.IOException;

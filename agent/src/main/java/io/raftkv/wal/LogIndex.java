@@ -1,10 +1,7 @@
 package io.raftkv.wal;
 
 import io.raftkv.check.Check;
-import io.raftkv.wal.SegmentHeader.SegmentInfo;
-import io.raftkv.wal.Wal.RecordBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
@@ -16,9 +13,6 @@ import java.util.function.Supplier;
 final class LogIndex {
     /** Of all records of one append together. */
     private static final long BATCH_BYTES_MAX = 1L << 30;
-
-    /** Where an entry lies. */
-    record Location(Segment segment, long offset, int recordBytes) {}
 
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
     private final List<Segment> segments = new ArrayList<>();
@@ -64,13 +58,13 @@ final class LogIndex {
     }
 
     /** @return null outside the log */
-    Location locate(long index) {
+    RecordLocation locate(long index) {
         return reading(() -> {
             if (!contains(index)) {
                 return null;
             }
             Segment segment = segmentOf(index);
-            return new Location(segment, segment.offset(index), segment.recordBytes(index));
+            return new RecordLocation(segment, segment.offset(index), segment.recordBytes(index));
         });
     }
 
@@ -319,54 +313,6 @@ final class LogIndex {
 
         private static long cost(WalEntry entry) {
             return entry.payload().length + OVERHEAD_BYTES;
-        }
-    }
-
-    /**
-     * The term of every entry, kept as runs: terms change rarely and never go down. Guarded by the lock of {@link Wal}.
-     */
-    static final class TermIndex {
-        private long[] firstIndexes = new long[8];
-        private long[] terms = new long[8];
-        private int runs;
-
-        void append(long index, long term) {
-            if (runs > 0 && terms[runs - 1] == term) {
-                return;
-            }
-            if (runs == terms.length) {
-                firstIndexes = Arrays.copyOf(firstIndexes, runs * 2);
-                terms = Arrays.copyOf(terms, runs * 2);
-            }
-            firstIndexes[runs] = index;
-            terms[runs] = term;
-            runs++;
-        }
-
-        /** @return the term of an entry that is in the log */
-        long termAt(long index) {
-            int found = Arrays.binarySearch(firstIndexes, 0, runs, index);
-            return terms[found >= 0 ? found : -found - 2];
-        }
-
-        void dropAfter(long lastIndexKept) {
-            while (runs > 0 && firstIndexes[runs - 1] > lastIndexKept) {
-                runs--;
-            }
-        }
-
-        void dropBefore(long firstIndexKept) {
-            int obsolete = 0;
-            while (obsolete + 1 < runs && firstIndexes[obsolete + 1] <= firstIndexKept) {
-                obsolete++;
-            }
-            System.arraycopy(firstIndexes, obsolete, firstIndexes, 0, runs - obsolete);
-            System.arraycopy(terms, obsolete, terms, 0, runs - obsolete);
-            runs -= obsolete;
-        }
-
-        void clear() {
-            runs = 0;
         }
     }
 }

@@ -1,11 +1,9 @@
 package io.raftkv.wal;
 
 import io.raftkv.disk.Disk;
-import io.raftkv.disk.Disk.DiskFile;
-import io.raftkv.wal.SegmentHeader.SegmentName;
+import io.raftkv.disk.DiskFile;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,9 +16,7 @@ final class OpenSegments implements Closeable {
     /** A node deletes old segments at any time; each deletion may make one listing stale. */
     private static final int LISTINGS_MAX = 20;
 
-    record Segment(Path file, SegmentHeader header, DiskFile opened, FileWindow window) {}
-
-    private final List<Segment> live = new ArrayList<>();
+    private final List<OpenSegment> live = new ArrayList<>();
     private final List<Path> obsolete = new ArrayList<>();
     private WalVerdict malformed;
 
@@ -62,7 +58,7 @@ final class OpenSegments implements Closeable {
                 malformed = new WalVerdict.NotContiguous(file, 0, "this is not the name of a log segment");
                 return;
             }
-            Segment segment = openOne(disk, file, name.get());
+            OpenSegment segment = openOne(disk, file, name.get());
             if (segment == null) {
                 return;
             }
@@ -71,7 +67,7 @@ final class OpenSegments implements Closeable {
         }
     }
 
-    private Segment openOne(Disk disk, Path file, SegmentName name) throws IOException {
+    private OpenSegment openOne(Disk disk, Path file, SegmentName name) throws IOException {
         DiskFile opened = disk.openForReading(file);
         try {
             FileWindow window = new FileWindow(opened);
@@ -79,13 +75,13 @@ final class OpenSegments implements Closeable {
                     SegmentHeader.decode(window.at(0, SegmentHeader.SIZE_BYTES).slice());
             window.release();
             if (SegmentName.of(header).equals(name)) {
-                return new Segment(file, header, opened, window);
+                return new OpenSegment(file, header, opened, window);
             }
             malformed = new WalVerdict.NotContiguous(
                     file,
                     SegmentHeader.SEQUENCE_OFFSET,
                     "the file was renamed; its name was " + SegmentName.of(header));
-        } catch (SegmentHeader.MalformedHeaderException e) {
+        } catch (MalformedHeaderException e) {
             malformed = new WalVerdict.Damaged(file, e.offset(), e.getMessage());
         } catch (IOException e) {
             opened.close();
@@ -95,7 +91,7 @@ final class OpenSegments implements Closeable {
         return null;
     }
 
-    List<Segment> live() {
+    List<OpenSegment> live() {
         return live;
     }
 
@@ -103,7 +99,7 @@ final class OpenSegments implements Closeable {
         return obsolete;
     }
 
-    Optional<SegmentHeader> successorOf(Segment segment) {
+    Optional<SegmentHeader> successorOf(OpenSegment segment) {
         int next = live.indexOf(segment) + 1;
         return next < live.size() ? Optional.of(live.get(next).header()) : Optional.empty();
     }
@@ -114,7 +110,7 @@ final class OpenSegments implements Closeable {
             return Optional.of(malformed);
         }
         for (int at = 0; at < live.size(); at++) {
-            Segment segment = live.get(at);
+            OpenSegment segment = live.get(at);
             UUID expected = expectedClusterId.orElse(live.get(0).header().clusterId());
             if (!segment.header().clusterId().equals(expected)) {
                 return Optional.of(new WalVerdict.ForeignCluster(
@@ -130,7 +126,7 @@ final class OpenSegments implements Closeable {
         return Optional.empty();
     }
 
-    static Optional<WalVerdict> faultBetween(SegmentHeader before, Segment segment) {
+    static Optional<WalVerdict> faultBetween(SegmentHeader before, OpenSegment segment) {
         SegmentHeader header = segment.header();
         if (header.sequence() != before.sequence() + 1) {
             return Optional.of(new WalVerdict.NotContiguous(
@@ -156,85 +152,8 @@ final class OpenSegments implements Closeable {
 
     @Override
     public void close() throws IOException {
-        for (Segment segment : live) {
+        for (OpenSegment segment : live) {
             segment.opened().close();
-        }
-    }
-
-    /** Which segments of a directory are looked at, by sequence. */
-    record SegmentRange(long first, long last) {
-        /** All files with the suffix of a segment, those with a wrong name too: they are a fault. */
-        static final SegmentRange ALL = new SegmentRange(Long.MIN_VALUE, Long.MAX_VALUE);
-
-        boolean holds(Path file) {
-            return equals(ALL)
-                    || SegmentName.parse(file)
-                            .filter(name -> first <= name.sequence() && name.sequence() <= last)
-                            .isPresent();
-        }
-    }
-
-    /**
-     * A file read front to back through a buffer, so that memory does not grow with the file. The buffer is there from
-     * the first read until {@link #release}: a log has many files open at a time. One thread.
-     */
-    static final class FileWindow {
-        private static final int BUFFER_BYTES = 256 << 10;
-        private static final ByteBuffer NONE = ByteBuffer.allocate(0);
-
-        private final DiskFile file;
-        private final long size;
-        private final int bufferBytes;
-        private ByteBuffer buffer = NONE;
-        private long bufferStart;
-
-        FileWindow(DiskFile file) throws IOException {
-            this.file = file;
-            this.size = file.size();
-            this.bufferBytes = (int) Math.min(size, BUFFER_BYTES);
-        }
-
-        long size() {
-            return size;
-        }
-
-        /** Of memory, now. */
-        int heldBytes() {
-            return buffer.capacity();
-        }
-
-        /** Lets go of the buffer; the next read makes another one. */
-        void release() {
-            buffer = NONE;
-            bufferStart = 0;
-        }
-
-        /**
-         * @return the bytes at {@code offset}, position to limit, valid until the next call; fewer than asked only at
-         *     the end of the file
-         */
-        ByteBuffer at(long offset, int length) throws IOException {
-            int wanted = (int) Math.min(length, Math.max(0, size - offset));
-            if (offset < bufferStart || offset + wanted > bufferStart + buffer.limit()) {
-                fill(offset, wanted);
-            }
-            int start = (int) (offset - bufferStart);
-            int available = Math.max(0, Math.min(wanted, buffer.limit() - start));
-            return buffer.duplicate().limit(start + available).position(start);
-        }
-
-        private void fill(long offset, int wanted) throws IOException {
-            if (wanted > buffer.capacity()) {
-                buffer = ByteBuffer.allocate(Math.max(wanted, bufferBytes));
-            } else if (buffer.capacity() > bufferBytes && wanted <= bufferBytes) {
-                buffer = ByteBuffer.allocate(bufferBytes);
-            }
-            buffer.clear();
-            bufferStart = offset;
-            while (buffer.hasRemaining() && file.read(buffer, offset + buffer.position()) > 0) {
-                continue;
-            }
-            buffer.flip();
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.raftkv.wal;
 
-import io.raftkv.wal.WalEntry.EntryType;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
@@ -9,7 +8,7 @@ import java.util.zip.CRC32C;
  *
  * @param payloadLength bytes, without the zeros that fill up to a multiple of 8
  * @param batchPosition how many records of the same force stand before this one
- * @param typeCode of {@link EntryType}, or {@link #TYPE_SEAL}
+ * @param typeCode of {@link WalEntryType}, or {@link #TYPE_SEAL}
  */
 record RecordHeader(
         int checksum,
@@ -50,7 +49,7 @@ record RecordHeader(
         return payloadLength >= 0
                 && payloadLength <= PAYLOAD_BYTES_MAX
                 && recordBytes() <= bytesLeft
-                && (isSeal() || typeCode >= 1 && typeCode <= EntryType.values().length)
+                && (isSeal() || typeCode >= 1 && typeCode <= WalEntryType.values().length)
                 && reservedIsZero
                 && term >= 0
                 && stampMillis >= 0

@@ -1,9 +1,7 @@
 package io.raftkv.wal;
 
 import io.raftkv.check.Check;
-import io.raftkv.disk.Disk.DiskFile;
-import io.raftkv.wal.SegmentHeader.SegmentInfo;
-import io.raftkv.wal.WalVerdict.WalCorruptException;
+import io.raftkv.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

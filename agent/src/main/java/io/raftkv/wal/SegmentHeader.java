@@ -1,12 +1,7 @@
 package io.raftkv.wal;
 
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
-import java.util.Locale;
-import java.util.Optional;
 import java.util.UUID;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
@@ -81,61 +76,4 @@ public record SegmentHeader(
         checksum.update(bytes.duplicate().position(0).limit(CHECKSUM_OFFSET));
         return (int) checksum.getValue();
     }
-
-    /** Not a header; the position inside it says where it fails. */
-    static final class MalformedHeaderException extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        private final int offset;
-
-        MalformedHeaderException(int offset, String reason) {
-            super(reason);
-            this.offset = offset;
-        }
-
-        int offset() {
-            return offset;
-        }
-    }
-
-    /**
-     * {@code <sequence>-<first index>.wal}, zero-padded decimals, so that the order of names is the order of the log.
-     */
-    record SegmentName(long sequence, long firstIndex) {
-        static final String SUFFIX = ".wal";
-        static final String SPARE_SUFFIX = ".spare";
-
-        private static final Pattern PATTERN = Pattern.compile("(\\d{10})-(\\d{19})\\.wal");
-
-        static SegmentName of(SegmentHeader header) {
-            return new SegmentName(header.sequence(), header.firstIndex());
-        }
-
-        /** @return empty when this is not the name of a segment */
-        static Optional<SegmentName> parse(Path file) {
-            Matcher matcher = PATTERN.matcher(file.getFileName().toString());
-            if (!matcher.matches()) {
-                return Optional.empty();
-            }
-            try {
-                return Optional.of(new SegmentName(Long.parseLong(matcher.group(1)), Long.parseLong(matcher.group(2))));
-            } catch (NumberFormatException e) {
-                return Optional.empty();
-            }
-        }
-
-        @Override
-        public String toString() {
-            return String.format(Locale.ROOT, "%010d-%019d%s", sequence, firstIndex, SUFFIX);
-        }
-    }
-
-    /**
-     * One segment file.
-     *
-     * @param lastIndex {@code firstIndex - 1} when it holds no entry
-     * @param sizeBytes on disk, preallocated space included
-     */
-    public record SegmentInfo(
-            Path file, long sequence, long firstIndex, long lastIndex, long sizeBytes, UUID clusterId, long epoch) {}
 }

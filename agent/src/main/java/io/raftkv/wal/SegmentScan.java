@@ -1,6 +1,5 @@
 package io.raftkv.wal;
 
-import io.raftkv.wal.OpenSegments.FileWindow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -18,36 +17,6 @@ final class SegmentScan {
         boolean record(RecordHeader header, long offset, ByteBuffer record) throws IOException;
     }
 
-    /** How the records of a segment end. */
-    enum End {
-        /** With zeros up to the end of the file. */
-        CLEAN,
-        /** With a seal: there is, or was, a successor. */
-        SEALED,
-        /** With bytes that are no record, and no record of a later force after them. */
-        TORN,
-        /** With bytes that are no record although one of a later force follows. */
-        DAMAGED,
-        /** The sink asked to stop. */
-        STOPPED
-    }
-
-    /**
-     * @param lastBatchOffset where the records of the last force begin; {@code endOffset} when there are none
-     * @param endOffset where the first byte after the last valid record is
-     * @param garbageEnd for {@link End#TORN}: the first byte of the zeros that end the file
-     * @param reason for {@link End#DAMAGED}: what is wrong, in words
-     */
-    record Result(
-            long lastIndex,
-            long lastTerm,
-            long lastStampMillis,
-            long lastBatchOffset,
-            long endOffset,
-            long garbageEnd,
-            End end,
-            String reason) {}
-
     private final FileWindow window;
     private final int seed;
     private long offset = SegmentHeader.SIZE_BYTES;
@@ -63,7 +32,7 @@ final class SegmentScan {
         this.lastTerm = header.termBefore();
     }
 
-    Result run(Sink sink) throws IOException {
+    SegmentScanResult run(Sink sink) throws IOException {
         while (true) {
             RecordHeader record = valid(offset);
             if (record == null) {
@@ -71,17 +40,17 @@ final class SegmentScan {
             }
             if (record.index() != lastIndex + 1 || record.term() < lastTerm) {
                 return result(
-                        End.DAMAGED,
+                        SegmentEnd.DAMAGED,
                         offset,
                         String.format(
                                 "entry %d of term %d follows entry %d of term %d",
                                 record.index(), record.term(), lastIndex, lastTerm));
             }
             if (record.isSeal()) {
-                return result(End.SEALED, offset, "");
+                return result(SegmentEnd.SEALED, offset, "");
             }
             if (!sink.record(record, offset, window.at(offset, (int) record.recordBytes()))) {
-                return result(End.STOPPED, offset, "");
+                return result(SegmentEnd.STOPPED, offset, "");
             }
             if (record.batchPosition() == 0) {
                 lastBatchOffset = offset;
@@ -114,7 +83,7 @@ final class SegmentScan {
      * after a bad one proves nothing by itself. Only a record of a <em>later</em> force does: it was written after this
      * place had been forced, perhaps acknowledged.
      */
-    private Result judgeEnd() throws IOException {
+    private SegmentScanResult judgeEnd() throws IOException {
         long garbageEnd = offset;
         long at = offset;
         while (at < window.size()) {
@@ -131,7 +100,7 @@ final class SegmentScan {
             RecordHeader later = valid(at);
             if (later != null && later.batchFirstIndex() > lastIndex + 1) {
                 return result(
-                        End.DAMAGED,
+                        SegmentEnd.DAMAGED,
                         garbageEnd,
                         String.format(
                                 "entry %d is corrupt, but the later entry %d is intact at byte %d, so"
@@ -141,7 +110,7 @@ final class SegmentScan {
             at += later == null ? RecordHeader.ALIGNMENT_BYTES : later.recordBytes();
             garbageEnd = Math.min(at, window.size());
         }
-        return result(garbageEnd == offset ? End.CLEAN : End.TORN, garbageEnd, "");
+        return result(garbageEnd == offset ? SegmentEnd.CLEAN : SegmentEnd.TORN, garbageEnd, "");
     }
 
     private static int zeros(ByteBuffer bytes) {
@@ -155,7 +124,8 @@ final class SegmentScan {
         return at - bytes.position();
     }
 
-    private Result result(End end, long garbageEnd, String reason) {
-        return new Result(lastIndex, lastTerm, lastStampMillis, lastBatchOffset, offset, garbageEnd, end, reason);
+    private SegmentScanResult result(SegmentEnd end, long garbageEnd, String reason) {
+        return new SegmentScanResult(
+                lastIndex, lastTerm, lastStampMillis, lastBatchOffset, offset, garbageEnd, end, reason);
     }
 }

@@ -2,22 +2,15 @@ package io.raftkv.wal;
 
 import io.raftkv.check.Check;
 import io.raftkv.disk.Disk;
-import io.raftkv.wal.LogIndex.Location;
-import io.raftkv.wal.SegmentHeader.SegmentInfo;
-import io.raftkv.wal.SegmentWriter.SpareSegment;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +32,7 @@ public final class Wal implements Closeable {
     private final WalOptions options;
     private final WalListener listener;
     private final LogIndex index;
-    private final SpareSegment spare;
+    private final SegmentPreallocator spare;
     private final RecordBuffer buffer = new RecordBuffer();
     /** One change at a time; guards the fields below. */
     private final ReentrantLock changing = new ReentrantLock();
@@ -64,7 +57,7 @@ public final class Wal implements Closeable {
         this.options = options;
         this.listener = listener;
         this.index = index;
-        this.spare = new SpareSegment(disk, directory, options.segmentSizeBytes(), background);
+        this.spare = new SegmentPreallocator(disk, directory, options.segmentSizeBytes(), background);
         this.writer = SegmentWriter.open(disk, index.active().file());
         this.rollBeforeAppend = index.active().header().epoch() != options.epoch();
     }
@@ -191,14 +184,14 @@ public final class Wal implements Closeable {
      * @throws WalCorruptException if the bytes on disk are no longer what was written
      */
     public WalEntry read(long entryIndex) throws IOException {
-        Location failedAt = null;
+        RecordLocation failedAt = null;
         while (true) {
             requireOpen();
             WalEntry recent = index.recent(entryIndex);
             if (recent != null) {
                 return recent;
             }
-            Location location = index.locate(entryIndex);
+            RecordLocation location = index.locate(entryIndex);
             if (location == null) {
                 return null;
             }
@@ -458,72 +451,6 @@ public final class Wal implements Closeable {
         void run() throws IOException;
     }
 
-    /** The encoded form of one batch, in memory outside the heap that is used again and again. One thread. */
-    static final class RecordBuffer {
-        /** A larger batch gets a buffer of its own, so that one big value does not keep its memory for ever. */
-        private static final int KEPT_BYTES_MAX = 4 << 20;
-
-        private ByteBuffer kept = ByteBuffer.allocateDirect(256 << 10);
-
-        static long encodedBytes(List<WalEntry> entries) {
-            long bytes = 0;
-            for (WalEntry entry : entries) {
-                bytes += RecordHeader.recordBytes(entry.payload().length);
-            }
-            return bytes;
-        }
-
-        /** @return the records, position to limit, valid until the next call */
-        ByteBuffer encode(List<WalEntry> entries, int encodedBytes, int seed, long offset) {
-            ByteBuffer target = sized(encodedBytes);
-            for (int at = 0; at < entries.size(); at++) {
-                RecordHeader.encode(target, seed, offset + target.position(), entries.get(at), at);
-            }
-            return target.flip();
-        }
-
-        private ByteBuffer sized(int bytes) {
-            if (bytes > KEPT_BYTES_MAX) {
-                return ByteBuffer.allocate(bytes);
-            }
-            if (bytes > kept.capacity()) {
-                kept = ByteBuffer.allocateDirect(Math.min(KEPT_BYTES_MAX, Math.max(bytes, kept.capacity() * 2)));
-            }
-            return kept.clear();
-        }
-    }
-
-    /** Is told what the log does, for metrics. Called on the thread that did it: be quick, never throw. */
-    public interface WalListener {
-        WalListener NONE = new WalListener() {};
-
-        /** One group commit: written and forced. */
-        default void appended(int entries, long bytes, long forceNanos) {}
-
-        /** Segments that a snapshot made superfluous were deleted. */
-        default void compacted(long bytes, long nanos) {}
-
-        /** Such segments could not be deleted; {@link #failed} follows. */
-        default void compactionFailed() {}
-
-        /** A write or force failed; the log is closed for good. */
-        default void failed(String operation, Exception cause) {}
-
-        /** An entry could not be read back. */
-        default void readFailed(IOException cause) {}
-    }
-
-    /**
-     * @param segmentSizeBytes size at which a segment is closed; the last record may exceed it
-     * @param clusterId written into the header of every new segment
-     * @param epoch at creation of a segment, written into its header
-     */
-    public record WalOptions(long segmentSizeBytes, UUID clusterId, long epoch) {
-        public WalOptions {
-            Check.argument(segmentSizeBytes >= 4096, "segment size below 4 KiB: %s", segmentSizeBytes);
-        }
-    }
-
     /**
      * The log takes no more calls: it was closed, or a write or force failed. After such a failure nobody can say what
      * the disk holds before it is read again, so the log is not repaired in place: the node stops, and opening judges
@@ -534,48 +461,6 @@ public final class Wal implements Closeable {
 
         WalClosedException(String message, Throwable cause) {
             super(message, cause);
-        }
-    }
-
-    /** Keeps part of the log from being deleted while a backup is in progress. */
-    public static final class LogHold implements AutoCloseable {
-        /** The lock on the log is not fair. This is long enough for a waiting append to take it. */
-        private static final long TURN_NANOS = 1_000_000;
-
-        private final LogIndex index;
-        private final long firstIndex;
-        private final LongSupplier firstIndexWanted;
-        private final BooleanSupplier deleteOldest;
-        private final Runnable end;
-
-        /**
-         * @param firstIndexWanted the first entry that is needed by others
-         * @param deleteOldest deletes the oldest segment that nobody needs, if there is one
-         */
-        LogHold(LogIndex index, long firstIndex, LongSupplier firstIndexWanted, BooleanSupplier deleteOldest) {
-            this.index = index;
-            this.firstIndex = firstIndex;
-            this.firstIndexWanted = firstIndexWanted;
-            this.deleteOldest = deleteOldest;
-            this.end = index.hold(firstIndex);
-        }
-
-        /** Bytes on disk that would be free without this hold, unless another hold needs them too. */
-        public long keptBytes() {
-            return index.bytesBetween(firstIndex, firstIndexWanted.getAsLong());
-        }
-
-        /**
-         * Deletes at once what only this hold had kept. The next truncation comes only with the next snapshot, and the
-         * disk may be full before that. There may be a thousand segments, and each deletion is forced, so appends get a
-         * turn between two of them.
-         */
-        @Override
-        public void close() {
-            end.run();
-            while (deleteOldest.getAsBoolean()) {
-                LockSupport.parkNanos(TURN_NANOS);
-            }
         }
     }
 }

@@ -1,9 +1,7 @@
 package io.raftkv.wal;
 
 import io.raftkv.disk.Disk;
-import io.raftkv.disk.Disk.DiskFile;
-import io.raftkv.wal.OpenSegments.FileWindow;
-import io.raftkv.wal.SegmentHeader.SegmentName;
+import io.raftkv.disk.DiskFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,7 +22,7 @@ public final class WalExamination implements Closeable {
     private final List<WalVerdict> found = new ArrayList<>();
     private final List<DiskFile> opened = new ArrayList<>();
     /** {@code null} stands for a file that is no segment, so that its neighbours are not compared with each other. */
-    private final List<OpenSegments.Segment> segments = new ArrayList<>();
+    private final List<OpenSegment> segments = new ArrayList<>();
 
     private WalExamination(Disk disk) {
         this.disk = disk;
@@ -48,7 +46,7 @@ public final class WalExamination implements Closeable {
     /** From the newest backwards: what a segment that starts over made obsolete does not matter any more. */
     private void openFrom(List<Path> files) {
         for (int at = files.size() - 1; at >= 0; at--) {
-            OpenSegments.Segment segment = openOne(files.get(at));
+            OpenSegment segment = openOne(files.get(at));
             segments.add(0, segment);
             if (segment != null && segment.header().startsOver()) {
                 return;
@@ -56,7 +54,7 @@ public final class WalExamination implements Closeable {
         }
     }
 
-    private OpenSegments.Segment openOne(Path file) {
+    private OpenSegment openOne(Path file) {
         Optional<SegmentName> name = SegmentName.parse(file);
         if (name.isEmpty()) {
             found.add(0, new WalVerdict.NotContiguous(file, 0, "this is not the name of a log segment"));
@@ -70,7 +68,7 @@ public final class WalExamination implements Closeable {
                     SegmentHeader.decode(window.at(0, SegmentHeader.SIZE_BYTES).slice());
             window.release();
             if (SegmentName.of(header).equals(name.get())) {
-                return new OpenSegments.Segment(file, header, data, window);
+                return new OpenSegment(file, header, data, window);
             }
             found.add(
                     0,
@@ -78,7 +76,7 @@ public final class WalExamination implements Closeable {
                             file,
                             SegmentHeader.SEQUENCE_OFFSET,
                             "the file was renamed; its name was " + SegmentName.of(header)));
-        } catch (SegmentHeader.MalformedHeaderException e) {
+        } catch (MalformedHeaderException e) {
             found.add(0, new WalVerdict.Damaged(file, e.offset(), e.getMessage()));
         } catch (IOException e) {
             found.add(0, unreadable(file, e));
@@ -88,9 +86,9 @@ public final class WalExamination implements Closeable {
 
     private void judge(Optional<UUID> expected) {
         Optional<UUID> clusterId = expected;
-        OpenSegments.Segment before = null;
+        OpenSegment before = null;
         for (int at = 0; at < segments.size(); at++) {
-            OpenSegments.Segment segment = segments.get(at);
+            OpenSegment segment = segments.get(at);
             if (segment != null) {
                 UUID own = segment.header().clusterId();
                 clusterId = clusterId.or(() -> Optional.of(own));
@@ -106,12 +104,12 @@ public final class WalExamination implements Closeable {
         }
     }
 
-    private void judge(OpenSegments.Segment segment, int at) {
+    private void judge(OpenSegment segment, int at) {
         try {
-            SegmentScan.Result result =
+            SegmentScanResult result =
                     new SegmentScan(segment.window(), segment.header()).run((header, offset, record) -> true);
             segment.window().release();
-            if (result.end() == SegmentScan.End.DAMAGED) {
+            if (result.end() == SegmentEnd.DAMAGED) {
                 found.add(new WalVerdict.Damaged(segment.file(), result.endOffset(), result.reason()));
             } else if (at + 1 == segments.size()) {
                 WalScan.faultAtTheEnd(segment, result).ifPresent(found::add);
@@ -125,7 +123,7 @@ public final class WalExamination implements Closeable {
     }
 
     /** Otherwise the neighbour has its own fault, which says all there is to say. */
-    private static boolean follows(OpenSegments.Segment next, OpenSegments.Segment segment) {
+    private static boolean follows(OpenSegment next, OpenSegment segment) {
         return next != null && OpenSegments.faultBetween(segment.header(), next).isEmpty();
     }
 

@@ -1,10 +1,6 @@
 package io.raftkv.wal;
 
 import io.raftkv.disk.Disk;
-import io.raftkv.disk.Disk.DiskFile;
-import io.raftkv.wal.OpenSegments.SegmentRange;
-import io.raftkv.wal.WalScan.WalReport;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -62,7 +58,7 @@ public final class WalExport {
         return known.epoch;
     }
 
-    private static final class KnownEntry implements WalScan.RecordVisitor {
+    private static final class KnownEntry implements WalRecordVisitor {
         private final long index;
         private long epoch;
         private long term = -1;
@@ -94,83 +90,10 @@ public final class WalExport {
      *     there
      */
     public ExportedLog export(
-            long afterIndex, long afterTerm, long lastIndex, long segmentSizeBytes, SegmentTarget target)
+            long afterIndex, long afterTerm, long lastIndex, long segmentSizeBytes, SegmentSink target)
             throws IOException {
         WalJoin join = new WalJoin(clusterId, afterIndex, afterTerm, segmentSizeBytes, target);
         join.append(disk, source, clusterId, range, lastIndex);
         return join.finish();
-    }
-
-    /**
-     * What a {@link WalExport} gave out.
-     *
-     * @param lastIndex of the last entry; where the export began when there was none
-     * @param lastStampMillis the latest stamp of the leader; 0 when no entry carries one
-     * @param epoch of the last segment; 0 when there was none
-     */
-    public record ExportedLog(long lastIndex, long lastTerm, long lastStampMillis, long epoch) {}
-
-    /** Takes segments as they are made: one after the other, each from its first byte to its last. */
-    public interface SegmentTarget {
-        /** @param fileName of the segment that follows */
-        void begin(String fileName) throws IOException;
-
-        /** @param bytes to be taken before this returns */
-        void write(ByteBuffer bytes) throws IOException;
-
-        /** The segment is complete. */
-        void end() throws IOException;
-    }
-
-    /**
-     * Exported segments as files in a directory, each forced when it is complete; the directory is forced by whoever
-     * made it.
-     */
-    public static final class SegmentFiles implements SegmentTarget, Closeable {
-        private final Disk disk;
-        private final Path directory;
-        private DiskFile file;
-        private long sizeBytes;
-
-        public SegmentFiles(Disk disk, Path directory) {
-            this.disk = disk;
-            this.directory = directory;
-        }
-
-        @Override
-        public void begin(String fileName) throws IOException {
-            file = disk.create(directory.resolve(fileName));
-            sizeBytes = 0;
-        }
-
-        @Override
-        public void write(ByteBuffer bytes) throws IOException {
-            int length = bytes.remaining();
-            file.write(bytes, sizeBytes);
-            sizeBytes += length;
-        }
-
-        @Override
-        public void end() throws IOException {
-            file.force();
-            close();
-        }
-
-        @Override
-        public void close() throws IOException {
-            if (file != null) {
-                file.close();
-                file = null;
-            }
-        }
-    }
-
-    /** A log is whole but does not have the entries that were asked for. */
-    public static final class WalGapException extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        WalGapException(Path directory, String reason) {
-            super("log in " + directory + ": " + reason);
-        }
     }
 }

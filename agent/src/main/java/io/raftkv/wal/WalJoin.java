@@ -1,13 +1,6 @@
 package io.raftkv.wal;
 
 import io.raftkv.disk.Disk;
-import io.raftkv.wal.OpenSegments.SegmentRange;
-import io.raftkv.wal.SegmentHeader.SegmentName;
-import io.raftkv.wal.WalEntry.EntryType;
-import io.raftkv.wal.WalExport.ExportedLog;
-import io.raftkv.wal.WalExport.SegmentTarget;
-import io.raftkv.wal.WalExport.WalGapException;
-import io.raftkv.wal.WalScan.WalReport;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -21,7 +14,7 @@ import java.util.UUID;
 public final class WalJoin {
     private final UUID clusterId;
     private final long segmentSizeBytes;
-    private final SegmentTarget target;
+    private final SegmentSink target;
 
     private long lastIndex;
     private long lastTerm;
@@ -35,7 +28,7 @@ public final class WalJoin {
      * @param afterIndex the entry before the first one wanted, 0 for the beginning
      * @param afterTerm its term
      */
-    public WalJoin(UUID clusterId, long afterIndex, long afterTerm, long segmentSizeBytes, SegmentTarget target) {
+    public WalJoin(UUID clusterId, long afterIndex, long afterTerm, long segmentSizeBytes, SegmentSink target) {
         this.clusterId = clusterId;
         this.lastIndex = afterIndex;
         this.lastTerm = afterTerm;
@@ -60,7 +53,7 @@ public final class WalJoin {
     void append(Disk disk, Path source, UUID sourceClusterId, SegmentRange range, long upTo) throws IOException {
         long after = lastIndex;
         if (upTo > after) {
-            WalScan.Findings findings = new WalScan(disk, source)
+            WalScanResult findings = new WalScan(disk, source)
                     .expecting(sourceClusterId)
                     .within(range)
                     .from(after)
@@ -95,7 +88,7 @@ public final class WalJoin {
     }
 
     /** Hears one source. */
-    private final class Entries implements WalScan.RecordVisitor {
+    private final class Entries implements WalRecordVisitor {
         private final Path source;
         private final boolean ofOthers;
         private final long afterIndex = lastIndex;
@@ -124,11 +117,11 @@ public final class WalJoin {
                 requireTerm(record.term());
             } else if (record.index() > afterIndex) {
                 WalEntry entry = WalScan.entry(record, bytes);
-                boolean namesOthers = ofOthers && entry.type() == EntryType.CONFIGURATION;
+                boolean namesOthers = ofOthers && entry.type() == WalEntryType.CONFIGURATION;
                 add(
                         epoch,
                         namesOthers
-                                ? new WalEntry(entry.term(), entry.index(), EntryType.NO_OP, 0, new byte[0])
+                                ? new WalEntry(entry.term(), entry.index(), WalEntryType.NO_OP, 0, new byte[0])
                                 : entry);
             }
         }

@@ -3,13 +3,7 @@ package io.raftkv.wal;
 import io.raftkv.check.Check;
 import io.raftkv.check.Daemon;
 import io.raftkv.disk.Disk;
-import io.raftkv.disk.Disk.DiskFile;
-import io.raftkv.wal.LogIndex.TermIndex;
-import io.raftkv.wal.SegmentHeader.SegmentName;
-import io.raftkv.wal.Wal.WalListener;
-import io.raftkv.wal.Wal.WalOptions;
-import io.raftkv.wal.WalEntry.EntryType;
-import io.raftkv.wal.WalVerdict.WalCorruptException;
+import io.raftkv.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -47,7 +41,7 @@ public final class WalRecovery {
         disk.createDirectories(directory);
         LoadedLog loaded = new LoadedLog(disk);
         try {
-            WalScan.Findings findings =
+            WalScanResult findings =
                     new WalScan(disk, directory).expecting(options.clusterId()).findings(loaded);
             requireUsable(findings, options);
             long tornBytes = repair(disk, directory, findings);
@@ -71,11 +65,11 @@ public final class WalRecovery {
                 tornBytes);
     }
 
-    private static void requireUsable(WalScan.Findings findings, WalOptions options) throws WalCorruptException {
+    private static void requireUsable(WalScanResult findings, WalOptions options) throws WalCorruptException {
         if (findings.report().verdict() instanceof WalVerdict.Fault fault) {
             throw fault.toException();
         }
-        List<WalScan.Judged> segments = findings.segments();
+        List<ScannedSegment> segments = findings.segments();
         if (!segments.isEmpty() && last(segments).header().epoch() > options.epoch()) {
             throw new WalCorruptException(
                     last(segments).file(),
@@ -85,7 +79,7 @@ public final class WalRecovery {
         }
     }
 
-    private static WalScan.Judged last(List<WalScan.Judged> segments) {
+    private static ScannedSegment last(List<ScannedSegment> segments) {
         return segments.get(segments.size() - 1);
     }
 
@@ -94,7 +88,7 @@ public final class WalRecovery {
      *
      * @return how many bytes of a torn tail were cut
      */
-    private static long repair(Disk disk, Path directory, WalScan.Findings findings) throws IOException {
+    private static long repair(Disk disk, Path directory, WalScanResult findings) throws IOException {
         List<Path> disposable = new ArrayList<>(findings.obsolete());
         disk.list(directory).stream()
                 .filter(file -> file.getFileName().toString().endsWith(SegmentName.SPARE_SUFFIX))
@@ -103,9 +97,9 @@ public final class WalRecovery {
             disk.delete(file);
         }
         disk.syncDirectory(directory);
-        List<WalScan.Judged> segments = findings.segments();
+        List<ScannedSegment> segments = findings.segments();
         for (int at = 0; at + 1 < segments.size(); at++) {
-            if (segments.get(at).result().end() != SegmentScan.End.SEALED) {
+            if (segments.get(at).result().end() != SegmentEnd.SEALED) {
                 seal(disk, segments.get(at));
             }
         }
@@ -113,8 +107,8 @@ public final class WalRecovery {
     }
 
     /** The crash came between making the successor and sealing, or after a suffix was dropped. */
-    private static void seal(Disk disk, WalScan.Judged segment) throws IOException {
-        SegmentScan.Result result = segment.result();
+    private static void seal(Disk disk, ScannedSegment segment) throws IOException {
+        SegmentScanResult result = segment.result();
         ByteBuffer seal = RecordHeader.encodeSeal(
                 segment.header().seed(), result.endOffset(), result.lastTerm(), result.lastIndex() + 1);
         try (DiskFile file = disk.openForWriting(segment.file())) {
@@ -129,9 +123,9 @@ public final class WalRecovery {
      * the process ended because a force failed, the kernel counts those pages as written, and a force alone would pass
      * over them.
      */
-    private static long settleEnd(Disk disk, WalScan.Judged last) throws IOException {
-        SegmentScan.Result result = last.result();
-        long tornBytes = result.end() == SegmentScan.End.TORN ? result.garbageEnd() - result.endOffset() : 0;
+    private static long settleEnd(Disk disk, ScannedSegment last) throws IOException {
+        SegmentScanResult result = last.result();
+        long tornBytes = result.end() == SegmentEnd.TORN ? result.garbageEnd() - result.endOffset() : 0;
         try (DiskFile file = disk.openForWriting(last.file())) {
             if (tornBytes > 0) {
                 LOG.warn(
@@ -174,16 +168,8 @@ public final class WalRecovery {
         }
     }
 
-    /**
-     * What opening found, and the log to go on with.
-     *
-     * @param configurations every {@link EntryType#CONFIGURATION} entry of the log, oldest first
-     * @param tornBytes bytes cut from the end as a torn tail, 0 when it was whole
-     */
-    public record RecoveredWal(Wal wal, List<WalEntry> configurations, long tornBytes) {}
-
     /** What recovery keeps of the records that pass by: where they lie, their terms, the configurations. */
-    static final class LoadedLog implements WalScan.RecordVisitor {
+    static final class LoadedLog implements WalRecordVisitor {
         /** Makes the segment that a log without any begins with. */
         interface FirstSegment {
             Segment create() throws IOException;
@@ -207,7 +193,7 @@ public final class WalRecovery {
         public void record(RecordHeader header, Path file, long offset, ByteBuffer record) {
             segments.get(segments.size() - 1).add(header.recordBytes());
             terms.append(header.index(), header.term());
-            if (header.typeCode() == EntryType.CONFIGURATION.code()) {
+            if (header.typeCode() == WalEntryType.CONFIGURATION.code()) {
                 configurations.add(WalScan.entry(header, record));
             }
         }

@@ -2,12 +2,7 @@ package io.raftkv.wal;
 
 import io.raftkv.check.Check;
 import io.raftkv.disk.Disk;
-import io.raftkv.disk.Disk.DiskFile;
-import io.raftkv.wal.OpenSegments.FileWindow;
-import io.raftkv.wal.OpenSegments.SegmentRange;
-import io.raftkv.wal.SegmentHeader.SegmentName;
-import io.raftkv.wal.WalExport.SegmentFiles;
-import io.raftkv.wal.WalScan.WalReport;
+import io.raftkv.disk.DiskFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -82,7 +77,7 @@ public final class WalSalvage {
         if (range == null) {
             return;
         }
-        try (SegmentFiles files = new SegmentFiles(disk, target)) {
+        try (FileSegmentSink files = new FileSegmentSink(disk, target)) {
             new WalExport(disk, directory, clusterId, range)
                     .export(afterIndex, afterTerm, lastIndex, segmentSizeBytes, files);
         }
@@ -136,7 +131,7 @@ public final class WalSalvage {
                     .filter(read -> own
                             && SegmentName.of(read)
                                     .equals(SegmentName.parse(file).orElseThrow()));
-        } catch (SegmentHeader.MalformedHeaderException e) {
+        } catch (MalformedHeaderException e) {
             return Optional.empty();
         }
     }

@@ -1,9 +1,6 @@
 package io.raftkv.wal;
 
 import io.raftkv.disk.Disk;
-import io.raftkv.wal.OpenSegments.SegmentRange;
-import io.raftkv.wal.SegmentHeader.SegmentInfo;
-import io.raftkv.wal.WalEntry.EntryType;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -21,24 +18,6 @@ import java.util.UUID;
  * <p>This is the one reader of the format: recovery, start rules, {@code raftkvctl} and backup all go through it.
  */
 public final class WalScan {
-    /** Hears every entry in order, before the verdict is known. */
-    public interface EntryVisitor {
-        /** @param lengthBytes of the whole record */
-        void entry(WalEntry entry, Path file, long offsetBytes, long lengthBytes) throws IOException;
-    }
-
-    /** The same without copying payloads, and with the segments: for recovery. */
-    interface RecordVisitor {
-        void segment(Path file, SegmentHeader header) throws IOException;
-
-        void record(RecordHeader header, Path file, long offset, ByteBuffer record) throws IOException;
-    }
-
-    /** One segment as recovery needs it. */
-    record Judged(Path file, SegmentHeader header, long sizeBytes, SegmentScan.Result result) {}
-
-    /** The full result: what the report leaves out is of use to recovery only. */
-    record Findings(List<Judged> segments, List<Path> obsolete, WalReport report) {}
 
     private final Disk disk;
     private final Path directory;
@@ -85,8 +64,8 @@ public final class WalScan {
     }
 
     /** @throws IOException if a file cannot be read, or from the visitor; damage is a verdict, not an exception */
-    public WalReport run(EntryVisitor visitor) throws IOException {
-        RecordVisitor copying = new RecordVisitor() {
+    public WalReport run(WalEntryVisitor visitor) throws IOException {
+        WalRecordVisitor copying = new WalRecordVisitor() {
             @Override
             public void segment(Path file, SegmentHeader header) {}
 
@@ -98,36 +77,36 @@ public final class WalScan {
         return findings(copying).report();
     }
 
-    Findings findings(RecordVisitor visitor) throws IOException {
+    WalScanResult findings(WalRecordVisitor visitor) throws IOException {
         try (OpenSegments files = OpenSegments.open(disk, directory, range)) {
             return judge(files, visitor);
         }
     }
 
-    Findings judge(OpenSegments files, RecordVisitor visitor) throws IOException {
+    WalScanResult judge(OpenSegments files, WalRecordVisitor visitor) throws IOException {
         Optional<WalVerdict> fault = files.fault(clusterId);
-        List<Judged> judged = new ArrayList<>();
+        List<ScannedSegment> judged = new ArrayList<>();
         if (fault.isEmpty()) {
-            for (OpenSegments.Segment segment : files.live()) {
+            for (OpenSegment segment : files.live()) {
                 Optional<SegmentHeader> successor = files.successorOf(segment);
                 if (successor.isPresent() && successor.get().firstIndex() <= from) {
                     continue;
                 }
                 visitor.segment(segment.file(), segment.header());
-                SegmentScan.Result result = scan(segment, visitor);
+                SegmentScanResult result = scan(segment, visitor);
                 segment.window().release();
-                judged.add(new Judged(
+                judged.add(new ScannedSegment(
                         segment.file(), segment.header(), segment.window().size(), result));
                 fault = faultOf(segment, result, successor);
-                if (fault.isPresent() || result.end() == SegmentScan.End.STOPPED || result.lastIndex() >= upTo) {
+                if (fault.isPresent() || result.end() == SegmentEnd.STOPPED || result.lastIndex() >= upTo) {
                     break;
                 }
             }
         }
-        return new Findings(judged, files.obsolete(), report(judged, fault));
+        return new WalScanResult(judged, files.obsolete(), report(judged, fault));
     }
 
-    private SegmentScan.Result scan(OpenSegments.Segment segment, RecordVisitor visitor) throws IOException {
+    private SegmentScanResult scan(OpenSegment segment, WalRecordVisitor visitor) throws IOException {
         return new SegmentScan(segment.window(), segment.header()).run((header, offset, record) -> {
             if (header.index() > upTo) {
                 return false;
@@ -138,19 +117,18 @@ public final class WalScan {
     }
 
     private Optional<WalVerdict> faultOf(
-            OpenSegments.Segment segment, SegmentScan.Result result, Optional<SegmentHeader> successor) {
-        if (result.end() == SegmentScan.End.STOPPED || result.lastIndex() >= upTo) {
+            OpenSegment segment, SegmentScanResult result, Optional<SegmentHeader> successor) {
+        if (result.end() == SegmentEnd.STOPPED || result.lastIndex() >= upTo) {
             return Optional.empty();
         }
-        if (result.end() == SegmentScan.End.DAMAGED) {
+        if (result.end() == SegmentEnd.DAMAGED) {
             return Optional.of(new WalVerdict.Damaged(segment.file(), result.endOffset(), result.reason()));
         }
         return successor.isPresent() ? faultBefore(successor.get(), segment, result) : faultAtTheEnd(segment, result);
     }
 
     /** A segment with a successor was forced to its end before the successor was made, all but its seal. */
-    static Optional<WalVerdict> faultBefore(
-            SegmentHeader successor, OpenSegments.Segment segment, SegmentScan.Result result) {
+    static Optional<WalVerdict> faultBefore(SegmentHeader successor, OpenSegment segment, SegmentScanResult result) {
         long missing = successor.firstIndex() - result.lastIndex() - 1;
         if (missing != 0) {
             return Optional.of(new WalVerdict.Damaged(
@@ -169,14 +147,14 @@ public final class WalScan {
                             result.lastTerm(), successor.termBefore())));
         }
         boolean tornSeal = result.garbageEnd() <= result.endOffset() + RecordHeader.SIZE_BYTES;
-        if (result.end() == SegmentScan.End.TORN && !tornSeal) {
+        if (result.end() == SegmentEnd.TORN && !tornSeal) {
             return Optional.of(new WalVerdict.Damaged(
                     segment.file(), result.endOffset(), "there is invalid data before the next segment"));
         }
         return Optional.empty();
     }
 
-    static Optional<WalVerdict> faultAtTheEnd(OpenSegments.Segment segment, SegmentScan.Result result) {
+    static Optional<WalVerdict> faultAtTheEnd(OpenSegment segment, SegmentScanResult result) {
         return switch (result.end()) {
             case SEALED ->
                 Optional.of(new WalVerdict.NotContiguous(
@@ -190,14 +168,14 @@ public final class WalScan {
         };
     }
 
-    private WalReport report(List<Judged> judged, Optional<WalVerdict> fault) {
+    private WalReport report(List<ScannedSegment> judged, Optional<WalVerdict> fault) {
         WalVerdict verdict = fault.orElseGet(WalVerdict.Whole::new);
         if (judged.isEmpty()) {
             return new WalReport(List.of(), 1, 0, 0, 0, 0, verdict);
         }
         List<SegmentInfo> infos = judged.stream().map(WalScan::info).toList();
         SegmentHeader first = judged.get(0).header();
-        SegmentScan.Result last = judged.get(judged.size() - 1).result();
+        SegmentScanResult last = judged.get(judged.size() - 1).result();
         long stamp = judged.stream()
                 .mapToLong(segment -> segment.result().lastStampMillis())
                 .max()
@@ -206,7 +184,7 @@ public final class WalScan {
                 infos, first.firstIndex(), first.termBefore(), last.lastIndex(), last.lastTerm(), stamp, verdict);
     }
 
-    private static SegmentInfo info(Judged segment) {
+    private static SegmentInfo info(ScannedSegment segment) {
         return new SegmentInfo(
                 segment.file(),
                 segment.header().sequence(),
@@ -221,32 +199,6 @@ public final class WalScan {
         byte[] payload = new byte[header.payloadLength()];
         record.get(record.position() + RecordHeader.SIZE_BYTES, payload);
         return new WalEntry(
-                header.term(), header.index(), EntryType.ofCode(header.typeCode()), header.stampMillis(), payload);
-    }
-
-    /**
-     * What {@link WalScan} found. With an unusable verdict the range covers what stands before the fault.
-     *
-     * @param segments in order, without obsolete ones
-     * @param firstIndex of the first entry, {@code lastIndex + 1} when there is none
-     * @param termBefore the term of entry {@code firstIndex - 1}; 0 when there was none or it is not known
-     * @param lastTerm {@code termBefore} when there is no entry
-     * @param lastStampMillis the latest stamp of the leader; 0 when no entry carries one
-     */
-    public record WalReport(
-            List<SegmentInfo> segments,
-            long firstIndex,
-            long termBefore,
-            long lastIndex,
-            long lastTerm,
-            long lastStampMillis,
-            WalVerdict verdict) {
-        public WalReport {
-            segments = List.copyOf(segments);
-        }
-
-        public boolean isEmpty() {
-            return lastIndex < firstIndex;
-        }
+                header.term(), header.index(), WalEntryType.ofCode(header.typeCode()), header.stampMillis(), payload);
     }
 }

@@ -10,6 +10,6 @@
  *
  * <p>Threads: one change at a time ({@code Wal} sees to it); reads from any thread beside it, through
  * {@code LogIndex}, whose lock is never held while the disk works; one background thread prepares the spare segment.
- * Neighbours: {@code disk} only. Metrics and the engine listen through {@link io.raftkv.wal.Wal.WalListener}.
+ * Neighbours: {@code disk} only. Metrics and the engine listen through {@link io.raftkv.wal.WalListener}.
  */
 package io.raftkv.wal;

@@ -2,7 +2,7 @@ package io.raftkv.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.api.AuditResponse.AuditEntry;
+import io.raftkv.api.AuditEntry;
 import io.raftkv.api.Json;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,15 +3,13 @@ package io.raftkv.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.backup.BackupVerifier.VerifiedBackup;
-import io.raftkv.backup.PreparedBackup.BackupSource;
 import io.raftkv.command.LogPosition;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.snapshot.ManifestFile;
 import io.raftkv.snapshot.SnapshotManifest;
-import io.raftkv.wal.SegmentHeader.SegmentInfo;
+import io.raftkv.wal.SegmentInfo;
+import io.raftkv.wal.WalReport;
 import io.raftkv.wal.WalScan;
-import io.raftkv.wal.WalScan.WalReport;
 import io.raftkv.wal.WalVerdict;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,7 +3,6 @@ package io.raftkv.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.backup.ArchiveReader.ArchiveInput;
 import io.raftkv.backup.BackupInvalidException.BackupUnreadableException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,7 +14,7 @@ final class ArchiveInputTest {
 
     @Test
     void shouldCallAnArchiveBadThatTheDiskDoesNotGiveBack() throws IOException {
-        try (ArchiveInput input = ArchiveInput.open(UNREADABLE)) {
+        try (ArchiveInputStream input = ArchiveInputStream.open(UNREADABLE)) {
             assertThatThrownBy(input::read)
                     .isInstanceOfSatisfying(
                             BackupUnreadableException.class,

@@ -1,19 +1,17 @@
 package io.raftkv.backup;
 
-import io.raftkv.backup.BackupManifest.ArchivedState;
-import io.raftkv.backup.BackupVerifier.VerifiedBackup;
-import io.raftkv.backup.BackupWriter.WrittenArchive;
-import io.raftkv.backup.PreparedBackup.BackupSource;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.snapshot.FileDigest;
 import io.raftkv.snapshot.ManifestFile;
+import io.raftkv.snapshot.SnapshotFileEntry;
 import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.snapshot.SnapshotMember;
 import io.raftkv.wal.Wal;
-import io.raftkv.wal.Wal.WalListener;
-import io.raftkv.wal.Wal.WalOptions;
 import io.raftkv.wal.WalEntry;
-import io.raftkv.wal.WalEntry.EntryType;
+import io.raftkv.wal.WalEntryType;
+import io.raftkv.wal.WalListener;
+import io.raftkv.wal.WalOptions;
 import io.raftkv.wal.WalRecovery;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,7 +55,7 @@ final class BackupFixture {
         try (Wal wal =
                 WalRecovery.open(disk, dataDirectory, options, WalListener.NONE).wal()) {
             for (long index = Math.max(first, wal.lastIndex() + 1); index <= last; index++) {
-                wal.append(List.of(new WalEntry(TERM, index, EntryType.DATA, 1000 + index, new byte[200])));
+                wal.append(List.of(new WalEntry(TERM, index, WalEntryType.DATA, 1000 + index, new byte[200])));
             }
         }
     }
@@ -76,12 +74,12 @@ final class BackupFixture {
         Path snapshot = dataDirectory.resolve("snapshots/snapshot-" + index);
         Files.createDirectories(snapshot);
         Random random = new Random(index);
-        List<SnapshotManifest.FileEntry> entries = new ArrayList<>();
+        List<SnapshotFileEntry> entries = new ArrayList<>();
         for (String name : List.of("CURRENT", "MANIFEST-000004", "000012.sst", "000015.sst")) {
             byte[] content = new byte[1 + random.nextInt(20_000)];
             random.nextBytes(content);
             Files.write(snapshot.resolve(name), content);
-            entries.add(new SnapshotManifest.FileEntry(name, content.length, FileDigest.sha256(content)));
+            entries.add(new SnapshotFileEntry(name, content.length, FileDigest.sha256(content)));
         }
         SnapshotManifest manifest = new SnapshotManifest(
                 SnapshotManifest.FORMAT_VERSION_FIRST,
@@ -94,7 +92,7 @@ final class BackupFixture {
                 42,
                 4242,
                 "00112233445566778899aabbccddeeff",
-                List.of(new SnapshotManifest.Member("node1", "node1:7000", "http://node1:8080", "Voter")),
+                List.of(new SnapshotMember("node1", "node1:7000", "http://node1:8080", "Voter")),
                 entries,
                 CREATED.toEpochMilli(),
                 "node1 test");

@@ -2,7 +2,6 @@ package io.raftkv.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.backup.BackupVerifier.VerifiedBackup;
 import io.raftkv.command.LogPosition;
 import java.io.IOException;
 import java.io.InputStream;

@@ -3,9 +3,6 @@ package io.raftkv.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.backup.BackupKey.BackupKeyException;
-import io.raftkv.backup.EncryptingOutput.EncryptionHeader;
-import io.raftkv.backup.EncryptingOutput.FrameCipher;
 import io.raftkv.campaign.Campaign;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

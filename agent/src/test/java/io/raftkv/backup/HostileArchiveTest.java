@@ -3,7 +3,6 @@ package io.raftkv.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.backup.BackupVerifier.VerifiedBackup;
 import io.raftkv.backup.TarBytes.Entry;
 import io.raftkv.campaign.Campaign;
 import java.io.IOException;

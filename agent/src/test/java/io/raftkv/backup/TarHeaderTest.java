@@ -2,7 +2,6 @@ package io.raftkv.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.backup.TarReader.TarEntry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

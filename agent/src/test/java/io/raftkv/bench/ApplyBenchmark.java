@@ -5,8 +5,9 @@ import io.raftkv.command.LogPosition;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.rocks.DisposableState;
 import io.raftkv.rocks.RocksOptions;
+import io.raftkv.store.ApplyResult;
+import io.raftkv.store.CommittedEntry;
 import io.raftkv.store.KvStateMachine;
-import io.raftkv.store.KvStateMachine.Entry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,10 +65,10 @@ public class ApplyBenchmark {
     }
 
     @Benchmark
-    public KvStateMachine.AppliedRun apply() {
-        List<Entry> run = new ArrayList<>(entries);
+    public ApplyResult apply() {
+        List<CommittedEntry> run = new ArrayList<>(entries);
         for (int made = 0; made < entries; made++) {
-            run.add(new Entry(new LogPosition(1, nextIndex), groups.get((int) (nextIndex % GROUPS))));
+            run.add(new CommittedEntry(new LogPosition(1, nextIndex), groups.get((int) (nextIndex % GROUPS))));
             nextIndex++;
         }
         return machine.apply(run);

@@ -1,7 +1,8 @@
 package io.raftkv.bench;
 
+import io.raftkv.api.BatchOperation;
+import io.raftkv.api.BatchRequest;
 import io.raftkv.api.Json;
-import io.raftkv.api.KeysApi.BatchRequest;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandGroup;
 import java.io.IOException;
@@ -35,7 +36,7 @@ public class EncodingBenchmark {
         encoded = CommandCodec.encode(group);
         BatchRequest batch = new BatchRequest(
                 IntStream.range(0, commands)
-                        .mapToObj(number -> new BatchRequest.Operation(
+                        .mapToObj(number -> new BatchOperation(
                                 "put",
                                 Workload.key(number).toUtf8(),
                                 null,

@@ -5,10 +5,11 @@ import io.raftkv.command.Command;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.CommandResult;
 import io.raftkv.command.LogPosition;
+import io.raftkv.command.MutationResult;
+import io.raftkv.raft.ProposalResult;
 import io.raftkv.raft.Proposer;
-import io.raftkv.raft.Proposer.ProposerListener;
-import io.raftkv.raft.Proposer.ProposerOptions;
-import io.raftkv.raft.RaftEngine;
+import io.raftkv.raft.ProposerListener;
+import io.raftkv.raft.ProposerOptions;
 import io.raftkv.raft.RaftEngineStub;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,12 +67,13 @@ public class ProposerBenchmark {
 
     private static final class InstantEngine extends RaftEngineStub {
         private static final CommandResult WRITTEN =
-                new CommandResult.Written(1, List.of(new CommandResult.MutationResult(1, false)));
+                new CommandResult.Written(1, List.of(new MutationResult(1, false)));
 
         @Override
-        public CompletableFuture<RaftEngine.Applied> propose(CommandGroup group) {
+        public CompletableFuture<ProposalResult> propose(CommandGroup group) {
             List<CommandResult> results = Collections.nCopies(group.commands().size(), WRITTEN);
-            return CompletableFuture.completedFuture(new Applied(new LogPosition(1, 1), results, System.nanoTime(), 0));
+            return CompletableFuture.completedFuture(
+                    new ProposalResult(new LogPosition(1, 1), results, System.nanoTime(), 0));
         }
     }
 }

@@ -4,10 +4,10 @@ import io.raftkv.command.CommandCodec;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.wal.Wal;
-import io.raftkv.wal.Wal.WalListener;
-import io.raftkv.wal.Wal.WalOptions;
 import io.raftkv.wal.WalEntry;
-import io.raftkv.wal.WalEntry.EntryType;
+import io.raftkv.wal.WalEntryType;
+import io.raftkv.wal.WalListener;
+import io.raftkv.wal.WalOptions;
 import io.raftkv.wal.WalRecovery;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -74,7 +74,7 @@ public class WalAppendBenchmark {
         long next = wal.lastIndex() + 1;
         List<WalEntry> batch = new ArrayList<>(entries);
         for (long index = next; index < next + entries; index++) {
-            batch.add(new WalEntry(1, index, EntryType.DATA, 1, payload));
+            batch.add(new WalEntry(1, index, WalEntryType.DATA, 1, payload));
         }
         return wal.append(batch);
     }

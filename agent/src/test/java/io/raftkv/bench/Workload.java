@@ -2,8 +2,8 @@ package io.raftkv.bench;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
-import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandGroup;
+import io.raftkv.command.Mutation;
 import io.raftkv.command.Space;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -3,9 +3,6 @@ package io.raftkv.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.command.Command.Condition;
-import io.raftkv.command.Command.Mutation;
-import io.raftkv.command.CommandCodec.CommandFormatException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -3,11 +3,6 @@ package io.raftkv.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.config.AgentConfig.ListenAddress;
-import io.raftkv.config.ConfigKeys.ConfigKey;
-import io.raftkv.config.ConfigLoader.ConfigSources;
-import io.raftkv.config.ConfigLoader.LoadedConfig;
-import io.raftkv.config.InvalidConfigException.ConfigProblem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,7 +58,7 @@ class ConfigLoaderTest {
         environment.put("RAFTKV_WAL__BATCH_SIZE", "3");
         environment.put("RAFTKV_WAL__COMPACTION_MARGIN", "3");
         flags.put("wal.batch_size", "4");
-        AgentConfig.Wal wal = load(file).config().wal();
+        WalConfig wal = load(file).config().wal();
         assertThat(wal.batchSize()).isEqualTo(4);
         assertThat(wal.compactionMargin()).isEqualTo(3);
         assertThat(wal.batchBytes()).isEqualTo(2048);

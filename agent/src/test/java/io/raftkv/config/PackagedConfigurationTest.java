@@ -2,9 +2,6 @@ package io.raftkv.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.config.ConfigKeys.ConfigKey;
-import io.raftkv.config.ConfigLoader.ConfigSources;
-import io.raftkv.config.ConfigLoader.LoadedConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

@@ -3,8 +3,6 @@ package io.raftkv.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.config.ConfigLoader.ConfigSources;
-import io.raftkv.config.ConfigLoader.LoadedConfig;
 import io.raftkv.pem.TestAuthority;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -2,7 +2,6 @@ package io.raftkv.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.config.ConfigLoader.ConfigSources;
 import java.io.IOException;
 import java.net.UnknownHostException;
 import java.util.Map;

@@ -14,7 +14,7 @@ import java.util.OptionalLong;
  * @param names a refusal must name one of these
  * @param prefix the last entry that may remain where this looks like a torn tail; empty where nothing may be lost
  */
-record Damage(String what, String[] names, OptionalLong prefix, Spoiling spoiling) {
+record Damage(String what, String[] names, OptionalLong prefix, Damage.Spoiling spoiling) {
     /** Does it to a copy. */
     @FunctionalInterface
     interface Spoiling {

@@ -7,8 +7,8 @@ import io.raftkv.node.start.PreparedNode;
 import io.raftkv.node.start.StartRefusedException;
 import io.raftkv.node.start.StartingNode;
 import io.raftkv.offline.OfflineCommand;
-import io.raftkv.raft.EngineFiles.TermAndVote;
-import io.raftkv.raft.EngineFiles.TermReading;
+import io.raftkv.raft.TermAndVote;
+import io.raftkv.raft.TermReadResult;
 import io.raftkv.raft.jraft.JraftFiles;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
@@ -36,14 +36,14 @@ record Restart(
     /** Any exception but a refusal is a failure of the product. */
     static Restart of(Path data, String... settings) throws Exception {
         try (PreparedNode prepared = new StartingNode(data, StoppedNode.NODE_ID, settings).start()) {
-            TermReading term = new JraftFiles(new LocalDisk(), data.resolve("raft")).readTermAndVote();
+            TermReadResult term = new JraftFiles(new LocalDisk(), data.resolve("raft")).readTermAndVote();
             try (Life life = new Life(prepared, StoppedNode.TERM)) {
                 return new Restart(
                         Optional.empty(),
                         life.appliedIndex(),
                         life.content(),
                         Optional.of(prepared.identity()),
-                        term instanceof TermReading.Whole whole ? Optional.of(whole.value()) : Optional.empty(),
+                        term instanceof TermReadResult.Whole whole ? Optional.of(whole.value()) : Optional.empty(),
                         prepared.snapshot().map(PublishedSnapshot::manifest));
             }
         } catch (StartRefusedException e) {

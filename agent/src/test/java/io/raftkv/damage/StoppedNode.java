@@ -1,14 +1,14 @@
 package io.raftkv.damage;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Command.Mutation;
+import io.raftkv.command.Mutation;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.node.start.Identity;
 import io.raftkv.node.start.Life;
 import io.raftkv.node.start.PreparedNode;
 import io.raftkv.node.start.StartingNode;
-import io.raftkv.raft.EngineFiles.TermAndVote;
 import io.raftkv.raft.PeerAddress;
+import io.raftkv.raft.TermAndVote;
 import io.raftkv.raft.jraft.JraftFiles;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.wal.WalScan;

@@ -1,6 +1,5 @@
 package io.raftkv.disk;
 
-import io.raftkv.disk.Disk.DiskFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;

@@ -3,7 +3,6 @@ package io.raftkv.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.disk.TextFile.EncodingException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.Reader;
@@ -44,7 +43,7 @@ class TextFileTest {
         byte[] text = ("a: 1\r\nb: 2\r\n" + "filler: x\n".repeat(20_000) + "city: Zürich\n")
                 .getBytes(Charset.forName("windows-1252"));
         assertThatThrownBy(() -> TextFile.decode("notes.yaml", text))
-                .isInstanceOf(EncodingException.class)
+                .isInstanceOf(TextEncodingException.class)
                 .hasMessage(
                         "notes.yaml: line 20003 is not UTF-8; it looks like Windows-1252 (Latin-1): save the file as"
                                 + " UTF-8");

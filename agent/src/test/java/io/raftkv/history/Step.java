@@ -14,7 +14,12 @@ import java.util.List;
  * @param highest the highest such revision
  */
 record Step(
-        Operation operation, List<Guard> guards, List<Guard> denied, List<Change> changes, long lowest, long highest) {
+        Operation operation,
+        List<Step.Guard> guards,
+        List<Step.Guard> denied,
+        List<Step.Change> changes,
+        long lowest,
+        long highest) {
 
     /**
      * @param values which of them the key may hold

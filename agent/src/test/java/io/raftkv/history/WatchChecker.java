@@ -2,8 +2,8 @@ package io.raftkv.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.api.WatchChange;
 import io.raftkv.api.WatchLine;
-import io.raftkv.api.WatchLine.Change;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -45,10 +45,10 @@ public final class WatchChecker {
         private final long from;
         private final Map<String, Outcome.Version> content = new TreeMap<>();
         private final Map<String, Outcome.Version> copy = new TreeMap<>();
-        private final NavigableMap<Long, List<Change>> commands = new TreeMap<>();
+        private final NavigableMap<Long, List<WatchChange>> commands = new TreeMap<>();
         private long upTo;
 
-        Stretch(long from, List<Change> keys) {
+        Stretch(long from, List<WatchChange> keys) {
             this.from = from;
             this.upTo = from;
             keys.forEach(key -> apply(content, key));
@@ -103,7 +103,7 @@ public final class WatchChecker {
     private void follow(List<Connection> connections) {
         Stretch stretch = null;
         for (Connection connection : connections) {
-            List<Change> pending = new ArrayList<>();
+            List<WatchChange> pending = new ArrayList<>();
             boolean reset = false;
             boolean confirmed = false;
             for (WatchLine line : connection.lines()) {
@@ -141,10 +141,10 @@ public final class WatchChecker {
         }
     }
 
-    private void add(Stretch stretch, long bookmark, List<Change> changes, String where) {
+    private void add(Stretch stretch, long bookmark, List<WatchChange> changes, String where) {
         long last = stretch.upTo;
         Set<Operation> requests = new HashSet<>();
-        for (Change change : changes) {
+        for (WatchChange change : changes) {
             assertThat(change.revision())
                     .as("a change of %s", where)
                     .isGreaterThan(last)
@@ -178,7 +178,7 @@ public final class WatchChecker {
         stretch.upTo = bookmark;
     }
 
-    private Operation requestOf(Change put) {
+    private Operation requestOf(WatchChange put) {
         Operation request = byPut.get(asked(put));
         assertThat(request).as("a request that may have had the effect %s", put).isNotNull();
         if (!request.isUnknown()) {
@@ -223,11 +223,11 @@ public final class WatchChecker {
         return compared;
     }
 
-    private static Request.Change asked(Change change) {
+    private static Request.Change asked(WatchChange change) {
         return new Request.Change(change.key(), change.value());
     }
 
-    private static void apply(Map<String, Outcome.Version> state, Change change) {
+    private static void apply(Map<String, Outcome.Version> state, WatchChange change) {
         if (change.op().equals("delete")) {
             state.remove(change.key());
         } else {

@@ -3,9 +3,6 @@ package io.raftkv.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.Role;
-import io.raftkv.http.ClusterEndpoints.LeaseEndpoints;
-import io.raftkv.http.NodeEndpoints.ConfigEndpoint;
-import io.raftkv.http.NodeEndpoints.LogLevelEndpoint;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -3,15 +3,15 @@ package io.raftkv.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.api.AuditResponse.AuditEntry;
-import io.raftkv.api.ClusterApi.LeaderResponse;
+import io.raftkv.api.AuditEntry;
 import io.raftkv.api.Json;
+import io.raftkv.api.LeaderResponse;
 import io.raftkv.audit.AuditFiles;
 import io.raftkv.auth.Tokens;
-import io.raftkv.config.AgentConfig;
+import io.raftkv.config.AuditConfig;
 import io.raftkv.http.AuditTrail.AuditTarget;
 import io.raftkv.http.AuditTrail.RefusalBudget;
-import io.raftkv.node.member.Leadership.NotLeaderException;
+import io.raftkv.node.member.NotLeaderException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -39,7 +39,7 @@ final class AuditRouteTest {
     private final List<TestServer> servers = new ArrayList<>();
 
     private TestServer start(TestServer server) throws IOException {
-        server.audit = new AgentConfig.Audit(true, directory.resolve("audit" + servers.size()), 1 << 20, 3);
+        server.audit = new AuditConfig(true, directory.resolve("audit" + servers.size()), 1 << 20, 3);
         servers.add(server);
         return server.start();
     }
@@ -272,7 +272,7 @@ final class AuditRouteTest {
     @Test
     void shouldKeepNoTrailWhereThatIsSwitchedOff() throws IOException {
         TestServer server = new TestServer();
-        server.audit = new AgentConfig.Audit(false, directory.resolve("none"), 1 << 20, 3);
+        server.audit = new AuditConfig(false, directory.resolve("none"), 1 << 20, 3);
         servers.add(server);
         server.start();
         send(server, "POST", "/cluster/remove", REMOVE);

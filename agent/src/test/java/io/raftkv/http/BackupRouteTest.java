@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.command.LogPosition;
-import io.raftkv.node.KvService.Consistency;
-import io.raftkv.node.OutgoingBackups.BackupEnd;
+import io.raftkv.node.ParentBackup;
+import io.raftkv.node.ReadConsistency;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,7 +55,7 @@ final class BackupRouteTest {
         assertThat(connection.getHeaderField(BackupEndpoint.NAME)).isEqualTo(backup.name());
         assertThat(connection.getHeaderField(BackupEndpoint.LAST)).isEqualTo("77");
         assertThat(connection.getHeaderField(BackupEndpoint.CONTENT_BYTES)).isEqualTo("3000000");
-        assertThat(server.node.backupConsistency).isEqualTo(Consistency.LINEARIZABLE);
+        assertThat(server.node.backupConsistency).isEqualTo(ReadConsistency.LINEARIZABLE);
         requireClosed(backup);
         awaitMetric("raftkv_backup_streams_total{result=\"success\"} 1.0");
         awaitMetric("raftkv_backup_streamed_bytes_total 3000000.0");
@@ -87,7 +87,7 @@ final class BackupRouteTest {
             assertThat(answer.status()).isEqualTo(503);
             assertThat(answer.text()).contains("SUPERSEDED").contains("went on without");
         }
-        assertThat(server.node.backupConsistency).isEqualTo(Consistency.STALE);
+        assertThat(server.node.backupConsistency).isEqualTo(ReadConsistency.STALE);
     }
 
     @Test
@@ -97,7 +97,7 @@ final class BackupRouteTest {
         String whole = "/admin/backup?parent=b-1&cluster_id=" + id + "&epoch=7&after_term=3&after_index=12345678901";
         assertThat(open(whole).getResponseCode()).isEqualTo(200);
         assertThat(server.node.backupContinued)
-                .contains(new BackupEnd("b-1", UUID.fromString(id), 7, new LogPosition(3, 12_345_678_901L)));
+                .contains(new ParentBackup("b-1", UUID.fromString(id), 7, new LogPosition(3, 12_345_678_901L)));
         try (RawClient client = server.client()) {
             RawClient.Answer half = client.get(whole.replace("&epoch=7", ""));
             assertThat(half.status()).isEqualTo(400);
@@ -113,7 +113,7 @@ final class BackupRouteTest {
         server.node.backup = () -> new FakeBackup(1);
         assertThat(open("/admin/backup?from=oldest&consistency=stale").getResponseCode())
                 .isEqualTo(200);
-        assertThat(server.node.pastBackupConsistency).isEqualTo(Consistency.STALE);
+        assertThat(server.node.pastBackupConsistency).isEqualTo(ReadConsistency.STALE);
         try (RawClient client = server.client()) {
             assertThat(client.get("/admin/backup?from=yesterday").text()).contains("must be oldest");
             String continued = "&parent=b-1&cluster_id=00000000-0000-4000-8000-000000000002&epoch=7&after_term=3"

@@ -2,7 +2,7 @@ package io.raftkv.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.check.Check.InvariantViolation;
+import io.raftkv.check.InvariantViolation;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

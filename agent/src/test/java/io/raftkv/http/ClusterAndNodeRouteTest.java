@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ApiException;
-import io.raftkv.api.ClusterApi.JoinRequest;
-import io.raftkv.api.ClusterApi.TransferRequest;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.NodeApi.HealthResponse;
+import io.raftkv.api.HealthResponse;
+import io.raftkv.api.JoinRequest;
 import io.raftkv.api.Problem;
-import io.raftkv.config.EffectiveSettings.EffectiveSetting;
-import io.raftkv.config.Settings.SettingSource;
+import io.raftkv.api.TransferRequest;
+import io.raftkv.config.EffectiveSetting;
+import io.raftkv.config.SettingSource;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

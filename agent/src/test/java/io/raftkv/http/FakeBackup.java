@@ -1,7 +1,7 @@
 package io.raftkv.http;
 
 import io.raftkv.command.LogPosition;
-import io.raftkv.node.OutgoingBackups.OutgoingBackup;
+import io.raftkv.node.OutgoingBackup;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Random;

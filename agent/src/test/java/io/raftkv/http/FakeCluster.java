@@ -1,18 +1,20 @@
 package io.raftkv.http;
 
-import io.raftkv.api.ClusterApi.JoinRequest;
-import io.raftkv.api.ClusterApi.JoinResponse;
-import io.raftkv.api.ClusterApi.LeaderResponse;
-import io.raftkv.api.ClusterApi.NodesResponse;
-import io.raftkv.api.ClusterApi.PromoteRequest;
-import io.raftkv.api.ClusterApi.PromoteResponse;
-import io.raftkv.api.ClusterApi.RemoveRequest;
-import io.raftkv.api.ClusterApi.RemoveResponse;
-import io.raftkv.api.ClusterApi.TransferRequest;
-import io.raftkv.api.ClusterApi.TransferResponse;
+import io.raftkv.api.JoinRequest;
+import io.raftkv.api.JoinResponse;
+import io.raftkv.api.LeaderResponse;
+import io.raftkv.api.NodeView;
+import io.raftkv.api.NodesResponse;
 import io.raftkv.api.PeerHello;
+import io.raftkv.api.PromoteRequest;
+import io.raftkv.api.PromoteResponse;
+import io.raftkv.api.RemoveRequest;
+import io.raftkv.api.RemoveResponse;
+import io.raftkv.api.TransferRequest;
+import io.raftkv.api.TransferResponse;
 import io.raftkv.node.member.ClusterService;
 import io.raftkv.node.member.DescribedNode;
+import io.raftkv.node.member.PeerStats;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -24,8 +26,8 @@ final class FakeCluster implements ClusterService {
     volatile Supplier<CompletableFuture<?>> before = () -> CompletableFuture.completedFuture(null);
     volatile Object lastRequest;
     volatile OptionalLong lastLease;
-    volatile List<NodesResponse.NodeView> members = List.of(new NodesResponse.NodeView(
-            "node1", "node1:7000", "Voter", "http://node1:8080", "leader", "up", 10L, 0L, "1.0.0"));
+    volatile List<NodeView> members = List.of(
+            new NodeView("node1", "node1:7000", "Voter", "http://node1:8080", "leader", "up", 10L, 0L, "1.0.0"));
 
     @Override
     public NodesResponse nodes() {
@@ -33,8 +35,8 @@ final class FakeCluster implements ClusterService {
     }
 
     @Override
-    public List<PeerFigures> peers() {
-        return List.of(new PeerFigures("node2", 5L, 1_500L, 7, 8, 9, 10, 2_000_000_000));
+    public List<PeerStats> peers() {
+        return List.of(new PeerStats("node2", 5L, 1_500L, 7, 8, 9, 10, 2_000_000_000));
     }
 
     @Override

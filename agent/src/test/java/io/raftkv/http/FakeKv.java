@@ -2,19 +2,24 @@ package io.raftkv.http;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Command.Condition;
-import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandResult;
+import io.raftkv.command.Condition;
 import io.raftkv.command.Lifetime;
 import io.raftkv.command.LogPosition;
+import io.raftkv.command.Mutation;
+import io.raftkv.command.MutationResult;
 import io.raftkv.node.KvService;
-import io.raftkv.node.KvService.Consistency;
+import io.raftkv.node.ListItem;
+import io.raftkv.node.ListPage;
+import io.raftkv.node.ListQuery;
+import io.raftkv.node.ReadConsistency;
 import io.raftkv.node.watch.Change;
+import io.raftkv.node.watch.RangeContents;
 import io.raftkv.node.watch.WatchedNode;
 import io.raftkv.node.watch.Watches;
 import io.raftkv.node.write.RequestTrace;
+import io.raftkv.store.AppliedKeyChange;
 import io.raftkv.store.ChangeTrail;
-import io.raftkv.store.ChangeTrail.Step;
 import io.raftkv.store.KeyEnd;
 import io.raftkv.store.KeyRange;
 import io.raftkv.store.StateHash;
@@ -38,7 +43,7 @@ final class FakeKv implements KvService, WatchedNode {
     /** ReadIndex rounds of watches. */
     final AtomicInteger rounds = new AtomicInteger();
 
-    volatile Consistency lastConsistency;
+    volatile ReadConsistency lastConsistency;
     volatile int writes;
     final AtomicInteger asked = new AtomicInteger();
     volatile Optional<ApiException> refusal = Optional.empty();
@@ -66,16 +71,16 @@ final class FakeKv implements KvService, WatchedNode {
     }
 
     @Override
-    public CompletableFuture<Content> content(KeyRange range, boolean withValues, int keysMax, long bytesMax) {
-        Page page = page(new ListQuery(range, false, keysMax, withValues, bytesMax));
+    public CompletableFuture<RangeContents> content(KeyRange range, boolean withValues, int keysMax, long bytesMax) {
+        ListPage page = page(new ListQuery(range, false, keysMax, withValues, bytesMax));
         List<Change> keys = page.items().stream()
                 .map(item -> Change.present(item.key(), item.revision(), item.value()))
                 .toList();
-        return CompletableFuture.completedFuture(new Content(page.revision(), keys, !page.hasMore()));
+        return CompletableFuture.completedFuture(new RangeContents(page.revision(), keys, !page.hasMore()));
     }
 
     @Override
-    public CompletableFuture<Optional<StoredValue>> get(Bytes key, Consistency consistency, RequestTrace trace) {
+    public CompletableFuture<Optional<StoredValue>> get(Bytes key, ReadConsistency consistency, RequestTrace trace) {
         lastConsistency = consistency;
         return before.get().thenApply(ignored -> find(key));
     }
@@ -88,7 +93,7 @@ final class FakeKv implements KvService, WatchedNode {
     }
 
     @Override
-    public CompletableFuture<Page> list(ListQuery query, Consistency consistency) {
+    public CompletableFuture<ListPage> list(ListQuery query, ReadConsistency consistency) {
         lastConsistency = consistency;
         return before.get().thenApply(ignored -> page(query));
     }
@@ -137,22 +142,23 @@ final class FakeKv implements KvService, WatchedNode {
 
     private CommandResult mutate(List<Mutation> mutations) {
         ChangeTrail trail = new ChangeTrail(revision, new ArrayList<>());
-        List<CommandResult.MutationResult> results = new ArrayList<>();
+        List<MutationResult> results = new ArrayList<>();
         for (Mutation mutation : mutations) {
             long previous = find(mutation.key()).map(StoredValue::revision).orElse(0L);
             boolean existed = previous != 0;
             Bytes value = mutation instanceof Mutation.Put put ? put.value() : null;
             if (existed || value != null) {
                 trail.steps()
-                        .add(new Step(revision + 1, previous, trail.steps().isEmpty(), mutation.key(), value, null));
+                        .add(new AppliedKeyChange(
+                                revision + 1, previous, trail.steps().isEmpty(), mutation.key(), value, null));
             }
             if (mutation instanceof Mutation.Put put) {
                 values.put(put.key(), new StoredValue(++revision, put.value(), end(put.lifetime())));
-                results.add(new CommandResult.MutationResult(revision, existed));
+                results.add(new MutationResult(revision, existed));
             } else {
                 revision += existed ? 1 : 0;
                 values.remove(mutation.key());
-                results.add(new CommandResult.MutationResult(0, existed));
+                results.add(new MutationResult(0, existed));
             }
         }
         watches.ifPresent(present -> present.applied(trail, header()));
@@ -167,23 +173,23 @@ final class FakeKv implements KvService, WatchedNode {
         return lifetime instanceof Lifetime.Ttl ttl ? KeyEnd.at(ttl.millis()) : null;
     }
 
-    private synchronized Page page(ListQuery query) {
+    private synchronized ListPage page(ListQuery query) {
         NavigableMap<Bytes, StoredValue> range = query.range().end() == null
                 ? values.tailMap(query.range().start(), true)
                 : values.subMap(query.range().start(), true, query.range().end(), false);
-        List<Item> items = new ArrayList<>();
+        List<ListItem> items = new ArrayList<>();
         long bytes = 0;
         for (var entry : (query.reverse() ? range.descendingMap() : range).entrySet()) {
             if (items.size() == query.limit() || bytes > query.bytesMax()) {
-                return new Page(items, true, revision);
+                return new ListPage(items, true, revision);
             }
-            items.add(new Item(
+            items.add(new ListItem(
                     entry.getKey(),
                     entry.getValue().revision(),
                     query.values() ? entry.getValue().value() : null,
                     entry.getValue().end()));
             bytes += query.values() ? entry.getValue().value().length() : 0;
         }
-        return new Page(items, false, revision);
+        return new ListPage(items, false, revision);
     }
 }

@@ -1,16 +1,24 @@
 package io.raftkv.http;
 
+import io.raftkv.api.CacheStats;
 import io.raftkv.api.CompactResponse;
-import io.raftkv.api.NodeApi.HashResponse;
-import io.raftkv.api.NodeApi.HealthResponse;
-import io.raftkv.api.NodeApi.SnapshotResponse;
-import io.raftkv.api.NodeApi.StatsResponse;
-import io.raftkv.api.NodeApi.VersionResponse;
-import io.raftkv.api.NodeApi.WalResponse;
-import io.raftkv.node.KvService.Consistency;
+import io.raftkv.api.DiskStats;
+import io.raftkv.api.HashResponse;
+import io.raftkv.api.HealthResponse;
+import io.raftkv.api.NodeStats;
+import io.raftkv.api.RaftStats;
+import io.raftkv.api.SnapshotResponse;
+import io.raftkv.api.SnapshotStats;
+import io.raftkv.api.StatsResponse;
+import io.raftkv.api.StoreStats;
+import io.raftkv.api.VersionResponse;
+import io.raftkv.api.WalResponse;
+import io.raftkv.api.WalSegmentView;
+import io.raftkv.api.WalStats;
 import io.raftkv.node.NodeService;
-import io.raftkv.node.OutgoingBackups.BackupEnd;
-import io.raftkv.node.OutgoingBackups.OutgoingBackup;
+import io.raftkv.node.OutgoingBackup;
+import io.raftkv.node.ParentBackup;
+import io.raftkv.node.ReadConsistency;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -21,22 +29,22 @@ import java.util.function.Supplier;
 
 /** A node in good health, until a test says otherwise. */
 final class FakeNode implements NodeService {
-    volatile Consistency backupConsistency;
-    volatile Optional<BackupEnd> backupContinued;
-    volatile Consistency pastBackupConsistency;
+    volatile ReadConsistency backupConsistency;
+    volatile Optional<ParentBackup> backupContinued;
+    volatile ReadConsistency pastBackupConsistency;
     volatile FakeBackup.Source backup = () -> new FakeBackup(0);
     volatile boolean drained;
     volatile String clusterTag = "c0ffee/1";
     volatile Supplier<HealthResponse> health = () -> HealthResponse.of("healthy", "node1", List.of(), null);
     volatile Supplier<HealthResponse> ready = () -> HealthResponse.of("ready", "node1", List.of(), null);
     volatile StatsResponse stats = new StatsResponse(
-            new StatsResponse.NodeStats("node1", "1.0.0", "c0ffee", 1, 5, "77", false),
-            new StatsResponse.StoreStats(3, 42, 7, "00"),
-            new StatsResponse.CacheStats(true, 2, 10_000, 64, 8, 2, 0.8, 1),
-            new StatsResponse.WalStats(4096, 2, 1, 10, 5, 10, 1234),
-            new StatsResponse.RaftStats("Leader", "node1", 3, 10, 10, 10, 4, 3, 0, 1),
-            new StatsResponse.SnapshotStats(1, 6, 2048, 1_700_000_000_000L),
-            new StatsResponse.DiskStats(1 << 30, 1L << 31, 512 << 20));
+            new NodeStats("node1", "1.0.0", "c0ffee", 1, 5, "77", false),
+            new StoreStats(3, 42, 7, "00"),
+            new CacheStats(true, 2, 10_000, 64, 8, 2, 0.8, 1),
+            new WalStats(4096, 2, 1, 10, 5, 10, 1234),
+            new RaftStats("Leader", "node1", 3, 10, 10, 10, 4, 3, 0, 1),
+            new SnapshotStats(1, 6, 2048, 1_700_000_000_000L),
+            new DiskStats(1 << 30, 1L << 31, 512 << 20));
 
     @Override
     public HealthResponse health() {
@@ -66,7 +74,7 @@ final class FakeNode implements NodeService {
 
     @Override
     public WalResponse wal() {
-        return new WalResponse(1, 10, 4096, List.of(new WalResponse.Segment("1.wal", 1, 10, 4096)));
+        return new WalResponse(1, 10, 4096, List.of(new WalSegmentView("1.wal", 1, 10, 4096)));
     }
 
     @Override
@@ -76,14 +84,14 @@ final class FakeNode implements NodeService {
     }
 
     @Override
-    public OutgoingBackup backup(Consistency consistency, Optional<BackupEnd> continued) throws IOException {
+    public OutgoingBackup backup(ReadConsistency consistency, Optional<ParentBackup> continued) throws IOException {
         backupContinued = continued;
         backupConsistency = consistency;
         return backup.call();
     }
 
     @Override
-    public OutgoingBackup pastBackup(Consistency consistency) throws IOException {
+    public OutgoingBackup pastBackup(ReadConsistency consistency) throws IOException {
         pastBackupConsistency = consistency;
         return backup.call();
     }

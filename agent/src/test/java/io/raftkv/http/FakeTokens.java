@@ -1,13 +1,13 @@
 package io.raftkv.http;
 
-import io.raftkv.api.TokenApi.CreateRequest;
-import io.raftkv.api.TokenApi.Grant;
-import io.raftkv.api.TokenApi.RotateRequest;
-import io.raftkv.api.TokenApi.SecretHash;
-import io.raftkv.api.TokenApi.Token;
-import io.raftkv.api.TokenApi.TokenChange;
-import io.raftkv.api.TokenApi.TokensResponse;
+import io.raftkv.api.CreateTokenRequest;
+import io.raftkv.api.Grant;
+import io.raftkv.api.RotateTokenRequest;
+import io.raftkv.api.SecretHash;
+import io.raftkv.api.StoredToken;
+import io.raftkv.api.TokenChangeResponse;
 import io.raftkv.api.TokenSecret;
+import io.raftkv.api.TokensResponse;
 import io.raftkv.auth.StoredAccess;
 import io.raftkv.node.member.TokenService;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Tokens that a test hands out and takes back by itself; requests to change them succeed, and revoke. */
 final class FakeTokens implements TokenService, StoredAccess {
-    private final Map<String, Token> byHash = new ConcurrentHashMap<>();
+    private final Map<String, StoredToken> byHash = new ConcurrentHashMap<>();
     private final AtomicLong changes = new AtomicLong();
 
     /** @return the header that a request has it in */
@@ -32,7 +32,8 @@ final class FakeTokens implements TokenService, StoredAccess {
         String hash = TokenSecret.hash(secret);
         byHash.put(
                 hash,
-                new Token(name, "c", List.of(grants), 0, "ann", null, List.of(new SecretHash(hash, 0, null)), null));
+                new StoredToken(
+                        name, "c", List.of(grants), 0, "ann", null, List.of(new SecretHash(hash, 0, null)), null));
         return "Authorization: Bearer " + secret;
     }
 
@@ -42,7 +43,7 @@ final class FakeTokens implements TokenService, StoredAccess {
     }
 
     @Override
-    public Optional<Token> find(String sha256) {
+    public Optional<StoredToken> find(String sha256) {
         return Optional.ofNullable(byHash.get(sha256));
     }
 
@@ -57,25 +58,25 @@ final class FakeTokens implements TokenService, StoredAccess {
     }
 
     @Override
-    public CompletableFuture<TokenChange> create(CreateRequest request, String caller) {
+    public CompletableFuture<TokenChangeResponse> create(CreateTokenRequest request, String caller) {
         return revoke(request.name());
     }
 
     @Override
-    public CompletableFuture<TokenChange> rotate(RotateRequest request) {
+    public CompletableFuture<TokenChangeResponse> rotate(RotateTokenRequest request) {
         return revoke(request.name());
     }
 
     @Override
-    public CompletableFuture<TokenChange> revoke(String name) {
+    public CompletableFuture<TokenChangeResponse> revoke(String name) {
         if (byHash.values().removeIf(token -> token.name().equals(name))) {
             changes.incrementAndGet();
         }
-        return CompletableFuture.completedFuture(new TokenChange(name, 1));
+        return CompletableFuture.completedFuture(new TokenChangeResponse(name, 1));
     }
 
     @Override
-    public CompletableFuture<TokenChange> deny(String subject) {
+    public CompletableFuture<TokenChangeResponse> deny(String subject) {
         return revoke(subject);
     }
 }

@@ -4,13 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ApiException;
-import io.raftkv.api.ClusterApi.LeaderResponse;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.api.LeaderResponse;
 import io.raftkv.auth.Tokens;
 import io.raftkv.command.Bytes;
-import io.raftkv.config.AgentConfig;
-import io.raftkv.http.LeaderClient.ForwardingMark;
-import io.raftkv.node.member.Leadership.NotLeaderException;
+import io.raftkv.config.Secret;
+import io.raftkv.node.member.NotLeaderException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -255,7 +254,7 @@ final class ForwardingTest {
     @Test
     void shouldNotBelieveAClientThatItsRequestWasForwarded() throws IOException {
         limitTheLeader(Optional.of(MEMBERS_TOKEN), Optional.of(MEMBERS_TOKEN));
-        String ofOthers = ForwardingMark.of(List.of(new AgentConfig.Secret("the token of other members")))
+        String ofOthers = ForwardingMark.of(List.of(new Secret("the token of other members")))
                 .value();
         for (String forged : List.of("1", "true", "", MEMBERS_TOKEN, ofOthers)) {
             try (RawClient client = leader.client()) {

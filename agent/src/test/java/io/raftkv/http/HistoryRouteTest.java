@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.HistoryApi.Event;
-import io.raftkv.api.HistoryApi.HistoryResponse;
-import io.raftkv.api.HistoryApi.Measure;
-import io.raftkv.api.HistoryApi.Sample;
-import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.api.HistoryEvent;
+import io.raftkv.api.HistoryMetric;
+import io.raftkv.api.HistoryResolution;
+import io.raftkv.api.HistoryResponse;
+import io.raftkv.api.HistorySample;
 import io.raftkv.api.Json;
 import io.raftkv.past.Chronicle;
 import io.raftkv.past.Past;
@@ -45,42 +45,52 @@ final class HistoryRouteTest {
                 client.put("/keys/c", "3", "X-Raftkv-Forwarded: 1"); // which the node that the client asked counts
             }
 
-            Sample all = history(client).samples().stream().reduce(Sample::and).orElseThrow();
+            HistorySample all = history(client).samples().stream()
+                    .reduce(HistorySample::and)
+                    .orElseThrow();
 
             Map.of(
-                            Measure.PUTS, 2L,
-                            Measure.DELETES, 1L,
-                            Measure.GETS, 1L,
-                            Measure.LISTS, 1L,
-                            Measure.REFUSALS, 2L,
-                            Measure.ERRORS, 1L,
-                            Measure.STARTS, 1L,
-                            Measure.LAG, 5L,
-                            Measure.ROUND_TRIP_MICROS, 200_000L,
-                            Measure.ROLE, Measure.LEADS)
+                            HistoryMetric.PUTS, 2L,
+                            HistoryMetric.DELETES, 1L,
+                            HistoryMetric.GETS, 1L,
+                            HistoryMetric.LISTS, 1L,
+                            HistoryMetric.REFUSALS, 2L,
+                            HistoryMetric.ERRORS, 1L,
+                            HistoryMetric.STARTS, 1L,
+                            HistoryMetric.LAG, 5L,
+                            HistoryMetric.ROUND_TRIP_MICROS, 200_000L,
+                            HistoryMetric.ROLE, HistoryMetric.LEADS)
                     .forEach((measure, figure) ->
                             assertThat(all.get(measure)).as("%s", measure).isEqualTo(figure));
-            assertThat(all.get(Measure.PUT_P99_MICROS)).isPositive();
+            assertThat(all.get(HistoryMetric.PUT_P99_MICROS)).isPositive();
         }
     }
 
     @Test
     void shouldTellAStopFromAnEndWithoutAWord() throws IOException {
-        Instant start = Step.MINUTE.startOf(Instant.now().minus(Duration.ofHours(3)));
+        Instant start = HistoryResolution.MINUTE.startOf(Instant.now().minus(Duration.ofHours(3)));
         try (Past killed = Past.toWrite(directory)) {
-            killed.add(Event.of(start, Event.STARTED, "boot", "another"));
-            killed.put(Step.MINUTE, Sample.of(start.plusSeconds(600), Map.of(Measure.SECONDS, 60L)));
+            killed.add(HistoryEvent.of(start, HistoryEvent.STARTED, "boot", "another"));
+            killed.put(
+                    HistoryResolution.MINUTE,
+                    HistorySample.of(start.plusSeconds(600), Map.of(HistoryMetric.SECONDS, 60L)));
         }
         start().close();
 
         try (TestServer server = start();
                 RawClient client = server.client()) {
-            List<Event> events = history(client).events();
+            List<HistoryEvent> events = history(client).events();
 
             assertThat(events)
-                    .extracting(Event::code)
-                    .containsExactly(Event.STARTED, Event.VANISHED, Event.STARTED, Event.STOPPED, Event.STARTED);
-            assertThat(events.get(1)).isEqualTo(Event.of(start.plusMillis(660_001), Event.VANISHED, "rebooted", true));
+                    .extracting(HistoryEvent::code)
+                    .containsExactly(
+                            HistoryEvent.STARTED,
+                            HistoryEvent.VANISHED,
+                            HistoryEvent.STARTED,
+                            HistoryEvent.STOPPED,
+                            HistoryEvent.STARTED);
+            assertThat(events.get(1))
+                    .isEqualTo(HistoryEvent.of(start.plusMillis(660_001), HistoryEvent.VANISHED, "rebooted", true));
         }
     }
 
@@ -93,7 +103,7 @@ final class HistoryRouteTest {
         }
 
         try (Past past = Past.toRead(directory)) {
-            assertThat(past.tell(Step.HOUR, Instant.EPOCH, Instant.MAX, Instant.now())
+            assertThat(past.tell(HistoryResolution.HOUR, Instant.EPOCH, Instant.MAX, Instant.now())
                             .events())
                     .extracting(event -> event.details().get("reason"))
                     .containsExactly("the port is taken", "the disk is full");

@@ -3,7 +3,7 @@ package io.raftkv.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.node.KvService.Consistency;
+import io.raftkv.node.ReadConsistency;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -106,9 +106,9 @@ final class KeyRouteTest {
     void shouldReadLinearizablyUnlessStaleIsAskedFor() throws IOException {
         try (RawClient client = SERVER.client()) {
             client.get("/keys/any");
-            assertThat(SERVER.kv.lastConsistency).isEqualTo(Consistency.LINEARIZABLE);
+            assertThat(SERVER.kv.lastConsistency).isEqualTo(ReadConsistency.LINEARIZABLE);
             client.get("/keys/any?consistency=stale");
-            assertThat(SERVER.kv.lastConsistency).isEqualTo(Consistency.STALE);
+            assertThat(SERVER.kv.lastConsistency).isEqualTo(ReadConsistency.STALE);
             assertThat(client.get("/keys/any?consistency=maybe").status()).isEqualTo(400);
         }
     }

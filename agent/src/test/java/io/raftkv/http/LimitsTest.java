@@ -6,10 +6,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.raftkv.api.Json;
-import io.raftkv.config.AgentConfig;
-import io.raftkv.http.BodyReader.BodyBudget;
-import io.raftkv.http.RequestRecorder.AccessLog;
-import io.raftkv.http.RequestRecorder.SlowOperations;
+import io.raftkv.config.LoggingConfig;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -194,10 +191,10 @@ final class LimitsTest {
     void shouldExplainSlowOperationsToTheClientAndInTheLog() throws IOException {
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();
-        Logger logger = (Logger) LoggerFactory.getLogger(SlowOperations.class);
+        Logger logger = (Logger) LoggerFactory.getLogger(SlowOperationLog.class);
         logger.addAppender(lines);
         try (TestServer server = new TestServer()) {
-            server.log = new AgentConfig.Log("info", "text", Duration.ofNanos(1), false);
+            server.log = new LoggingConfig("info", "text", Duration.ofNanos(1), false);
             server.start();
             try (RawClient client = server.client()) {
                 RawClient.Answer answer = client.put("/keys/secret-key", "secret-value", "X-Request-ID: slow-1");
@@ -219,7 +216,7 @@ final class LimitsTest {
         Logger logger = (Logger) AccessLog.LOG;
         logger.addAppender(lines);
         try (TestServer server = new TestServer()) {
-            server.log = new AgentConfig.Log("info", "text", Duration.ofSeconds(10), true);
+            server.log = new LoggingConfig("info", "text", Duration.ofSeconds(10), true);
             server.start();
             try (RawClient client = server.client()) {
                 client.put("/keys/hidden?consistency=x", "hidden", "Authorization: Bearer hidden");

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.api.ClusterApi.NodesResponse.NodeView;
+import io.raftkv.api.NodeView;
 import io.raftkv.auth.Tokens;
-import io.raftkv.config.AgentConfig;
+import io.raftkv.config.TlsConfig;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.Http;
-import io.raftkv.node.member.Leadership.NotLeaderException;
+import io.raftkv.node.member.NotLeaderException;
 import io.raftkv.pem.PlainConnections;
 import io.raftkv.pem.TestAuthority;
 import java.io.FilterOutputStream;
@@ -279,9 +279,9 @@ final class MixedPortTest {
         return server;
     }
 
-    private static AgentConfig.Tls tls(PlainConnections plain, boolean clientAuth) {
+    private static TlsConfig tls(PlainConnections plain, boolean clientAuth) {
         Optional<Path> own = Optional.of(directory.resolve("node.pem"));
-        return new AgentConfig.Tls(true, own, own, Optional.of(directory.resolve("ca.pem")), clientAuth, plain);
+        return new TlsConfig(true, own, own, Optional.of(directory.resolve("ca.pem")), clientAuth, plain);
     }
 
     private static RawClient encrypted(TestServer server) throws IOException {

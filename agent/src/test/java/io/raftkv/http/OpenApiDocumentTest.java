@@ -8,18 +8,40 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import io.raftkv.api.AccessResponse;
 import io.raftkv.api.AuditResponse;
-import io.raftkv.api.ClusterApi;
+import io.raftkv.api.BatchRequest;
+import io.raftkv.api.BatchResponse;
 import io.raftkv.api.CompactResponse;
+import io.raftkv.api.ConfigResponse;
+import io.raftkv.api.CreateTokenRequest;
+import io.raftkv.api.DrainResponse;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.HistoryApi;
+import io.raftkv.api.HashResponse;
+import io.raftkv.api.HealthResponse;
+import io.raftkv.api.HistoryResponse;
+import io.raftkv.api.JoinRequest;
+import io.raftkv.api.JoinResponse;
 import io.raftkv.api.Json;
-import io.raftkv.api.KeysApi;
-import io.raftkv.api.LeaseApi;
-import io.raftkv.api.NodeApi;
+import io.raftkv.api.LeaderResponse;
+import io.raftkv.api.LeaseRequest;
+import io.raftkv.api.LeaseResponse;
+import io.raftkv.api.NodesResponse;
+import io.raftkv.api.PromoteRequest;
+import io.raftkv.api.PromoteResponse;
+import io.raftkv.api.RemoveRequest;
+import io.raftkv.api.RemoveResponse;
 import io.raftkv.api.Role;
-import io.raftkv.api.SessionApi;
-import io.raftkv.api.TokenApi;
+import io.raftkv.api.RotateTokenRequest;
+import io.raftkv.api.SessionsResponse;
+import io.raftkv.api.SnapshotResponse;
+import io.raftkv.api.StatsResponse;
+import io.raftkv.api.TokenChangeResponse;
+import io.raftkv.api.TokensResponse;
+import io.raftkv.api.TransferRequest;
+import io.raftkv.api.TransferResponse;
+import io.raftkv.api.VersionResponse;
+import io.raftkv.api.WalResponse;
 import io.raftkv.api.WatchLine;
+import io.raftkv.api.WhoAmIResponse;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -34,38 +56,38 @@ final class OpenApiDocumentTest {
     /** The top-level schemas that correspond to a record. Nested records are found through their fields. */
     private static final Map<String, Class<?>> RECORDS = Map.ofEntries(
             entry("WatchEvent", WatchLine.class),
-            entry("BatchRequest", KeysApi.BatchRequest.class),
-            entry("BatchResponse", KeysApi.BatchResponse.class),
-            entry("SessionPage", SessionApi.SessionsResponse.class),
-            entry("MemberList", ClusterApi.NodesResponse.class),
-            entry("Leader", ClusterApi.LeaderResponse.class),
-            entry("JoinRequest", ClusterApi.JoinRequest.class),
-            entry("JoinResponse", ClusterApi.JoinResponse.class),
-            entry("RemoveRequest", ClusterApi.RemoveRequest.class),
-            entry("RemoveResponse", ClusterApi.RemoveResponse.class),
-            entry("PromoteRequest", ClusterApi.PromoteRequest.class),
-            entry("PromoteResponse", ClusterApi.PromoteResponse.class),
-            entry("TransferRequest", ClusterApi.TransferRequest.class),
-            entry("TransferResponse", ClusterApi.TransferResponse.class),
-            entry("Health", NodeApi.HealthResponse.class),
-            entry("Version", NodeApi.VersionResponse.class),
-            entry("Stats", NodeApi.StatsResponse.class),
-            entry("Snapshot", NodeApi.SnapshotResponse.class),
-            entry("Wal", NodeApi.WalResponse.class),
-            entry("StateHash", NodeApi.HashResponse.class),
-            entry("NodeConfig", NodeApi.ConfigResponse.class),
-            entry("DrainStatus", NodeApi.DrainResponse.class),
+            entry("BatchRequest", BatchRequest.class),
+            entry("BatchResponse", BatchResponse.class),
+            entry("SessionPage", SessionsResponse.class),
+            entry("MemberList", NodesResponse.class),
+            entry("Leader", LeaderResponse.class),
+            entry("JoinRequest", JoinRequest.class),
+            entry("JoinResponse", JoinResponse.class),
+            entry("RemoveRequest", RemoveRequest.class),
+            entry("RemoveResponse", RemoveResponse.class),
+            entry("PromoteRequest", PromoteRequest.class),
+            entry("PromoteResponse", PromoteResponse.class),
+            entry("TransferRequest", TransferRequest.class),
+            entry("TransferResponse", TransferResponse.class),
+            entry("Health", HealthResponse.class),
+            entry("Version", VersionResponse.class),
+            entry("Stats", StatsResponse.class),
+            entry("Snapshot", SnapshotResponse.class),
+            entry("Wal", WalResponse.class),
+            entry("StateHash", HashResponse.class),
+            entry("NodeConfig", ConfigResponse.class),
+            entry("DrainStatus", DrainResponse.class),
             entry("Compaction", CompactResponse.class),
             entry("AccessStatus", AccessResponse.class),
             entry("AuditPage", AuditResponse.class),
-            entry("NodeHistory", HistoryApi.HistoryResponse.class),
-            entry("Identity", TokenApi.WhoAmI.class),
-            entry("TokenList", TokenApi.TokensResponse.class),
-            entry("CreateTokenRequest", TokenApi.CreateRequest.class),
-            entry("RotateTokenRequest", TokenApi.RotateRequest.class),
-            entry("TokenChange", TokenApi.TokenChange.class),
-            entry("LeaseRequest", LeaseApi.LeaseRequest.class),
-            entry("Lease", LeaseApi.LeaseResponse.class));
+            entry("NodeHistory", HistoryResponse.class),
+            entry("Identity", WhoAmIResponse.class),
+            entry("TokenList", TokensResponse.class),
+            entry("CreateTokenRequest", CreateTokenRequest.class),
+            entry("RotateTokenRequest", RotateTokenRequest.class),
+            entry("TokenChange", TokenChangeResponse.class),
+            entry("LeaseRequest", LeaseRequest.class),
+            entry("Lease", LeaseResponse.class));
 
     private final List<Route> routes = AllRoutes.list().stream()
             .filter(route -> !MEMBER_ONLY_PATHS.contains(route.template()))

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.raftkv.auth.AuthException.AuthFailure;
+import io.raftkv.auth.AuthFailure;
 import io.raftkv.http.RequestRecorder.RejectedCredentials;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.raftkv.http.RequestRecorder.SlowOperations;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -17,10 +16,10 @@ import org.slf4j.LoggerFactory;
 
 /** An overloaded node must not become slower by saying so. */
 final class SlowOperationsTest {
-    private final Logger logger = (Logger) LoggerFactory.getLogger(SlowOperations.class);
+    private final Logger logger = (Logger) LoggerFactory.getLogger(SlowOperationLog.class);
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
     private final Queue<Runnable> nextSecond = new ArrayDeque<>();
-    private final SlowOperations slow = new SlowOperations(Duration.ofNanos(1), nextSecond::add);
+    private final SlowOperationLog slow = new SlowOperationLog(Duration.ofNanos(1), nextSecond::add);
 
     @BeforeEach
     void listen() {

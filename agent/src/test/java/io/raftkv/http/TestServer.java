@@ -2,10 +2,24 @@ package io.raftkv.http;
 
 import io.raftkv.auth.Authenticator;
 import io.raftkv.config.AgentConfig;
-import io.raftkv.config.ConfigLoader.LoadedConfig;
-import io.raftkv.config.EffectiveSettings.EffectiveSetting;
+import io.raftkv.config.AuditConfig;
+import io.raftkv.config.AuthConfig;
+import io.raftkv.config.CacheConfig;
+import io.raftkv.config.EffectiveSetting;
+import io.raftkv.config.LimitsConfig;
+import io.raftkv.config.ListenAddress;
+import io.raftkv.config.LoadedConfig;
+import io.raftkv.config.LoggingConfig;
+import io.raftkv.config.RaftConfig;
+import io.raftkv.config.Secret;
+import io.raftkv.config.ServerConfig;
+import io.raftkv.config.StorageConfig;
+import io.raftkv.config.TlsConfig;
+import io.raftkv.config.WalConfig;
+import io.raftkv.config.WatchConfig;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.node.expiry.SteppedExpiry;
+import io.raftkv.node.watch.WatchLimits;
 import io.raftkv.node.watch.Watches;
 import io.raftkv.past.Chronicle;
 import io.raftkv.past.Readings;
@@ -28,11 +42,11 @@ final class TestServer implements AutoCloseable {
     final FakeTokens tokens = new FakeTokens();
     final FakeNode node = new FakeNode();
     final Metrics metrics = Metrics.create();
-    AgentConfig.Limits limits = new AgentConfig.Limits(1 << 20, 4096, 64, Duration.ofSeconds(10), 0, 256 << 20);
-    AgentConfig.Tls tls = new AgentConfig.Tls(
-            false, Optional.empty(), Optional.empty(), Optional.empty(), false, PlainConnections.REFUSED);
-    AgentConfig.Log log = new AgentConfig.Log("info", "text", Duration.ofMillis(100), false);
-    AgentConfig.Audit audit = new AgentConfig.Audit(true, freshDirectory(), 1 << 20, 3);
+    LimitsConfig limits = new LimitsConfig(1 << 20, 4096, 64, Duration.ofSeconds(10), 0, 256 << 20);
+    TlsConfig tls =
+            new TlsConfig(false, Optional.empty(), Optional.empty(), Optional.empty(), false, PlainConnections.REFUSED);
+    LoggingConfig log = new LoggingConfig("info", "text", Duration.ofMillis(100), false);
+    AuditConfig audit = new AuditConfig(true, freshDirectory(), 1 << 20, 3);
     Authenticator authenticator = Authenticator.off(List.of());
     boolean anonymousAdmin;
     Optional<String> clusterToken = Optional.empty();
@@ -47,7 +61,7 @@ final class TestServer implements AutoCloseable {
 
     int streamsMax = 100;
     /** Empty for no watches. */
-    Optional<Watches.Limits> watchLimits = Optional.of(Watches.Limits.of(1 << 20, 256 << 20));
+    Optional<WatchLimits> watchLimits = Optional.of(WatchLimits.of(1 << 20, 256 << 20));
 
     private PortCertificates certificates;
     private HttpServer server;
@@ -59,7 +73,7 @@ final class TestServer implements AutoCloseable {
         chronicle = new Chronicle(history.orElse(audit.dir()), Optional.empty());
         server = HttpServer.start(
                 loaded(),
-                new HttpServer.Services(kv, sessions.service, cluster, leases, tokens, node, kv.watches, chronicle),
+                new EndpointServices(kv, sessions.service, cluster, leases, tokens, node, kv.watches, chronicle),
                 authenticator,
                 certificates,
                 metrics);
@@ -70,7 +84,7 @@ final class TestServer implements AutoCloseable {
     }
 
     TestServer limits(long bodyBytes, int connections, Duration timeout, int rate) {
-        limits = new AgentConfig.Limits(bodyBytes, 4096, connections, timeout, rate, 256 << 20);
+        limits = new LimitsConfig(bodyBytes, 4096, connections, timeout, rate, 256 << 20);
         return this;
     }
 
@@ -80,13 +94,13 @@ final class TestServer implements AutoCloseable {
     }
 
     private AgentConfig config() {
-        AgentConfig.ListenAddress any = new AgentConfig.ListenAddress("127.0.0.1", 0);
+        ListenAddress any = new ListenAddress("127.0.0.1", 0);
         return new AgentConfig(
-                new AgentConfig.Server(any, "http://127.0.0.1:8080", names, idleTimeout),
-                new AgentConfig.Storage(Path.of("/nowhere"), 10_000, Duration.ofSeconds(30), 3, 0),
-                new AgentConfig.Wal(true, 100, Duration.ofMillis(10), 1 << 20, 64 << 20, true, 100),
-                new AgentConfig.Cache(true, 10_000, Duration.ZERO, 64 << 20),
-                new AgentConfig.Raft(
+                new ServerConfig(any, "http://127.0.0.1:8080", names, idleTimeout),
+                new StorageConfig(Path.of("/nowhere"), 10_000, Duration.ofSeconds(30), 3, 0),
+                new WalConfig(true, 100, Duration.ofMillis(10), 1 << 20, 64 << 20, true, 100),
+                new CacheConfig(true, 10_000, Duration.ZERO, 64 << 20),
+                new RaftConfig(
                         false,
                         "node1",
                         any,
@@ -97,17 +111,17 @@ final class TestServer implements AutoCloseable {
                         Duration.ofSeconds(1),
                         tls,
                         Optional.empty()),
-                new AgentConfig.Auth(
+                new AuthConfig(
                         authenticator.enabled(),
                         anonymousAdmin,
                         List.of(),
                         Optional.empty(),
-                        clusterToken.map(AgentConfig.Secret::new).stream().toList(),
+                        clusterToken.map(Secret::new).stream().toList(),
                         publicStats,
                         publicStats),
                 tls,
                 limits,
-                new AgentConfig.Watch(Optional.of(streamsMax), 1 << 20),
+                new WatchConfig(Optional.of(streamsMax), 1 << 20),
                 log,
                 audit);
     }

@@ -3,7 +3,8 @@ package io.raftkv.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.config.AgentConfig;
+import io.raftkv.config.TlsConfig;
+import io.raftkv.node.member.NotLeaderException;
 import io.raftkv.pem.PemFiles;
 import io.raftkv.pem.PlainConnections;
 import java.io.IOException;
@@ -52,8 +53,8 @@ final class TlsTest {
         assertThat(process.exitValue()).as(output).isZero();
     }
 
-    private static AgentConfig.Tls tls(String certificate, String key, String ca, boolean clientAuth) {
-        return new AgentConfig.Tls(
+    private static TlsConfig tls(String certificate, String key, String ca, boolean clientAuth) {
+        return new TlsConfig(
                 true,
                 Optional.of(directory.resolve(certificate)),
                 Optional.of(directory.resolve(key)),
@@ -144,8 +145,7 @@ final class TlsTest {
             leader.start();
             follower.start();
             follower.kv.before = () -> java.util.concurrent.CompletableFuture.failedFuture(
-                    new io.raftkv.node.member.Leadership.NotLeaderException(
-                            Optional.of("https://localhost:" + leader.port())));
+                    new NotLeaderException(Optional.of("https://localhost:" + leader.port())));
             try (RawClient client = client(follower, "TLSv1.3", "node")) {
                 RawClient.Answer answer = client.put("/keys/a", "x");
                 assertThat(answer.status()).as(answer.text()).isEqualTo(201);
@@ -167,7 +167,7 @@ final class TlsTest {
         refused(tls("node.pem", "node.key", "empty", false), "no PEM certificate");
     }
 
-    private static void refused(AgentConfig.Tls tls, String reason) {
+    private static void refused(TlsConfig tls, String reason) {
         TestServer server = new TestServer();
         server.tls = tls;
         assertThatThrownBy(server::start).isInstanceOf(IOException.class).hasMessageContaining(reason);

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Grant;
 import io.raftkv.api.Role;
-import io.raftkv.api.TokenApi.Grant;
 import io.raftkv.auth.Tokens;
 import io.raftkv.command.Bytes;
-import io.raftkv.node.member.Leadership.NotLeaderException;
+import io.raftkv.node.member.NotLeaderException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.check.Daemon;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ConfigLoader;
-import io.raftkv.config.ConfigLoader.ConfigSources;
+import io.raftkv.config.ConfigSources;
 import io.raftkv.it.cluster.FreePorts;
 import io.raftkv.raft.Await;
 import java.io.IOException;

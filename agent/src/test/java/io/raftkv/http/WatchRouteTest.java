@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Grant;
 import io.raftkv.api.Role;
-import io.raftkv.api.TokenApi.Grant;
+import io.raftkv.api.WatchChange;
 import io.raftkv.api.WatchLine;
 import io.raftkv.auth.Tokens;
 import io.raftkv.it.cluster.WatchClient;
-import io.raftkv.node.watch.Watches;
+import io.raftkv.node.watch.WatchLimits;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
@@ -160,15 +161,14 @@ final class WatchRouteTest {
         client.put("/keys/a%0A%22%C3%A4", "line\nfeed");
         client.put("/keys/large", "x".repeat((64 << 10) + 1));
 
-        WatchLine.Change binary = new WatchLine.Change("put", "/wA=", "base64", "/wA=", "base64", null, 2, null, null);
+        WatchChange binary = new WatchChange("put", "/wA=", "base64", "/wA=", "base64", null, 2, null, null);
         assertThat(one.news().changes()).containsExactly(binary);
         assertThat(all.news().changes().get(0).value()).isEmpty();
         assertThat(all.news().changes()).containsExactly(binary);
         assertThat(all.news().changes())
-                .containsExactly(
-                        new WatchLine.Change("put", "a\n\"\u00e4", null, "line\nfeed", null, null, 3, null, null));
+                .containsExactly(new WatchChange("put", "a\n\"\u00e4", null, "line\nfeed", null, null, 3, null, null));
         assertThat(all.news().changes())
-                .containsExactly(new WatchLine.Change("put", "large", null, null, null, true, 4, null, null));
+                .containsExactly(new WatchChange("put", "large", null, null, null, true, 4, null, null));
     }
 
     @Test
@@ -289,7 +289,7 @@ final class WatchRouteTest {
 
     @Test
     void shouldFreeThePlaceOfAClientThatGoesAwayWithoutWritingToIt() throws IOException {
-        server.watchLimits = Optional.of(new Watches.Limits(0, 1 << 20, Duration.ofHours(1), LONG, LONG));
+        server.watchLimits = Optional.of(new WatchLimits(0, 1 << 20, Duration.ofHours(1), LONG, LONG));
         start();
         WatchClient watch = watch("");
         watch.next();
@@ -373,12 +373,12 @@ final class WatchRouteTest {
         while (renewed.next().reset() == null) {
             continue;
         }
-        assertThat(renewed.next().changes()).extracting(WatchLine.Change::key).containsExactly("a");
+        assertThat(renewed.next().changes()).extracting(WatchChange::key).containsExactly("a");
     }
 
     @Test
     void shouldDisconnectAClientThatDoesNotRead() throws IOException {
-        server.watchLimits = Optional.of(new Watches.Limits(0, 1 << 20, LONG, LONG, Duration.ofSeconds(1)));
+        server.watchLimits = Optional.of(new WatchLimits(0, 1 << 20, LONG, LONG, Duration.ofSeconds(1)));
         start();
         WatchClient slow = watch("");
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.backup.BackupExtractor;
+import io.raftkv.backup.BackupFileEntry;
 import io.raftkv.backup.BackupManifest;
 import io.raftkv.backup.BackupProgress;
 import io.raftkv.backup.BackupVerifier;
@@ -63,7 +64,7 @@ final class ContinuedBackupIT {
         Path second = cluster.home().resolve("second.tar.gz");
         BackupManifest child = backUp(after(parent), second);
         assertThat(child.follows()).isEqualTo(parent.last());
-        assertThat(child.files()).allMatch(BackupManifest.FileEntry::isSegment);
+        assertThat(child.files()).allMatch(BackupFileEntry::isSegment);
         JsonNode now = node.json("/admin/hash");
         assertThat(child.stateHash()).isEqualTo(now.path("state_hash").asText());
         assertThat(child.keyCount()).isEqualTo(40);

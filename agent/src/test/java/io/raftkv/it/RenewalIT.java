@@ -10,7 +10,7 @@ import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.Http;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
-import io.raftkv.pem.CertificateMaker.Issued;
+import io.raftkv.pem.IssuedCertificate;
 import io.raftkv.pem.PemFiles;
 import io.raftkv.pem.PortFiles;
 import io.raftkv.pem.TestAuthority;
@@ -121,9 +121,9 @@ class RenewalIT {
 
     private void shouldKeepTheOldFilesWhileNewOnesAreUnusable(TestNode node) throws IOException {
         Certificate old = shown(node.httpPort());
-        Issued next = first.member();
+        IssuedCertificate next = first.member();
         for (List<String> each : List.of(
-                List.of(new Issued(next.certificate(), first.member().key()).pem(), "does not belong to"),
+                List.of(new IssuedCertificate(next.certificate(), first.member().key()).pem(), "does not belong to"),
                 List.of(next.pem().substring(0, 300), "is not complete"),
                 List.of(first.member(-2, -1).pem(), "expired at"))) {
             publish(node, each.get(0), first.pem());
@@ -142,7 +142,7 @@ class RenewalIT {
     private void shouldMoveToAnotherAuthority(List<TestNode> nodes, FutureTask<Void> writes) throws IOException {
         List<TestNode> ours = nodes.subList(0, 2);
         for (TestAuthority signer : List.of(first, second)) {
-            Issued next = signer.member(-1, 77);
+            IssuedCertificate next = signer.member(-1, 77);
             for (TestNode node : ours) {
                 publish(node, next.pem(), first.pem() + second.pem());
             }
@@ -175,7 +175,7 @@ class RenewalIT {
                 () -> follower.json("/cluster/nodes").findValuesAsText("status").equals(List.of("up", "up", "up")));
     }
 
-    private void awaitInUse(TestNode node, Issued next) throws IOException {
+    private void awaitInUse(TestNode node, IssuedCertificate next) throws IOException {
         String sha256 = PemFiles.fingerprint(next.certificate());
         Await.that(
                 node.id() + " uses its new certificate",
@@ -240,7 +240,7 @@ class RenewalIT {
         }
     }
 
-    private SocketFactory showing(Issued own) throws IOException {
+    private SocketFactory showing(IssuedCertificate own) throws IOException {
         Path file = put(cluster.home().resolve("caller.pem"), own.pem());
         return new WatchedFiles(PortFiles.ofHttp(file, file, Optional.of(both)))
                 .current()

@@ -3,8 +3,9 @@ package io.raftkv.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.Grant;
 import io.raftkv.api.Role;
-import io.raftkv.api.TokenApi.Grant;
+import io.raftkv.api.WatchChange;
 import io.raftkv.api.WatchLine;
 import io.raftkv.auth.Tokens;
 import io.raftkv.campaign.Campaign;
@@ -178,7 +179,7 @@ final class WatchIT {
 
         cluster.awaitReady(leader.start());
         WatchLine first = watch(leader, ADMIN, "prefix=life/&after=" + before).next();
-        assertThat(first.changes()).extracting(WatchLine.Change::key).containsExactly("life/b");
+        assertThat(first.changes()).extracting(WatchChange::key).containsExactly("life/b");
     }
 
     private void shouldBeginAnewAfterASnapshot() throws IOException {
@@ -202,9 +203,7 @@ final class WatchIT {
 
         assertThat(plain.news().end()).isEqualTo("COMPACTED");
         assertThat(renewed.news().reset()).isTrue();
-        assertThat(renewed.next().changes())
-                .extracting(WatchLine.Change::revision)
-                .containsExactly(revision);
+        assertThat(renewed.next().changes()).extracting(WatchChange::revision).containsExactly(revision);
         // It may have received the next snapshot too, before it has caught up.
         served(behind, "GET /keys/snapshot/a", null);
         long later = put("snapshot/b", "2");
@@ -212,7 +211,7 @@ final class WatchIT {
         while (line.revision() == null) {
             line = renewed.news();
         }
-        assertThat(line.changes()).extracting(WatchLine.Change::key).containsExactly("snapshot/b");
+        assertThat(line.changes()).extracting(WatchChange::key).containsExactly("snapshot/b");
         assertThat(line.revision()).isLessThanOrEqualTo(later);
     }
 
@@ -235,7 +234,7 @@ final class WatchIT {
         assertThat(refusal.path("revision").asLong()).isGreaterThan(bookmark);
         WatchClient renewed = watch(survivor, ADMIN, "prefix=curl/&initial=true&after=" + bookmark);
         assertThat(renewed.next().reset()).isTrue();
-        assertThat(renewed.next().changes()).extracting(WatchLine.Change::value).containsExactly("2");
+        assertThat(renewed.next().changes()).extracting(WatchChange::value).containsExactly("2");
     }
 
     private WatchClient watch(TestNode node, String token, String query) {
@@ -258,7 +257,7 @@ final class WatchIT {
             line = watch.news();
             assertThat(line.changes()).as("%s", line).isNotNull();
         } while (line.revision() < revision);
-        assertThat(line.changes()).extracting(WatchLine.Change::revision).containsExactly(revision);
+        assertThat(line.changes()).extracting(WatchChange::revision).containsExactly(revision);
     }
 
     private long put(String key, String value) {

@@ -33,7 +33,7 @@ class LauncherHeapTest {
         write("proc/self/cgroup", "0::/system.slice/raftkv-agent.service\n");
         String launcher = Files.readString(LAUNCHER).replaceAll("/(proc|sys)/", root + "/$1/");
         executable("dist/bin/raftkv-agent", launcher);
-write("dist/lib/launcher.sh", Files.readString(Path.of("core/src/main/dist/lib/launcher.sh")));
+        write("dist/lib/launcher.sh", Files.readString(Path.of("core/src/main/dist/lib/launcher.sh")));
         executable(
                 "java/bin/java", """
                 #!/bin/sh

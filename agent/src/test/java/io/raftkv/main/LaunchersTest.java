@@ -95,7 +95,9 @@ final class LaunchersTest {
     }
 
     /** Java 25.0.3 would take the cache, and run the classes of the program that was there before. */
-    @ParameterizedTest @ValueSource(strings = {"raftkv-agent-1.2.0.jar", "raftkv-core-1.2.0.jar"}) void shouldUseACacheOnlyForTheProgramThatItWasMadeOf(String jarName) throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"raftkv-agent-1.2.0.jar", "raftkv-core-1.2.0.jar"})
+    void shouldUseACacheOnlyForTheProgramThatItWasMadeOf(String jarName) throws Exception {
         Path launcher = Path.of("src/main/dist/bin/raftkv-agent");
         Files.writeString(
                 Files.createDirectories(directory.resolve("jdk")).resolve("release"), "JAVA_VERSION=\"25.0.3\"\n");
@@ -128,7 +130,10 @@ final class LaunchersTest {
             throws Exception {
         Path bin = Files.createDirectories(directory.resolve("here/dist/bin"));
         Files.copy(launcher, bin.resolve("launcher"), StandardCopyOption.REPLACE_EXISTING);
-Files.copy(Path.of("core/src/main/dist/lib/launcher.sh"), Files.createDirectories(bin.resolveSibling("lib")).resolve("launcher.sh"), StandardCopyOption.REPLACE_EXISTING);
+        Files.copy(
+                Path.of("core/src/main/dist/lib/launcher.sh"),
+                Files.createDirectories(bin.resolveSibling("lib")).resolve("launcher.sh"),
+                StandardCopyOption.REPLACE_EXISTING);
         Path program = Files.createDirectories(directory.resolve("jdk/bin")).resolve("java");
         Files.writeString(program, java);
         assertThat(program.toFile().setExecutable(true)).isTrue();

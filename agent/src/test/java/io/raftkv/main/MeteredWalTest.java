@@ -4,19 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.disk.Disk;
-import io.raftkv.disk.Disk.ForceFailedException;
+import io.raftkv.disk.FsyncFailedException;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.disk.SimulatedDisk;
 import io.raftkv.main.Agent.MeteredWal;
 import io.raftkv.metrics.Metrics;
-import io.raftkv.node.NodeFigures.WalFigures;
+import io.raftkv.node.WalCounters;
 import io.raftkv.wal.Wal;
 import io.raftkv.wal.Wal.WalClosedException;
-import io.raftkv.wal.Wal.WalOptions;
+import io.raftkv.wal.WalCorruptException;
 import io.raftkv.wal.WalEntry;
-import io.raftkv.wal.WalEntry.EntryType;
+import io.raftkv.wal.WalEntryType;
+import io.raftkv.wal.WalOptions;
 import io.raftkv.wal.WalRecovery;
-import io.raftkv.wal.WalVerdict.WalCorruptException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -32,7 +32,7 @@ class MeteredWalTest {
     private static final int SEGMENT_BYTES = 4096;
 
     private final Metrics metrics = Metrics.create();
-    private final MeteredWal listener = new MeteredWal(new WalFigures(), metrics.wal());
+    private final MeteredWal listener = new MeteredWal(new WalCounters(), metrics.wal());
 
     @Test
     void shouldCountCompactionsThatSucceedAndThoseThatFail() throws IOException {
@@ -71,7 +71,7 @@ class MeteredWalTest {
         listener.failed("append", new IOException("No space left on device"));
         assertThat(scraped("raftkv_wal_errors_total"))
                 .contains("{kind=\"io\",op=\"append\"} 1.0", "{kind=\"io\",op=\"fsync\"} 0.0");
-        listener.failed("append", new ForceFailedException(Path.of("1.wal"), new IOException("Input/output error")));
+        listener.failed("append", new FsyncFailedException(Path.of("1.wal"), new IOException("Input/output error")));
         assertThat(scraped("raftkv_wal_errors_total"))
                 .contains("{kind=\"io\",op=\"append\"} 1.0", "{kind=\"io\",op=\"fsync\"} 1.0");
     }
@@ -83,7 +83,7 @@ class MeteredWalTest {
 
     private static void append(Wal wal, int entries) throws IOException {
         for (int index = 1; index <= entries; index++) {
-            wal.append(List.of(new WalEntry(1, index, EntryType.DATA, index, new byte[1000])));
+            wal.append(List.of(new WalEntry(1, index, WalEntryType.DATA, index, new byte[1000])));
         }
     }
 

@@ -7,7 +7,6 @@ import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.move.MovedData.Move;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -67,20 +66,20 @@ abstract class DataMovesContract {
     }
 
     final void unpack(MovedData moved) throws IOException {
-        moved.move(Move.BEGIN_UNPACKING);
+        moved.move(DataMove.BEGIN_UNPACKING);
         Path snapshots = Files.createDirectories(place.unpacking().resolve("snapshots"));
         Files.writeString(snapshots.resolve("new"), "n");
-        moved.move(Move.END_UNPACKING);
+        moved.move(DataMove.END_UNPACKING);
     }
 
     final void restore(MovedData moved) throws IOException {
         unpack(moved);
-        moved.move(Move.PUT_IN_PLACE);
+        moved.move(DataMove.PUT_IN_PLACE);
     }
 
     private static void takeBack(MovedData moved) throws IOException {
-        moved.move(Move.TAKE_OUT);
-        moved.move(Move.DISCARD);
+        moved.move(DataMove.TAKE_OUT);
+        moved.move(DataMove.DISCARD);
     }
 
     /** All that an operation has made where it does not show. */
@@ -117,7 +116,7 @@ abstract class DataMovesContract {
         assertThat(Files.getOwner(data.resolve("snapshots"))).isEqualTo(Files.getOwner(directory));
         assertThat(Files.getPosixFilePermissions(aside)).isEqualTo(Files.getPosixFilePermissions(data));
 
-        moved().move(Move.TIDY);
+        moved().move(DataMove.TIDY);
         assertThat(besideTheData()).containsExactly("data.backup.20260109-123045");
         assertThat(MovedData.asideFor(DataMoves.FILES, data, NOW))
                 .as("in the same second")
@@ -139,9 +138,9 @@ abstract class DataMovesContract {
         Files.createDirectory(data.resolve("raft"));
         Files.writeString(data.resolve("written-since"), "y");
 
-        assertThat(moved().move(Move.TAKE_OUT)).contains(place.aborted());
-        assertThat(moved().move(Move.TAKE_OUT)).as("again").isEmpty();
-        moved().move(Move.DISCARD);
+        assertThat(moved().move(DataMove.TAKE_OUT)).contains(place.aborted());
+        assertThat(moved().move(DataMove.TAKE_OUT)).as("again").isEmpty();
+        moved().move(DataMove.DISCARD);
 
         assertThat(place.aborted().resolve("written-since")).hasContent("y");
         assertThat(data.resolve("before")).hasContent("x");
@@ -150,14 +149,14 @@ abstract class DataMovesContract {
     @Test
     void shouldLeaveAloneWhatCameIntoBeingMeanwhile() throws IOException {
         unpack(moved());
-        moved().move(Move.SET_ASIDE);
+        moved().move(DataMove.SET_ASIDE);
         Files.createDirectories(data);
         Files.writeString(data.resolve("new"), "z");
 
-        assertThatThrownBy(() -> moved().move(Move.PUT_IN_PLACE))
+        assertThatThrownBy(() -> moved().move(DataMove.PUT_IN_PLACE))
                 .isInstanceOfSatisfying(
                         OfflineException.class, e -> assertThat(e.exitCode()).isEqualTo(AgentExitCode.REFUSED));
-        assertThatThrownBy(() -> moved().move(Move.PUT_BACK)).isInstanceOf(OfflineException.class);
+        assertThatThrownBy(() -> moved().move(DataMove.PUT_BACK)).isInstanceOf(OfflineException.class);
 
         assertThat(data.resolve("new")).hasContent("z");
         assertThat(aside.resolve("before")).hasContent("x");
@@ -171,7 +170,7 @@ abstract class DataMovesContract {
             if (!fails(moved(disk), this::restore)) {
                 break;
             }
-            moved().move(Move.DISCARD);
+            moved().move(DataMove.DISCARD);
             assertAsBefore("rename " + rename + " failed");
         }
         assertThat(disk.isReached()).isFalse();
@@ -203,7 +202,7 @@ abstract class DataMovesContract {
                         unpack(moved());
                     }
                     if (!moved().isInPlace()) {
-                        moved().move(Move.PUT_IN_PLACE);
+                        moved().move(DataMove.PUT_IN_PLACE);
                     }
                     assertThat(moved().isInPlace()).as(when).isTrue();
                     assertRestored(when);
@@ -234,14 +233,14 @@ abstract class DataMovesContract {
     /** Its agent may not be allowed to create a directory there; and one that it never used is in nobody's way. */
     @Test
     void shouldProvideAnEmptyDirectoryForWhoJoinsAsNew() throws IOException {
-        moved().move(Move.SET_ASIDE);
-        moved().move(Move.PROVIDE);
+        moved().move(DataMove.SET_ASIDE);
+        moved().move(DataMove.PROVIDE);
         assertThat(data).isDirectory();
         assertThat(Files.getPosixFilePermissions(data)).isEqualTo(Files.getPosixFilePermissions(aside));
         assertThat(moved().hasBegunAnew()).isFalse();
 
-        assertThat(moved().move(Move.KEEP)).isEmpty();
-        moved().move(Move.PUT_BACK);
+        assertThat(moved().move(DataMove.KEEP)).isEmpty();
+        moved().move(DataMove.PUT_BACK);
         assertAsBefore("taken back");
     }
 
@@ -249,8 +248,8 @@ abstract class DataMovesContract {
     void shouldTellWhoHasJoinedAlready() throws IOException {
         Files.createDirectory(data.resolve("raft"));
         assertThat(moved().hasBegunAnew()).as("with its old data").isFalse();
-        moved().move(Move.SET_ASIDE);
-        moved().move(Move.PROVIDE);
+        moved().move(DataMove.SET_ASIDE);
+        moved().move(DataMove.PROVIDE);
         Files.createDirectory(data.resolve("raft"));
         assertThat(moved().hasBegunAnew()).isTrue();
     }
@@ -260,7 +259,7 @@ abstract class DataMovesContract {
         Path removed = MovedData.asideForRemoved(DataMoves.FILES, data, NOW).orElseThrow();
         place = new DataPlace(data, Optional.of(removed), "9f2c");
         for (int time = 0; time < 2; time++) {
-            moved().move(Move.DELETE);
+            moved().move(DataMove.DELETE);
             assertThat(moved().isTaken()).isFalse();
             assertThat(removed).doesNotExist();
         }

@@ -2,10 +2,9 @@ package io.raftkv.move;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.disk.Disk.DiskFile;
+import io.raftkv.disk.DiskFile;
 import io.raftkv.disk.SimulatedDisk;
 import io.raftkv.disk.SimulatedDisk.Survival;
-import io.raftkv.move.MovedData.Move;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -51,9 +50,9 @@ final class DataMovesPowerCutTest {
             DataPlace place = new DataPlace(DATA, Optional.of(beside.resolve("kv.backup.1")), "9f2c");
             moved = new MovedData(files, DataMoves.of(files), place);
             if (unpacked) {
-                moved.move(Move.BEGIN_UNPACKING);
+                moved.move(DataMove.BEGIN_UNPACKING);
                 write(place.unpacking().resolve("new"));
-                moved.move(Move.END_UNPACKING);
+                moved.move(DataMove.END_UNPACKING);
             }
         }
 
@@ -67,7 +66,7 @@ final class DataMovesPowerCutTest {
         }
 
         /** @return false once there was nothing left that the power could have cut short */
-        boolean isCutIn(Move move, long change, Survival survival) throws IOException {
+        boolean isCutIn(DataMove move, long change, Survival survival) throws IOException {
             long at = disk.operations() + change;
             disk.cutPowerAt(at);
             try {
@@ -96,8 +95,8 @@ final class DataMovesPowerCutTest {
         }
     }
 
-    private void cutEverywhere(boolean mounted, Move move, Move undo) throws IOException {
-        boolean restores = move == Move.PUT_IN_PLACE;
+    private void cutEverywhere(boolean mounted, DataMove move, DataMove undo) throws IOException {
+        boolean restores = move == DataMove.PUT_IN_PLACE;
         for (Survival survival : Survival.values()) {
             boolean reached = true;
             for (long change = 1; reached; change++) {
@@ -125,12 +124,12 @@ final class DataMovesPowerCutTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldLoseNothingWhileDataIsSetAside(boolean mounted) throws IOException {
-        cutEverywhere(mounted, Move.SET_ASIDE, Move.PUT_BACK);
+        cutEverywhere(mounted, DataMove.SET_ASIDE, DataMove.PUT_BACK);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldLoseNothingWhileARestoreIsPutInPlace(boolean mounted) throws IOException {
-        cutEverywhere(mounted, Move.PUT_IN_PLACE, Move.TAKE_OUT);
+        cutEverywhere(mounted, DataMove.PUT_IN_PLACE, DataMove.TAKE_OUT);
     }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
-import io.raftkv.move.MovedData.Move;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -31,10 +30,10 @@ final class DataMovesTest extends DataMovesContract {
     @Test
     void shouldTellNothingChangedFromPutBack() throws IOException {
         assertThatThrownBy(() -> restore(moved(new FailingRenames(1)))).isInstanceOf(IOException.class);
-        moved().move(Move.DISCARD);
+        moved().move(DataMove.DISCARD);
         assertAsBefore("it could not unpack");
         assertFailure(2, AgentExitCode.REFUSED);
-        moved().move(Move.DISCARD);
+        moved().move(DataMove.DISCARD);
         assertFailure(3, AgentExitCode.ROLLED_BACK);
     }
 
@@ -58,7 +57,8 @@ final class DataMovesTest extends DataMovesContract {
     void shouldMoveNothingFromUnderAnAgent() throws IOException {
         try (FileChannel agent = FileChannel.open(data.resolve("LOCK"), StandardOpenOption.WRITE)) {
             agent.lock();
-            for (Move move : new Move[] {Move.REQUIRE_UNUSED, Move.SET_ASIDE, Move.PUT_BACK, Move.DELETE}) {
+            for (DataMove move :
+                    new DataMove[] {DataMove.REQUIRE_UNUSED, DataMove.SET_ASIDE, DataMove.PUT_BACK, DataMove.DELETE}) {
                 assertThatThrownBy(() -> moved().move(move))
                         .as(move.name())
                         .isInstanceOfSatisfying(
@@ -71,7 +71,7 @@ final class DataMovesTest extends DataMovesContract {
 
     @Test
     void shouldDeleteOnlyWhatAnOperationMayDelete() {
-        assertThatThrownBy(() -> moved().move(Move.DELETE))
+        assertThatThrownBy(() -> moved().move(DataMove.DELETE))
                 .as("of a member that comes back")
                 .isInstanceOf(IllegalArgumentException.class);
         assertThat(aside.resolve("before")).hasContent("x");

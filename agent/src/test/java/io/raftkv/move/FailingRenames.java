@@ -1,7 +1,7 @@
 package io.raftkv.move;
 
 import io.raftkv.disk.Disk;
-import io.raftkv.disk.Disk.DiskFile;
+import io.raftkv.disk.DiskFile;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
 import io.raftkv.disk.Mount;
-import io.raftkv.move.MovedData.Move;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,10 +40,10 @@ final class MountedDirectoryIT extends DataMovesContract {
         Files.delete(data.resolve("deep/.er"));
         Files.delete(data.resolve("deep"));
         Files.delete(data.resolve("before"));
-        moved().move(Move.SET_ASIDE);
+        moved().move(DataMove.SET_ASIDE);
         assertThat(moved().isSetAside()).isTrue();
         assertThat(aside).isEmptyDirectory();
-        moved().move(Move.PUT_BACK);
+        moved().move(DataMove.PUT_BACK);
         assertThat(besideTheData()).isEmpty();
     }
 
@@ -54,7 +53,7 @@ final class MountedDirectoryIT extends DataMovesContract {
         unpack(moved());
         mount.close();
         try {
-            assertThatThrownBy(() -> moved().move(Move.PUT_IN_PLACE))
+            assertThatThrownBy(() -> moved().move(DataMove.PUT_IN_PLACE))
                     .hasMessageContaining(data + " was a separate file system")
                     .isInstanceOfSatisfying(
                             OfflineException.class,
@@ -62,7 +61,7 @@ final class MountedDirectoryIT extends DataMovesContract {
         } finally {
             mount = Mount.of(data);
         }
-        moved().move(Move.PUT_IN_PLACE);
+        moved().move(DataMove.PUT_IN_PLACE);
         assertThat(aside.resolve("before")).hasContent("x");
     }
 }

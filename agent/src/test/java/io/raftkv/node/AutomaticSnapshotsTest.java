@@ -3,12 +3,11 @@ package io.raftkv.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.disk.Disk;
-import io.raftkv.node.NodeEvents.NodeListener;
+import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
-import io.raftkv.raft.RaftEngine.EngineRole;
-import io.raftkv.raft.RaftEngine.EngineStatus;
-import io.raftkv.raft.RaftEngine.PeerProgress;
+import io.raftkv.raft.PeerProgress;
 import io.raftkv.raft.RaftEngineStub;
 import io.raftkv.raft.ReplicatedState;
 import io.raftkv.raft.SnapshotPolicy;

@@ -3,18 +3,18 @@ package io.raftkv.node;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ConfigLoader;
-import io.raftkv.config.ConfigLoader.ConfigSources;
+import io.raftkv.config.ConfigSources;
 import io.raftkv.config.InvalidConfigException;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.node.NodeOptions.NodeParts;
 import io.raftkv.node.member.NodeIdentity;
 import io.raftkv.node.start.PreparedNode;
+import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
+import io.raftkv.raft.PeerProgress;
+import io.raftkv.raft.ProposalResult;
 import io.raftkv.raft.RaftEngine;
-import io.raftkv.raft.RaftEngine.EngineRole;
-import io.raftkv.raft.RaftEngine.EngineStatus;
-import io.raftkv.raft.RaftEngine.PeerProgress;
 import io.raftkv.snapshot.SnapshotManifest;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,7 +40,7 @@ final class BackedUpNode implements RaftEngine {
     }
 
     /** What {@link OutgoingBackups} looks at, and nothing else. */
-    static NodeParts parts(Path data, PreparedNode prepared) {
+    static NodeResources parts(Path data, PreparedNode prepared) {
         AgentConfig config;
         try {
             Map<String, String> settings = Map.of(
@@ -59,7 +59,7 @@ final class BackedUpNode implements RaftEngine {
                 prepared.identity().instanceId(),
                 1,
                 "test");
-        return new NodeParts(
+        return new NodeResources(
                 config,
                 self,
                 new LocalDisk(),
@@ -110,7 +110,7 @@ final class BackedUpNode implements RaftEngine {
     }
 
     @Override
-    public CompletableFuture<Applied> propose(CommandGroup group) {
+    public CompletableFuture<ProposalResult> propose(CommandGroup group) {
         throw new UnsupportedOperationException();
     }
 

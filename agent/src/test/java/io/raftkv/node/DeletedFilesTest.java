@@ -3,8 +3,8 @@ package io.raftkv.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.Problem;
-import io.raftkv.check.Check.InvariantViolation;
-import io.raftkv.disk.Disk.ForceFailedException;
+import io.raftkv.check.InvariantViolation;
+import io.raftkv.disk.FsyncFailedException;
 import io.raftkv.raft.EngineHangsException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -106,7 +106,7 @@ final class DeletedFilesTest {
         there = false;
         failures.accept(new InvariantViolation("broken"));
         failures.accept(new EngineHangsException("hangs", new StackTraceElement[0]));
-        failures.accept(new ForceFailedException(Path.of("1.wal"), new IOException("Input/output error")));
+        failures.accept(new FsyncFailedException(Path.of("1.wal"), new IOException("Input/output error")));
         unknown = new IOException("Input/output error");
         failures.accept(unknown);
 

@@ -11,10 +11,9 @@ import io.raftkv.backup.BackupProgress;
 import io.raftkv.backup.BackupVerifier;
 import io.raftkv.command.LogPosition;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.node.KvService.Consistency;
-import io.raftkv.node.OutgoingBackups.OutgoingBackup;
 import io.raftkv.node.member.Leadership;
 import io.raftkv.node.member.MemberDirectory;
+import io.raftkv.node.member.NotServingReason;
 import io.raftkv.node.member.ServingGate;
 import io.raftkv.node.start.Life;
 import io.raftkv.node.start.PreparedNode;
@@ -88,7 +87,7 @@ final class OutgoingBackupsTest {
     @Test
     void shouldHoldWhatIsAppliedAndNothingAfterIt() throws IOException {
         LogPosition last;
-        try (OutgoingBackup backup = backups.prepare(Consistency.LINEARIZABLE, Optional.empty())) {
+        try (OutgoingBackup backup = backups.prepare(ReadConsistency.LINEARIZABLE, Optional.empty())) {
             last = backup.last();
             try (var target = Files.newOutputStream(archive)) {
                 backup.writeTo(target);
@@ -107,7 +106,7 @@ final class OutgoingBackupsTest {
         StateHeader ahead = ahead();
         assertThatThrownBy(() -> {
                     state = () -> ahead;
-                    backups.prepare(Consistency.STALE, Optional.empty());
+                    backups.prepare(ReadConsistency.STALE, Optional.empty());
                 })
                 .isInstanceOfSatisfying(
                         ApiException.class,
@@ -118,7 +117,7 @@ final class OutgoingBackupsTest {
             written.add(CompletableFuture.runAsync(this::writeOne));
             return ahead;
         };
-        try (OutgoingBackup backup = backups.prepare(Consistency.STALE, Optional.empty())) {
+        try (OutgoingBackup backup = backups.prepare(ReadConsistency.STALE, Optional.empty())) {
             assertThat(backup.last()).isEqualTo(ahead.applied());
         }
         written.forEach(CompletableFuture::join);
@@ -143,12 +142,12 @@ final class OutgoingBackupsTest {
             @Override
             public synchronized void write(byte[] bytes, int offset, int length) {
                 gate.close(
-                        ServingGate.Reason.SUPERSEDED,
+                        NotServingReason.SUPERSEDED,
                         new Problem(Problem.SUPERSEDED, "the cluster went on without this node"));
                 super.write(bytes, offset, length);
             }
         };
-        try (OutgoingBackup backup = backups.prepare(Consistency.STALE, Optional.empty())) {
+        try (OutgoingBackup backup = backups.prepare(ReadConsistency.STALE, Optional.empty())) {
             assertThatThrownBy(() -> backup.writeTo(written))
                     .isInstanceOfSatisfying(
                             ApiException.class,
@@ -161,19 +160,19 @@ final class OutgoingBackupsTest {
 
     @Test
     void shouldBeginNoneWhileItIsFenced() {
-        gate.close(ServingGate.Reason.DIVERGED, new Problem(Problem.DIVERGED, "its state differs"));
-        assertThatThrownBy(() -> backups.prepare(Consistency.STALE, Optional.empty()))
+        gate.close(NotServingReason.DIVERGED, new Problem(Problem.DIVERGED, "its state differs"));
+        assertThatThrownBy(() -> backups.prepare(ReadConsistency.STALE, Optional.empty()))
                 .hasMessageContaining("its state differs");
-        gate.open(ServingGate.Reason.DIVERGED);
-        gate.close(ServingGate.Reason.STARTING, new Problem(Problem.STARTING, "this node is starting"));
-        assertThatThrownBy(() -> backups.prepare(Consistency.STALE, Optional.empty()))
+        gate.open(NotServingReason.DIVERGED);
+        gate.close(NotServingReason.STARTING, new Problem(Problem.STARTING, "this node is starting"));
+        assertThatThrownBy(() -> backups.prepare(ReadConsistency.STALE, Optional.empty()))
                 .hasMessageContaining("starting");
     }
 
     /** Fetched byte by byte for hours: the node needs the disk to live, and the backup can be made elsewhere. */
     @Test
     void shouldGiveUpWhatFillsTheDiskOfTheNode() throws IOException {
-        try (OutgoingBackup backup = backups.prepare(Consistency.STALE, Optional.empty())) {
+        try (OutgoingBackup backup = backups.prepare(ReadConsistency.STALE, Optional.empty())) {
             reserve.measure();
             backup.writeTo(OutputStream.nullOutputStream());
             life.write("more-than-a-segment", 1500);

@@ -3,8 +3,8 @@ package io.raftkv.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.raft.RaftEngine.ProposalRejectedException;
-import io.raftkv.raft.RaftEngine.ProposalRejectedException.Reason;
+import io.raftkv.raft.ProposalRejectedException;
+import io.raftkv.raft.ProposalRejectionReason;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
@@ -31,8 +31,8 @@ final class ReadBarrierTest {
 
     @Test
     void shouldNotWaitWithoutALeader() {
-        engine.confirmation =
-                CompletableFuture.failedFuture(new ProposalRejectedException(Reason.NOT_LEADER, "no leader"));
+        engine.confirmation = CompletableFuture.failedFuture(
+                new ProposalRejectedException(ProposalRejectionReason.NOT_LEADER, "no leader"));
         assertThatThrownBy(new ReadBarrier(engine, Duration.ofMinutes(1)).pass()::get)
                 .hasCauseInstanceOf(ProposalRejectedException.class);
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.node.KvService.Consistency;
 import io.raftkv.node.member.ServingGate;
 import io.raftkv.node.write.RequestTrace;
 import io.raftkv.raft.RaftEngineStub;
@@ -17,7 +16,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class ReadQueuesTest {
-    private static final KvService.ListQuery ALL = new KvService.ListQuery(KeyRange.ALL, false, 10, false, 1000);
+    private static final ListQuery ALL = new ListQuery(KeyRange.ALL, false, 10, false, 1000);
 
     private final List<Runnable> queuedLists = new ArrayList<>();
 
@@ -25,14 +24,14 @@ final class ReadQueuesTest {
     void shouldServeAGetWhileListsAreQueued() {
         KvService service = service(Duration.ofHours(1));
 
-        assertThat(service.list(ALL, Consistency.STALE)).isNotDone();
-        assertThat(service.get(Bytes.utf8("a"), Consistency.STALE, new RequestTrace()))
+        assertThat(service.list(ALL, ReadConsistency.STALE)).isNotDone();
+        assertThat(service.get(Bytes.utf8("a"), ReadConsistency.STALE, new RequestTrace()))
                 .isCompleted();
     }
 
     @Test
     void shouldSkipAListThatExpiredInTheQueue() {
-        var page = service(Duration.ZERO).list(ALL, Consistency.STALE);
+        var page = service(Duration.ZERO).list(ALL, ReadConsistency.STALE);
 
         queuedLists.forEach(Runnable::run);
 

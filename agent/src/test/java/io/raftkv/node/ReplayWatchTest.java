@@ -2,12 +2,10 @@ package io.raftkv.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.node.NodeEvents.NodeListener;
-import io.raftkv.node.NodeEvents.ReplayWatch;
 import io.raftkv.node.member.IntroducedNode;
 import io.raftkv.node.member.StoppedEngine;
-import io.raftkv.raft.RaftEngine.EngineRole;
-import io.raftkv.raft.RaftEngine.EngineStatus;
+import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.RaftEngineStub;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +21,7 @@ final class ReplayWatchTest {
 
     @Test
     void shouldTellTheTimeOnceTheLogIsApplied() {
-        ReplayWatch watch = new ReplayWatch(
+        ReplayTimer watch = new ReplayTimer(
                 new RaftEngineStub() {
                     @Override
                     public EngineStatus status() {
@@ -51,7 +49,7 @@ final class ReplayWatchTest {
 
     @Test
     void shouldNotWatchANodeThatReplaysNothing() {
-        ReplayWatch watch = new ReplayWatch(new StoppedEngine(3, 20), 20, NodeListener.NONE, clock::get);
+        ReplayTimer watch = new ReplayTimer(new StoppedEngine(3, 20), 20, NodeListener.NONE, clock::get);
 
         assertThat(watch.hasEnded()).isTrue();
     }

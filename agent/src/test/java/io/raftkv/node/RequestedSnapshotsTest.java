@@ -3,8 +3,8 @@ package io.raftkv.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.node.RequestedSnapshots.Requested;
-import io.raftkv.raft.RaftEngine.ProposalRejectedException;
-import io.raftkv.raft.RaftEngine.ProposalRejectedException.Reason;
+import io.raftkv.raft.ProposalRejectedException;
+import io.raftkv.raft.ProposalRejectionReason;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,8 +30,8 @@ final class RequestedSnapshotsTest {
 
     @Test
     void shouldBeMadeWithAWarningWithoutALeader() {
-        engine.confirmation =
-                CompletableFuture.failedFuture(new ProposalRejectedException(Reason.NOT_LEADER, "no leader"));
+        engine.confirmation = CompletableFuture.failedFuture(
+                new ProposalRejectedException(ProposalRejectionReason.NOT_LEADER, "no leader"));
         assertThat(new RequestedSnapshots(engine, Duration.ofMinutes(1), Optional::empty)
                         .make()
                         .join()

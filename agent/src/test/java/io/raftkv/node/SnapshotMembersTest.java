@@ -3,17 +3,16 @@ package io.raftkv.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Command.Mutation;
+import io.raftkv.command.Mutation;
 import io.raftkv.command.Space;
-import io.raftkv.node.StoredState.SnapshotMembers;
 import io.raftkv.node.member.DescribedNode;
 import io.raftkv.node.member.MemberDirectory;
-import io.raftkv.node.member.MemberDirectory.MemberRecord;
-import io.raftkv.node.member.MemberDirectory.MemberRecord.Intent;
+import io.raftkv.node.member.MemberIntent;
+import io.raftkv.node.member.MemberRecord;
 import io.raftkv.raft.GroupConfiguration;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
-import io.raftkv.snapshot.SnapshotManifest.Member;
+import io.raftkv.snapshot.SnapshotMember;
 import io.raftkv.store.Changes;
 import io.raftkv.store.MemoryKeySpace;
 import io.raftkv.store.StateHeader;
@@ -40,9 +39,9 @@ final class SnapshotMembersTest {
 
         assertThat(SnapshotMembers.of(state))
                 .containsExactly(
-                        new Member("node1", "a:7000", "http://a:8080", "Voter"),
-                        new Member("b", "b:7000", null, "Voter"),
-                        new Member("c", "c:7000", null, "Nonvoter"));
+                        new SnapshotMember("node1", "a:7000", "http://a:8080", "Voter"),
+                        new SnapshotMember("b", "b:7000", null, "Voter"),
+                        new SnapshotMember("c", "c:7000", null, "Nonvoter"));
     }
 
     @Test
@@ -53,8 +52,8 @@ final class SnapshotMembersTest {
     }
 
     private void record(String id, String address, String http) {
-        Mutation.Put put =
-                (Mutation.Put) MemberDirectory.put(new MemberRecord(DescribedNode.at(id, address, http), Intent.VOTER));
+        Mutation.Put put = (Mutation.Put)
+                MemberDirectory.put(new MemberRecord(DescribedNode.at(id, address, http), MemberIntent.VOTER));
         changes.put(Space.SYSTEM, put.key(), new StoredValue(1, put.value()));
     }
 }

@@ -4,11 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.command.LogPosition;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.node.NodeEvents.NodeListener;
 import io.raftkv.rocks.DisposableState;
 import io.raftkv.rocks.RocksOptions;
 import io.raftkv.snapshot.PublishedSnapshot;
-import io.raftkv.snapshot.SnapshotManifest.FileEntry;
+import io.raftkv.snapshot.SnapshotFileEntry;
 import io.raftkv.snapshot.SnapshotOrigin;
 import io.raftkv.snapshot.SnapshotPublisher;
 import io.raftkv.snapshot.SnapshotStore;
@@ -48,7 +47,7 @@ final class SnapshotScrubTest {
         SnapshotStore store = new SnapshotStore(disk, directory);
         PublishedSnapshot snapshot = snapshot(store);
         long size = snapshot.manifest().files().stream()
-                .mapToLong(FileEntry::sizeBytes)
+                .mapToLong(SnapshotFileEntry::sizeBytes)
                 .sum();
         try (SnapshotScrub scrub = new SnapshotScrub(disk, store, () -> Optional.of(snapshot), listener, nanos::get)) {
             scrub.look();
@@ -57,7 +56,7 @@ final class SnapshotScrubTest {
             scrub.look();
             assertThat(results.poll(1, TimeUnit.MINUTES)).isEqualTo(new Result(size, 0));
 
-            FileEntry largest = snapshot.manifest().files().stream()
+            SnapshotFileEntry largest = snapshot.manifest().files().stream()
                     .max((one, other) -> Long.compare(one.sizeBytes(), other.sizeBytes()))
                     .orElseThrow();
             Path file = snapshot.directory().resolve(largest.name());

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.Problem;
 import io.raftkv.raft.DiskStall;
+import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
-import io.raftkv.raft.RaftEngine.EngineRole;
-import io.raftkv.raft.RaftEngine.EngineStatus;
-import io.raftkv.raft.RaftEngine.PeerProgress;
+import io.raftkv.raft.PeerProgress;
 import io.raftkv.raft.RaftEngineStub;
 import java.nio.file.Path;
 import java.time.Duration;

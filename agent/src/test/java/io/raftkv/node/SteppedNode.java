@@ -1,16 +1,15 @@
 package io.raftkv.node;
 
 import io.raftkv.api.ApiException;
-import io.raftkv.api.ClusterApi.JoinRequest;
-import io.raftkv.api.ClusterApi.JoinResponse;
-import io.raftkv.api.ClusterApi.RemoveRequest;
+import io.raftkv.api.JoinRequest;
+import io.raftkv.api.JoinResponse;
 import io.raftkv.api.PeerHello;
 import io.raftkv.api.Problem;
+import io.raftkv.api.RemoveRequest;
 import io.raftkv.command.ClockReading;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.disk.Disk;
-import io.raftkv.node.NodeEvents.NodeListener;
-import io.raftkv.node.StoredState.SnapshotMembers;
+import io.raftkv.node.member.BootId;
 import io.raftkv.node.member.ClusterView;
 import io.raftkv.node.member.ConfigurationChanges;
 import io.raftkv.node.member.EpochOpening;
@@ -20,17 +19,17 @@ import io.raftkv.node.member.Introductions;
 import io.raftkv.node.member.JoinProcedure;
 import io.raftkv.node.member.Leadership;
 import io.raftkv.node.member.LeadershipTransfer;
+import io.raftkv.node.member.LeaseRecord;
 import io.raftkv.node.member.LogReach;
-import io.raftkv.node.member.LogReach.ReachRecord;
+import io.raftkv.node.member.MatchIndexStore;
 import io.raftkv.node.member.MemberDirectory;
 import io.raftkv.node.member.MembershipIntents;
 import io.raftkv.node.member.MembershipService;
 import io.raftkv.node.member.NodeIdentity;
-import io.raftkv.node.member.NodeIdentity.BootId;
-import io.raftkv.node.member.OperationLeases.LeaseRecord;
+import io.raftkv.node.member.NotServingReason;
 import io.raftkv.node.member.PeerExchange;
-import io.raftkv.node.member.PeerExchange.PeerTable;
-import io.raftkv.node.member.PeerExchange.PeerUrls;
+import io.raftkv.node.member.PeerHelloCache;
+import io.raftkv.node.member.PeerUrls;
 import io.raftkv.node.member.PeerVerification;
 import io.raftkv.node.member.PromoteProcedure;
 import io.raftkv.node.member.RemoveProcedure;
@@ -43,9 +42,9 @@ import io.raftkv.node.start.Identity;
 import io.raftkv.node.start.PreparedNode;
 import io.raftkv.node.start.StartRefusedException;
 import io.raftkv.node.write.CommandWriter;
-import io.raftkv.raft.EngineOptions.EngineListener;
+import io.raftkv.raft.EngineListener;
 import io.raftkv.raft.Proposer;
-import io.raftkv.raft.Proposer.ProposerOptions;
+import io.raftkv.raft.ProposerOptions;
 import io.raftkv.raft.RaftEngine;
 import io.raftkv.raft.ReplicatedState;
 import io.raftkv.rocks.StoredKeySpace;
@@ -120,9 +119,9 @@ public final class SteppedNode {
                 BootId.of(identity.bootCounter(), bootRandom),
                 "simulated");
         LongSupplier clockNanos = () -> clockMillis.getAsLong() * 1_000_000;
-        gate.close(ServingGate.Reason.STARTING, new Problem(Problem.STARTING, "this node is starting"));
+        gate.close(NotServingReason.STARTING, new Problem(Problem.STARTING, "this node is starting"));
         directory.load(keySpace);
-        ReachRecord reachRecord = new ReachRecord();
+        MatchIndexStore reachRecord = new MatchIndexStore();
         reachRecord.load(keySpace);
         reachRecord.search(prepared.wal().wal(), keySpace.header().applied().index());
         RaftEngine none = new StoppedEngine(
@@ -164,8 +163,8 @@ public final class SteppedNode {
                 clockNanos,
                 this::proposeAtOnce);
         CommandWriter writer = new CommandWriter(proposer, leadership::writeFailure, LONG);
-        PeerTable peers = new PeerTable(clockNanos);
-        ClusterView view = new ClusterView(self, engine, directory, peers, new ReachRecord(), NO_TIME);
+        PeerHelloCache peers = new PeerHelloCache(clockNanos);
+        ClusterView view = new ClusterView(self, engine, directory, peers, new MatchIndexStore(), NO_TIME);
         LeadershipTransfer transfer = new LeadershipTransfer(engine, view, leadership, NO_TIME, LONG);
         BooleanSupplier upToDate = () -> events.leadsIn(engine.status().term());
         ConfigurationChanges changes = new ConfigurationChanges(engine, writer, leadership, upToDate, LONG);
@@ -243,7 +242,7 @@ public final class SteppedNode {
     public void look() {
         fence.look(directory.contents());
         if (epoch.isOpen()) {
-            gate.open(ServingGate.Reason.STARTING);
+            gate.open(NotServingReason.STARTING);
         }
     }
 

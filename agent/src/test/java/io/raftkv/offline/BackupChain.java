@@ -1,14 +1,14 @@
 package io.raftkv.offline;
 
+import io.raftkv.backup.ArchivedState;
 import io.raftkv.backup.BackupManifest;
-import io.raftkv.backup.BackupManifest.ArchivedState;
 import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupSource;
 import io.raftkv.backup.BackupStart;
 import io.raftkv.backup.BackupWriter;
 import io.raftkv.backup.PreparedBackup;
-import io.raftkv.backup.PreparedBackup.BackupSource;
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Command.Mutation;
+import io.raftkv.command.Mutation;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.node.start.Life;
 import java.io.IOException;

@@ -6,23 +6,21 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.Json;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
-import io.raftkv.command.Command.Condition;
-import io.raftkv.command.Command.Mutation;
+import io.raftkv.command.Condition;
+import io.raftkv.command.Mutation;
 import io.raftkv.command.Space;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.node.start.DirectoryReading;
 import io.raftkv.node.start.Life;
-import io.raftkv.offline.KeyHistory.KeySelection;
-import io.raftkv.offline.KeyHistory.Period;
 import io.raftkv.offline.StoppedNodeFixture.Ended;
 import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.store.KeyChange;
 import io.raftkv.store.KeyRange;
-import io.raftkv.store.KvStateMachine.KeyChange;
 import io.raftkv.store.StateHeader;
 import io.raftkv.store.StoredValue;
+import io.raftkv.wal.FileSegmentSink;
 import io.raftkv.wal.WalExport;
-import io.raftkv.wal.WalExport.SegmentFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,8 +68,8 @@ class KeyHistoryTest {
             for (Part part : parts(log, random)) {
                 Path data = log.cut(part, parts.resolve("data-" + part.from() + "-" + part.to()));
                 Path kept = parts.resolve("state-" + part.from() + "-" + part.to());
-                history(data, KeySelection.of(List.of(), List.of(KeyRange.ALL)), heard)
-                        .tell(new Period(Optional.empty(), Optional.empty()), state, Optional.of(kept));
+                history(data, HistoryKeyFilter.of(List.of(), List.of(KeyRange.ALL)), heard)
+                        .tell(new ReplayPeriod(Optional.empty(), Optional.empty()), state, Optional.of(kept));
                 state = Optional.of(kept);
                 heard.requireAll(part);
             }
@@ -99,7 +97,7 @@ class KeyHistoryTest {
         return further;
     }
 
-    private KeyHistory history(Path data, KeySelection selection, KeyHistory.Listener listener) throws IOException {
+    private KeyHistory history(Path data, HistoryKeyFilter selection, KeyHistoryListener listener) throws IOException {
         return new KeyHistory(disk, DirectoryReading.withoutDigests(disk, data), home, selection, listener);
     }
 
@@ -175,7 +173,7 @@ class KeyHistoryTest {
             Files.createDirectories(target.resolve("snapshots"));
             String name = "snapshots/snapshot-" + part.from();
             StoppedNodeFixture.copy(data.resolve(name), target.resolve(name));
-            try (SegmentFiles files = new SegmentFiles(disk, target)) {
+            try (FileSegmentSink files = new FileSegmentSink(disk, target)) {
                 new WalExport(disk, data, manifest.clusterId())
                         .export(part.from(), manifest.term(), part.to(), 16 << 10, files);
             }
@@ -201,7 +199,7 @@ class KeyHistoryTest {
         }
     }
 
-    private static final class Heard implements KeyHistory.Listener {
+    private static final class Heard implements KeyHistoryListener {
         private final WrittenLog log;
         private final List<Seen> changes = new ArrayList<>();
         private final Map<String, Seen> differences = new HashMap<>();

@@ -4,7 +4,7 @@ import static io.raftkv.offline.StoppedNodeFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.AgentExitCode;
-import io.raftkv.api.HistoryApi.Event;
+import io.raftkv.api.HistoryEvent;
 import io.raftkv.past.Past;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,7 +51,8 @@ final class PastCommandTest {
     private static void started(Path place, Path dataDirectory, String version, int secondsAgo) throws IOException {
         Instant then = Instant.now().minusSeconds(secondsAgo);
         try (Past past = Past.toWrite(place)) {
-            past.add(Event.of(then, Event.STARTED, "version", version, Past.DATA_DIRECTORY, dataDirectory));
+            past.add(HistoryEvent.of(
+                    then, HistoryEvent.STARTED, "version", version, Past.DATA_DIRECTORY, dataDirectory));
         }
         Files.setLastModifiedTime(place.resolve(Past.FILE_NAME), FileTime.from(then));
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.node.start.DirectoryReading;
+import io.raftkv.node.start.FenceReason;
 import io.raftkv.node.start.ForcedRecovery;
 import io.raftkv.node.start.Identity;
 import io.raftkv.node.start.IdentityFile;
@@ -147,7 +148,7 @@ class RecoverTest {
 
     @Test
     void shouldNotLetAFencedMemberOpenASecondHistory() throws Exception {
-        new IdentityFile(DISK, data.resolve("raft")).fence(Identity.Fencing.SUPERSEDED, 99, "node2");
+        new IdentityFile(DISK, data.resolve("raft")).fence(FenceReason.SUPERSEDED, 99, "node2");
 
         Ended ended = run("recover", "--accept-data-loss=" + before.clusterId(), data);
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.Json;
-import io.raftkv.backup.BackupManifest.ArchivedState;
+import io.raftkv.backup.ArchivedState;
 import io.raftkv.backup.BackupProgress;
 import io.raftkv.backup.RestorePointSearch;
 import io.raftkv.backup.RestoreTarget;

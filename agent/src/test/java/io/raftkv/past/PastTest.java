@@ -2,13 +2,12 @@ package io.raftkv.past;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.api.HistoryApi.Event;
-import io.raftkv.api.HistoryApi.HistoryResponse;
-import io.raftkv.api.HistoryApi.Measure;
-import io.raftkv.api.HistoryApi.Sample;
-import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.api.HistoryEvent;
+import io.raftkv.api.HistoryMetric;
+import io.raftkv.api.HistoryResolution;
+import io.raftkv.api.HistoryResponse;
+import io.raftkv.api.HistorySample;
 import io.raftkv.metrics.Observations;
-import io.raftkv.past.Readings.Reading;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -47,10 +46,10 @@ final class PastTest {
     /** If this fails, the format has changed, and what earlier versions remember is read wrongly. */
     @Test
     void shouldWriteAndReadTheBytesOfVersion1() throws IOException {
-        Sample sample = Sample.of(START, measure -> measure.ordinal() + 1);
-        Event event = Event.of(START, Event.LEADER_WON, "term", 7);
+        HistorySample sample = HistorySample.of(START, measure -> measure.ordinal() + 1);
+        HistoryEvent event = HistoryEvent.of(START, HistoryEvent.LEADER_WON, "term", 7);
 
-        past.put(Step.MINUTE, sample);
+        past.put(HistoryResolution.MINUTE, sample);
         past.add(event);
 
         String file = HexFormat.of().formatHex(Files.readAllBytes(directory.resolve("history")));
@@ -61,21 +60,22 @@ final class PastTest {
                         + "0000001500000000001600000000001700000000180000000019001a001b1c0000001d00000000000000");
         assertThat(file.substring(2 * (29_040 * 128 + 256), 2 * (29_040 * 128 + 256 + 36)))
                 .isEqualTo("cbb399f401000000010000019a60c340004c45414445525f574f4e0a7465726d3d370000");
-        assertThat(all(Step.MINUTE, START).samples()).containsExactly(sample);
-        assertThat(all(Step.MINUTE, START).events()).containsExactly(event);
+        assertThat(all(HistoryResolution.MINUTE, START).samples()).containsExactly(sample);
+        assertThat(all(HistoryResolution.MINUTE, START).events()).containsExactly(event);
     }
 
     @Test
     void shouldKeepEightDaysOfMinutesInAFileThatDoesNotGrow() throws IOException {
         long size = Files.size(directory.resolve("history"));
         for (int minute = 0; minute < 9 * 1440; minute++) {
-            past.put(Step.MINUTE, puts(minute(minute), minute));
+            past.put(HistoryResolution.MINUTE, puts(minute(minute), minute));
         }
 
-        List<Sample> kept = all(Step.MINUTE, minute(9 * 1440 - 1)).samples();
+        List<HistorySample> kept =
+                all(HistoryResolution.MINUTE, minute(9 * 1440 - 1)).samples();
 
         assertThat(kept).hasSize(8 * 1440).startsWith(puts(minute(1440), 1440));
-        assertThat(all(Step.MINUTE, minute(17 * 1440 - 2)).samples())
+        assertThat(all(HistoryResolution.MINUTE, minute(17 * 1440 - 2)).samples())
                 .as("after a long time without the agent")
                 .hasSize(1);
         assertThat(directory.resolve("history")).hasSize(size);
@@ -84,20 +84,20 @@ final class PastTest {
     @Test
     void shouldTellTheMinutesThatReachIntoTheTimeAskedFor() throws IOException {
         for (int minute = 0; minute < 5; minute++) {
-            past.put(Step.MINUTE, puts(minute(minute), minute));
-            past.add(Event.of(minute(minute), Event.SNAPSHOT_FAILED));
+            past.put(HistoryResolution.MINUTE, puts(minute(minute), minute));
+            past.add(HistoryEvent.of(minute(minute), HistoryEvent.SNAPSHOT_FAILED));
         }
 
-        HistoryResponse told = past.tell(Step.MINUTE, minute(1).plusSeconds(30), minute(3), minute(5));
+        HistoryResponse told = past.tell(HistoryResolution.MINUTE, minute(1).plusSeconds(30), minute(3), minute(5));
 
-        assertThat(told.samples()).extracting(Sample::time).containsExactly(minute(1), minute(2));
-        assertThat(told.events()).extracting(Event::time).containsExactly(minute(2));
+        assertThat(told.samples()).extracting(HistorySample::time).containsExactly(minute(1), minute(2));
+        assertThat(told.events()).extracting(HistoryEvent::time).containsExactly(minute(2));
     }
 
     @Test
     void shouldLeaveOutADamagedRecordAndNothingElse() throws IOException {
         for (int minute = 0; minute < 3; minute++) {
-            past.put(Step.MINUTE, puts(minute(minute), 5));
+            past.put(HistoryResolution.MINUTE, puts(minute(minute), 5));
         }
         try (RandomAccessFile file =
                 new RandomAccessFile(directory.resolve("history").toFile(), "rw")) {
@@ -106,7 +106,7 @@ final class PastTest {
             file.setLength(1000);
         }
 
-        HistoryResponse told = all(Step.MINUTE, minute(3));
+        HistoryResponse told = all(HistoryResolution.MINUTE, minute(3));
 
         assertThat(told.samples()).containsExactly(puts(minute(0), 5), puts(minute(2), 5));
         assertThat(told.damaged()).isOne();
@@ -114,31 +114,34 @@ final class PastTest {
 
     @Test
     void shouldKeepTheHighestFigureThatFitsAndNoNegativeOne() throws IOException {
-        past.put(Step.HOUR, Sample.of(START, Map.of(Measure.PUTS, 1L << 40, Measure.LOAD_PERCENT, -50L)));
+        past.put(
+                HistoryResolution.HOUR,
+                HistorySample.of(START, Map.of(HistoryMetric.PUTS, 1L << 40, HistoryMetric.LOAD_PERCENT, -50L)));
 
-        assertThat(all(Step.HOUR, START).samples()).containsExactly(puts(START, (1L << 32) - 1));
+        assertThat(all(HistoryResolution.HOUR, START).samples()).containsExactly(puts(START, (1L << 32) - 1));
     }
 
     @Test
     void shouldForgetTheOldestEventsAlsoAcrossAStart() throws IOException {
         for (int i = 0; i < 4100; i++) {
-            past.add(Event.of(START.plusSeconds(i), Event.LEADER_WON));
+            past.add(HistoryEvent.of(START.plusSeconds(i), HistoryEvent.LEADER_WON));
         }
         past.close();
         past = Past.toWrite(directory);
-        past.add(Event.of(START.plusSeconds(4100), Event.STOPPED));
+        past.add(HistoryEvent.of(START.plusSeconds(4100), HistoryEvent.STOPPED));
 
-        assertThat(all(Step.HOUR, START).events())
+        assertThat(all(HistoryResolution.HOUR, START).events())
                 .hasSize(4096)
-                .startsWith(Event.of(START.plusSeconds(5), Event.LEADER_WON))
-                .endsWith(Event.of(START.plusSeconds(4100), Event.STOPPED));
+                .startsWith(HistoryEvent.of(START.plusSeconds(5), HistoryEvent.LEADER_WON))
+                .endsWith(HistoryEvent.of(START.plusSeconds(4100), HistoryEvent.STOPPED));
     }
 
     @Test
     void shouldCutALongReasonBetweenCharactersAndKeepTheRest() throws IOException {
-        past.add(Event.of(START, Event.FAILED, "reason", "a=b\nc" + "ü".repeat(300), "exit_code", 70));
+        past.add(HistoryEvent.of(START, HistoryEvent.FAILED, "reason", "a=b\nc" + "ü".repeat(300), "exit_code", 70));
 
-        Map<String, String> details = all(Step.HOUR, START).events().get(0).details();
+        Map<String, String> details =
+                all(HistoryResolution.HOUR, START).events().get(0).details();
 
         assertThat(details).containsOnlyKeys("reason", "exit_code").containsEntry("exit_code", "70");
         assertThat(details.get("reason")).matches("a=b cü{100,}");
@@ -153,40 +156,43 @@ final class PastTest {
         Minutes second = new Minutes(past, minute(1).plusSeconds(30), reading(0, 0, 0));
         second.write(minute(2), reading(30, 7, 103));
 
-        assertThat(figures(Step.MINUTE)).containsExactly(List.of(60L, 10L, 101L), List.of(50L, 12L, 103L));
-        assertThat(figures(Step.HOUR)).containsExactly(List.of(110L, 22L, 103L));
+        assertThat(figures(HistoryResolution.MINUTE)).containsExactly(List.of(60L, 10L, 101L), List.of(50L, 12L, 103L));
+        assertThat(figures(HistoryResolution.HOUR)).containsExactly(List.of(110L, 22L, 103L));
     }
 
     @Test
     void shouldGiveAnHourTheTimesOfItsSlowestMinute() {
-        Sample slow = Sample.of(START, Map.of(Measure.PUT_P99_MICROS, 120_000L));
-        Sample fast = Sample.of(minute(1), Map.of(Measure.PUT_P99_MICROS, 3_000L));
+        HistorySample slow = HistorySample.of(START, Map.of(HistoryMetric.PUT_P99_MICROS, 120_000L));
+        HistorySample fast = HistorySample.of(minute(1), Map.of(HistoryMetric.PUT_P99_MICROS, 3_000L));
 
         assertThat(slow.and(fast)).isEqualTo(slow);
     }
 
-    private List<List<Long>> figures(Step step) throws IOException {
+    private List<List<Long>> figures(HistoryResolution step) throws IOException {
         return all(step, minute(2)).samples().stream()
-                .map(sample -> List.of(sample.get(Measure.SECONDS), sample.get(Measure.PUTS), sample.get(Measure.KEYS)))
+                .map(sample -> List.of(
+                        sample.get(HistoryMetric.SECONDS),
+                        sample.get(HistoryMetric.PUTS),
+                        sample.get(HistoryMetric.KEYS)))
                 .toList();
     }
 
-    private static Reading reading(long seconds, long puts, long keys) {
-        Map<Measure, Long> figures = new EnumMap<>(Measure.class);
-        Map<Measure, Observations> times = new EnumMap<>(Measure.class);
-        for (Measure measure : Measure.values()) {
-            figures.put(measure, measure == Measure.PUTS ? puts : measure == Measure.KEYS ? keys : 0);
+    private static MetricsReading reading(long seconds, long puts, long keys) {
+        Map<HistoryMetric, Long> figures = new EnumMap<>(HistoryMetric.class);
+        Map<HistoryMetric, Observations> times = new EnumMap<>(HistoryMetric.class);
+        for (HistoryMetric measure : HistoryMetric.values()) {
+            figures.put(measure, measure == HistoryMetric.PUTS ? puts : measure == HistoryMetric.KEYS ? keys : 0);
             times.put(measure, Observations.NONE);
         }
-        return new Reading(Duration.ofSeconds(seconds).toNanos(), 0, figures, times, List.of());
+        return new MetricsReading(Duration.ofSeconds(seconds).toNanos(), 0, figures, times, List.of());
     }
 
-    private HistoryResponse all(Step step, Instant now) throws IOException {
+    private HistoryResponse all(HistoryResolution step, Instant now) throws IOException {
         return past.tell(step, Instant.MIN, Instant.MAX, now);
     }
 
-    private static Sample puts(Instant time, long count) {
-        return Sample.of(time, Map.of(Measure.PUTS, count));
+    private static HistorySample puts(Instant time, long count) {
+        return HistorySample.of(time, Map.of(HistoryMetric.PUTS, count));
     }
 
     private static Instant minute(int number) {

@@ -2,7 +2,6 @@ package io.raftkv.pem;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.pem.CertificateMaker.Issued;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -47,7 +46,7 @@ final class CertificateMakerTest {
             List<String> hosts = IntStream.range(0, count)
                     .mapToObj(i -> "node" + i + ".example")
                     .toList();
-            Issued issued = TestAuthority.days(0, 1).node(authority.own(), "node", hosts);
+            IssuedCertificate issued = TestAuthority.days(0, 1).node(authority.own(), "node", hosts);
             Path file = Files.writeString(directory.resolve("node.pem"), issued.pem());
 
             X509Certificate read = PemFiles.certificates(file).get(0);

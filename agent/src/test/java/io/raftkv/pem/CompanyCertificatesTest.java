@@ -5,7 +5,6 @@ import static io.raftkv.pem.TestAuthority.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.pem.CertificateMaker.Issued;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -19,11 +18,11 @@ import org.junit.jupiter.api.io.TempDir;
 final class CompanyCertificatesTest {
     private static final String HOST = "kv.corp";
 
-    private final Issued root = days(-9, 900).authority("root");
-    private final Issued issuing = days(-9, 900).authority("issuing");
+    private final IssuedCertificate root = days(-9, 900).authority("root");
+    private final IssuedCertificate issuing = days(-9, 900).authority("issuing");
     private final X509Certificate intermediate = days(-9, 800).crossSigned(root, issuing.certificate());
     private final X509Certificate expired = days(-9, -1).crossSigned(root, issuing.certificate());
-    private final Issued leaf = leafFor(HOST, "localhost");
+    private final IssuedCertificate leaf = leafFor(HOST, "localhost");
 
     @TempDir
     private Path directory;
@@ -53,7 +52,7 @@ final class CompanyCertificatesTest {
                 List.<X509Certificate>of(), List.of(root.certificate()), List.of(root.certificate(), intermediate))) {
             install(leaf, intermediate);
             WatchedFiles port = new WatchedFiles(http(HOST, authorities));
-            Issued next = leafFor(HOST);
+            IssuedCertificate next = leafFor(HOST);
 
             assertRejected(port, "'other' did not sign", next, intermediateNamed("other"));
             assertRejected(port, "'issuing' did not sign", next, intermediateNamed("issuing"));
@@ -79,7 +78,7 @@ final class CompanyCertificatesTest {
     void shouldRejectAnIssuerThatIsNotACa() throws IOException {
         install(leaf, intermediate);
         WatchedFiles port = new WatchedFiles(raft(root.certificate()));
-        Issued server = days(-1, 30).node(root, "server", List.of("web.corp"));
+        IssuedCertificate server = days(-1, 30).node(root, "server", List.of("web.corp"));
 
         assertRejected(
                 port, "fails path validation", days(-1, 30).node(server, "node", List.of(HOST)), server.certificate());
@@ -140,7 +139,7 @@ final class CompanyCertificatesTest {
                 .contains("is not complete");
     }
 
-    private void assertRejected(WatchedFiles port, String reason, Issued next, X509Certificate... chain)
+    private void assertRejected(WatchedFiles port, String reason, IssuedCertificate next, X509Certificate... chain)
             throws IOException {
         Credentials before = port.current();
         reload(port, next, chain);
@@ -148,19 +147,20 @@ final class CompanyCertificatesTest {
         assertThat(port.current()).isSameAs(before);
     }
 
-    private void assertAccepted(WatchedFiles port, Issued next, X509Certificate... chain) throws IOException {
+    private void assertAccepted(WatchedFiles port, IssuedCertificate next, X509Certificate... chain)
+            throws IOException {
         reload(port, next, chain);
         assertThat(port.problem()).isEmpty();
         assertThat(port.current().certificate()).isEqualTo(next.certificate());
     }
 
-    private void reload(WatchedFiles port, Issued next, X509Certificate... chain) throws IOException {
+    private void reload(WatchedFiles port, IssuedCertificate next, X509Certificate... chain) throws IOException {
         install(next, chain);
         port.look();
         port.look();
     }
 
-    private Issued leafFor(String... hosts) {
+    private IssuedCertificate leafFor(String... hosts) {
         return days(-1, 365).node(issuing, "node", List.of(hosts));
     }
 
@@ -168,7 +168,7 @@ final class CompanyCertificatesTest {
         return days(-9, 800).crossSigned(root, days(-9, 800).authority(name).certificate());
     }
 
-    private void install(Issued own, X509Certificate... chain) throws IOException {
+    private void install(IssuedCertificate own, X509Certificate... chain) throws IOException {
         put(node(), own.pem() + text(List.of(chain)));
     }
 

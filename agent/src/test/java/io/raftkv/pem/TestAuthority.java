@@ -1,6 +1,5 @@
 package io.raftkv.pem;
 
-import io.raftkv.pem.CertificateMaker.Issued;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +9,7 @@ import java.time.Instant;
 import java.util.List;
 
 /** A CA for a test, and certificates for loopback. */
-public record TestAuthority(Issued own) {
+public record TestAuthority(IssuedCertificate own) {
     public static final String MEMBER = "member.raftkv";
 
     public static TestAuthority named(String name) {
@@ -27,19 +26,19 @@ public record TestAuthority(Issued own) {
         return PemFiles.text(own.certificate());
     }
 
-    public Issued member() {
+    public IssuedCertificate member() {
         return member(-1, 30);
     }
 
-    public Issued member(int fromDay, int untilDay) {
+    public IssuedCertificate member(int fromDay, int untilDay) {
         return days(fromDay, untilDay).node(own, "node", List.of("127.0.0.1", MEMBER));
     }
 
-    public Issued server(String... hosts) {
+    public IssuedCertificate server(String... hosts) {
         return days(-1, 30).node(own, "server", List.of(hosts));
     }
 
-    public Issued client(String name) {
+    public IssuedCertificate client(String name) {
         return days(-1, 30).client(own, name);
     }
 

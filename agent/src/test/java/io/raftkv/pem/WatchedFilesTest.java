@@ -4,7 +4,6 @@ import static io.raftkv.pem.TestAuthority.MEMBER;
 import static io.raftkv.pem.TestAuthority.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.pem.CertificateMaker.Issued;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class WatchedFilesTest {
     private final TestAuthority authority = TestAuthority.named("ours");
-    private final Issued first = authority.member();
+    private final IssuedCertificate first = authority.member();
 
     @TempDir
     Path directory;
@@ -35,9 +34,9 @@ final class WatchedFilesTest {
     void shouldKeepWhatWorksAndSayWhyUntilTheFilesAreRight() throws IOException {
         WatchedFiles files =
                 new WatchedFiles(PortFiles.ofMembers(node, node, ca, Optional.of(new PeerName(MEMBER, "127.0.0.1"))));
-        Issued next = authority.member();
+        IssuedCertificate next = authority.member();
 
-        assertRefused(files, new Issued(next.certificate(), first.key()).pem(), "does not belong to");
+        assertRefused(files, new IssuedCertificate(next.certificate(), first.key()).pem(), "does not belong to");
         assertRefused(files, next.pem().substring(0, next.pem().length() / 2), "is not complete");
         assertRefused(files, "", "contains no PEM certificate");
         assertRefused(files, authority.member(-2, -1).pem(), "expired at");
@@ -59,7 +58,7 @@ final class WatchedFilesTest {
     void shouldNotComplainOfAKeyThatFollowsItsCertificate() throws IOException {
         Path key = put(directory.resolve("node.key"), PemFiles.text(first.key()));
         WatchedFiles files = new WatchedFiles(PortFiles.ofHttp(node, key, Optional.empty()));
-        Issued next = authority.member();
+        IssuedCertificate next = authority.member();
 
         put(node, PemFiles.text(next.certificate()));
         files.look();
@@ -75,7 +74,7 @@ final class WatchedFilesTest {
         Path data = Files.createSymbolicLink(directory.resolve("..data"), Path.of("."));
         Path link = Files.createSymbolicLink(directory.resolve("tls.pem"), Path.of("..data/node.pem"));
         WatchedFiles files = new WatchedFiles(PortFiles.ofHttp(link, link, Optional.empty()));
-        Issued next = authority.member();
+        IssuedCertificate next = authority.member();
         put(Files.createDirectory(directory.resolve("..2")).resolve("node.pem"), next.pem());
 
         Files.move(

@@ -5,17 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.ClockReading;
 import io.raftkv.command.Command;
-import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.CommandResult;
 import io.raftkv.command.LogPosition;
+import io.raftkv.command.Mutation;
 import io.raftkv.command.Space;
-import io.raftkv.raft.Proposer.ProposerListener;
-import io.raftkv.raft.Proposer.ProposerOptions;
-import io.raftkv.raft.RaftEngine.OutcomeUnknownException;
-import io.raftkv.raft.RaftEngine.ProposalRejectedException;
-import io.raftkv.raft.RaftEngine.ProposalRejectedException.Reason;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -222,7 +217,7 @@ final class ProposerTest {
 
         Throwable refusal = Await.failure(proposer.submit(put("too many")));
 
-        assertThat(((ProposalRejectedException) refusal).reason()).isEqualTo(Reason.OVERLOADED);
+        assertThat(((ProposalRejectedException) refusal).reason()).isEqualTo(ProposalRejectionReason.OVERLOADED);
     }
 
     @Test
@@ -263,9 +258,9 @@ final class ProposerTest {
         proposer.close();
 
         assertThat(((ProposalRejectedException) Await.failure(waiting)).reason())
-                .isEqualTo(Reason.STOPPED);
+                .isEqualTo(ProposalRejectionReason.STOPPED);
         assertThat(((ProposalRejectedException) Await.failure(proposer.submit(put("late")))).reason())
-                .isEqualTo(Reason.STOPPED);
+                .isEqualTo(ProposalRejectionReason.STOPPED);
         engine.apply(0);
         Await.result(underWay);
     }
@@ -300,16 +295,16 @@ final class ProposerTest {
     /** Takes entries and applies them when the test says so. */
     private static final class FakeEngine extends RaftEngineStub {
         private final List<CommandGroup> groups = new ArrayList<>();
-        private final List<CompletableFuture<Applied>> futures = new ArrayList<>();
+        private final List<CompletableFuture<ProposalResult>> futures = new ArrayList<>();
         private final Semaphore gate = new Semaphore(1);
         private volatile boolean held;
 
         @Override
-        public CompletableFuture<Applied> propose(CommandGroup group) {
+        public CompletableFuture<ProposalResult> propose(CommandGroup group) {
             held = gate.availablePermits() == 0;
             gate.acquireUninterruptibly();
             gate.release();
-            CompletableFuture<Applied> future = new CompletableFuture<>();
+            CompletableFuture<ProposalResult> future = new CompletableFuture<>();
             synchronized (this) {
                 groups.add(group);
                 futures.add(future);
@@ -354,14 +349,14 @@ final class ProposerTest {
             List<CommandResult> results = groups().get(index).commands().stream()
                     .map(command -> (CommandResult) new CommandResult.Written(index, List.of()))
                     .toList();
-            future(index).complete(new Applied(new LogPosition(1, index + 1), results, System.nanoTime(), 7));
+            future(index).complete(new ProposalResult(new LogPosition(1, index + 1), results, System.nanoTime(), 7));
         }
 
         void fail(int index, RuntimeException cause) {
             future(index).completeExceptionally(cause);
         }
 
-        private synchronized CompletableFuture<Applied> future(int index) {
+        private synchronized CompletableFuture<ProposalResult> future(int index) {
             return futures.get(index);
         }
     }

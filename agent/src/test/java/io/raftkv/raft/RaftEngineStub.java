@@ -1,8 +1,6 @@
 package io.raftkv.raft;
 
 import io.raftkv.command.CommandGroup;
-import io.raftkv.raft.RaftEngine.EngineStatus;
-import io.raftkv.raft.RaftEngine.PeerProgress;
 import io.raftkv.snapshot.SnapshotManifest;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -10,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 /** Fails on every call; a test overrides what it means to be called. */
 public class RaftEngineStub implements RaftEngine {
     @Override
-    public CompletableFuture<Applied> propose(CommandGroup group) {
+    public CompletableFuture<ProposalResult> propose(CommandGroup group) {
         throw new AssertionError("not expected");
     }
 

@@ -2,7 +2,6 @@ package io.raftkv.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.raft.RaftEngine.ProposalRejectedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -64,7 +63,7 @@ final class SharedRoundsTest {
         small.join();
 
         assertThat(((ProposalRejectedException) Await.failure(small.join())).reason())
-                .isEqualTo(ProposalRejectedException.Reason.OVERLOADED);
+                .isEqualTo(ProposalRejectionReason.OVERLOADED);
     }
 
     @Test

@@ -3,8 +3,6 @@ package io.raftkv.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.raft.EngineFiles.TermAndVote;
-import io.raftkv.raft.EngineFiles.TermReading;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +29,7 @@ final class TermAndVoteFileTest {
     void shouldReadBackWhatItWrote() throws Exception {
         for (TermAndVote value : new TermAndVote[] {VALUE, TermAndVote.withoutVote(0), TermAndVote.withoutVote(13)}) {
             file.write(value);
-            assertThat(file.read()).isEqualTo(new TermReading.Whole(value));
+            assertThat(file.read()).isEqualTo(new TermReadResult.Whole(value));
         }
     }
 
@@ -45,11 +43,11 @@ final class TermAndVoteFileTest {
 
     @Test
     void shouldTellAbsentFromDamaged() throws Exception {
-        assertThat(file.read()).isEqualTo(new TermReading.Absent());
+        assertThat(file.read()).isEqualTo(new TermReadResult.Absent());
 
         Files.createFile(directory.resolve("term-and-vote"));
 
-        assertThat(file.read()).isInstanceOf(TermReading.Damaged.class);
+        assertThat(file.read()).isInstanceOf(TermReadResult.Damaged.class);
     }
 
     @Test
@@ -64,10 +62,10 @@ final class TermAndVoteFileTest {
                 Files.write(path, flipped);
                 assertThat(file.read())
                         .as("byte %s, bit %s of %s", at, bit, new String(whole, StandardCharsets.US_ASCII))
-                        .isInstanceOf(TermReading.Damaged.class);
+                        .isInstanceOf(TermReadResult.Damaged.class);
             }
             Files.write(path, Arrays.copyOf(whole, at));
-            assertThat(file.read()).isInstanceOf(TermReading.Damaged.class);
+            assertThat(file.read()).isInstanceOf(TermReadResult.Damaged.class);
         }
     }
 }

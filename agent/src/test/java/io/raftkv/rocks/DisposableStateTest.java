@@ -5,19 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
-import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.LogPosition;
+import io.raftkv.command.Mutation;
 import io.raftkv.command.Space;
 import io.raftkv.config.ConfigLoader;
-import io.raftkv.config.ConfigLoader.ConfigSources;
+import io.raftkv.config.ConfigSources;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.snapshot.FileDigest;
 import io.raftkv.store.KeySpace;
 import io.raftkv.store.KeySpaceContract;
 import io.raftkv.store.KeySpaceFailure;
-import io.raftkv.store.KeySpaceReader;
+import io.raftkv.store.KeySpaceView;
 import io.raftkv.store.KvStateMachine;
 import io.raftkv.store.RandomEntries;
 import io.raftkv.store.StateHeader;
@@ -71,7 +71,7 @@ class DisposableStateTest extends KeySpaceContract {
     void shouldBeginWithTheSnapshotAndForgetWhatStoodThere() throws Exception {
         Path snapshot = snapshot("snapshot", 50);
         StateHeader expected;
-        try (KeySpaceReader.View view = RocksKeySpace.openReadOnly(snapshot)) {
+        try (KeySpaceView view = RocksKeySpace.openReadOnly(snapshot)) {
             expected = view.header();
         }
         Files.createDirectories(stateDirectory().resolve("generation-1"));
@@ -89,7 +89,7 @@ class DisposableStateTest extends KeySpaceContract {
         try (DisposableState state = DisposableState.empty(disk, stateDirectory(), SMALL)) {
             new KvStateMachine(state).apply(new RandomEntries(5).next(3));
             StateHeader old = state.header();
-            try (KeySpaceReader.View view = state.view()) {
+            try (KeySpaceView view = state.view()) {
                 state.replace(source(snapshot));
 
                 assertThat(view.header()).isEqualTo(old);
@@ -194,7 +194,7 @@ class DisposableStateTest extends KeySpaceContract {
         while (!stop.get()) {
             assertThat(state.header()).isEqualTo(expected);
             assertThat(StateTotals.of(state).matches(expected)).isTrue();
-            try (KeySpaceReader.View view = state.view()) {
+            try (KeySpaceView view = state.view()) {
                 assertThat(StateTotals.of(view).matches(expected)).isTrue();
             }
         }

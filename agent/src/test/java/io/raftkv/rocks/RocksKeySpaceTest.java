@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
-import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.LogPosition;
+import io.raftkv.command.Mutation;
 import io.raftkv.command.Space;
 import io.raftkv.store.KeySpace;
 import io.raftkv.store.KeySpaceContract;
 import io.raftkv.store.KeySpaceFailure;
-import io.raftkv.store.KeySpaceReader;
+import io.raftkv.store.KeySpaceView;
 import io.raftkv.store.KvStateMachine;
 import io.raftkv.store.StateTotals;
 import java.nio.file.Files;
@@ -46,7 +46,7 @@ class RocksKeySpaceTest extends KeySpaceContract {
                     long before = keySpace.header().applied().index();
                     Path checkpoint = directory.resolve("checkpoint-" + i);
                     keySpace.checkpoint(checkpoint);
-                    try (KeySpaceReader.View view = RocksKeySpace.openReadOnly(checkpoint)) {
+                    try (KeySpaceView view = RocksKeySpace.openReadOnly(checkpoint)) {
                         assertThat(view.header().applied().index()).isGreaterThanOrEqualTo(before);
                         assertThat(StateTotals.of(view).matches(view.header())).isTrue();
                     }
@@ -67,7 +67,7 @@ class RocksKeySpaceTest extends KeySpaceContract {
         }
         List<Path> before = list(checkpoint);
 
-        try (KeySpaceReader.View view = RocksKeySpace.openReadOnly(checkpoint)) {
+        try (KeySpaceView view = RocksKeySpace.openReadOnly(checkpoint)) {
             assertThat(view.header().keyCount()).isEqualTo(1);
         }
 
@@ -101,7 +101,7 @@ class RocksKeySpaceTest extends KeySpaceContract {
         bytes[bytes.length / 4] ^= 1;
         Files.write(largest, bytes);
 
-        try (KeySpaceReader.View view = RocksKeySpace.openReadOnly(checkpoint)) {
+        try (KeySpaceView view = RocksKeySpace.openReadOnly(checkpoint)) {
             assertThatThrownBy(() -> StateTotals.of(view)).isInstanceOf(KeySpaceFailure.class);
         }
     }

@@ -3,8 +3,8 @@ package io.raftkv.rocks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.disk.LocalDisk;
+import io.raftkv.store.CommittedEntry;
 import io.raftkv.store.KvStateMachine;
-import io.raftkv.store.KvStateMachine.Entry;
 import io.raftkv.store.MemoryKeySpace;
 import io.raftkv.store.RandomEntries;
 import io.raftkv.store.StateTotals;
@@ -24,7 +24,7 @@ class StateMachineOnRocksTest {
     @RepeatedTest(5)
     void shouldDoTheSameOnRocksAsInMemory() throws Exception {
         long seed = new Random().nextLong();
-        List<Entry> log = new RandomEntries(seed).next(400);
+        List<CommittedEntry> log = new RandomEntries(seed).next(400);
         MemoryKeySpace memory = new MemoryKeySpace();
         var expected = new KvStateMachine(memory).apply(log);
         LocalDisk disk = new LocalDisk();

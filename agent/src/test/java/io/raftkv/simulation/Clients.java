@@ -1,11 +1,11 @@
 package io.raftkv.simulation;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Command.Condition;
-import io.raftkv.command.Command.Mutation;
+import io.raftkv.command.Condition;
+import io.raftkv.command.Mutation;
 import io.raftkv.command.Space;
 import io.raftkv.node.KvService;
-import io.raftkv.node.KvService.Consistency;
+import io.raftkv.node.ReadConsistency;
 import io.raftkv.node.write.RequestTrace;
 import io.raftkv.store.StoredValue;
 import java.util.ArrayList;
@@ -67,7 +67,7 @@ final class Clients {
         Bytes key = key();
         boolean stale = world.random().nextBoolean();
         CompletableFuture<Optional<StoredValue>> read =
-                service.get(key, stale ? Consistency.STALE : Consistency.LINEARIZABLE, new RequestTrace());
+                service.get(key, stale ? ReadConsistency.STALE : ReadConsistency.LINEARIZABLE, new RequestTrace());
         if (!read.isDone()) {
             throw new Violation(machine.id() + " does not answer a read");
         }

@@ -1,6 +1,6 @@
 package io.raftkv.simulation;
 
-import io.raftkv.disk.Disk.DiskFile;
+import io.raftkv.disk.DiskFile;
 import io.raftkv.disk.SimulatedDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -5,13 +5,15 @@ import io.raftkv.command.LogPosition;
 import io.raftkv.command.Space;
 import io.raftkv.disk.AtomicFile;
 import io.raftkv.disk.Disk;
-import io.raftkv.disk.Disk.DiskFile;
+import io.raftkv.disk.DiskFile;
 import io.raftkv.rocks.StateSource;
 import io.raftkv.rocks.StoredKeySpace;
 import io.raftkv.store.Changes;
 import io.raftkv.store.KeyRange;
 import io.raftkv.store.KeySpaceFailure;
+import io.raftkv.store.KeySpaceView;
 import io.raftkv.store.MemoryKeySpace;
+import io.raftkv.store.ScanVisitor;
 import io.raftkv.store.StateHash;
 import io.raftkv.store.StateHeader;
 import io.raftkv.store.StoredValue;
@@ -66,7 +68,7 @@ final class FileKeySpace implements StoredKeySpace {
     }
 
     @Override
-    public View openCheckpoint(Path directory) {
+    public KeySpaceView openCheckpoint(Path directory) {
         try {
             return read(disk, directory).view();
         } catch (IOException | RuntimeException e) {
@@ -95,7 +97,7 @@ final class FileKeySpace implements StoredKeySpace {
     }
 
     @Override
-    public void scan(Space space, KeyRange range, boolean reverse, Visitor visitor) {
+    public void scan(Space space, KeyRange range, boolean reverse, ScanVisitor visitor) {
         state.scan(space, range, reverse, visitor);
     }
 
@@ -105,7 +107,7 @@ final class FileKeySpace implements StoredKeySpace {
     }
 
     @Override
-    public View view() {
+    public KeySpaceView view() {
         return state.view();
     }
 

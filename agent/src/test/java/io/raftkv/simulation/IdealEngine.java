@@ -3,23 +3,27 @@ package io.raftkv.simulation;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.LogPosition;
-import io.raftkv.raft.EngineOptions.EngineListener;
+import io.raftkv.raft.EngineListener;
+import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.GroupConfiguration;
 import io.raftkv.raft.Membership;
+import io.raftkv.raft.OutcomeUnknownException;
 import io.raftkv.raft.PeerAddress;
-import io.raftkv.raft.RaftEngine.EngineRole;
-import io.raftkv.raft.RaftEngine.EngineStatus;
-import io.raftkv.raft.RaftEngine.OutcomeUnknownException;
-import io.raftkv.raft.RaftEngine.PeerProgress;
-import io.raftkv.raft.RaftEngine.ProposalRejectedException;
-import io.raftkv.raft.RaftEngine.ProposalRejectedException.Reason;
+import io.raftkv.raft.PeerProgress;
+import io.raftkv.raft.ProposalRejectedException;
+import io.raftkv.raft.ProposalRejectionReason;
+import io.raftkv.raft.ProposalResult;
 import io.raftkv.raft.RaftEngineStub;
 import io.raftkv.raft.ReplicatedState;
 import io.raftkv.raft.jraft.SteppedLog;
 import io.raftkv.snapshot.PublishedSnapshot;
-import io.raftkv.store.KvStateMachine;
+import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.store.ApplyResult;
+import io.raftkv.store.CommittedEntry;
+import io.raftkv.store.StateHeader;
 import io.raftkv.wal.WalEntry;
-import io.raftkv.wal.WalEntry.EntryType;
+import io.raftkv.wal.WalEntryType;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +40,7 @@ final class IdealEngine extends RaftEngineStub {
     private final SteppedLog log;
     private final ReplicatedState state;
     private final EngineListener listener;
-    private final TreeMap<Long, CompletableFuture<Applied>> proposals = new TreeMap<>();
+    private final TreeMap<Long, CompletableFuture<ProposalResult>> proposals = new TreeMap<>();
     private long commitIndex;
     private long appliedIndex;
     private long leadsSinceIndex = Long.MAX_VALUE;
@@ -105,7 +109,7 @@ final class IdealEngine extends RaftEngineStub {
     void deposed() {
         boolean led = leadsSinceIndex <= appliedIndex;
         leadsSinceIndex = Long.MAX_VALUE;
-        List<CompletableFuture<Applied>> open = new ArrayList<>(proposals.values());
+        List<CompletableFuture<ProposalResult>> open = new ArrayList<>(proposals.values());
         proposals.clear();
         open.forEach(future -> future.completeExceptionally(new OutcomeUnknownException("no longer the leader")));
         if (led) {
@@ -114,12 +118,13 @@ final class IdealEngine extends RaftEngineStub {
     }
 
     @Override
-    public CompletableFuture<Applied> propose(CommandGroup commands) {
+    public CompletableFuture<ProposalResult> propose(CommandGroup commands) {
         if (!isAlive() || group.leader() != this) {
-            return CompletableFuture.failedFuture(new ProposalRejectedException(Reason.NOT_LEADER, "not the leader"));
+            return CompletableFuture.failedFuture(
+                    new ProposalRejectedException(ProposalRejectionReason.NOT_LEADER, "not the leader"));
         }
-        CompletableFuture<Applied> future = new CompletableFuture<>();
-        long index = group.add(EntryType.DATA, commands.stampMillis(), CommandCodec.encode(commands));
+        CompletableFuture<ProposalResult> future = new CompletableFuture<>();
+        long index = group.add(WalEntryType.DATA, commands.stampMillis(), CommandCodec.encode(commands));
         proposals.put(index, future);
         if (atOnce) {
             group.settle();
@@ -131,7 +136,8 @@ final class IdealEngine extends RaftEngineStub {
     @Override
     public CompletableFuture<Long> readIndex() {
         if (!isAlive() || !group.confirmsLeader()) {
-            return CompletableFuture.failedFuture(new ProposalRejectedException(Reason.NOT_LEADER, "no leader"));
+            return CompletableFuture.failedFuture(
+                    new ProposalRejectedException(ProposalRejectionReason.NOT_LEADER, "no leader"));
         }
         long index = group.commitIndex();
         if (group.leader() != this) {
@@ -180,20 +186,22 @@ final class IdealEngine extends RaftEngineStub {
 
     @Override
     public CompletableFuture<Void> transferLeadership(PeerAddress to) {
-        return CompletableFuture.failedFuture(new ProposalRejectedException(Reason.NOT_LEADER, "not offered"));
+        return CompletableFuture.failedFuture(
+                new ProposalRejectedException(ProposalRejectionReason.NOT_LEADER, "not offered"));
     }
 
     @Override
-    public CompletableFuture<io.raftkv.snapshot.SnapshotManifest> snapshot() {
+    public CompletableFuture<SnapshotManifest> snapshot() {
         throw new AssertionError("the world publishes");
     }
 
     private CompletableFuture<Void> change(Membership next) {
         if (!isAlive() || group.leader() != this || group.changes()) {
-            return CompletableFuture.failedFuture(new ProposalRejectedException(Reason.NOT_LEADER, "not now"));
+            return CompletableFuture.failedFuture(
+                    new ProposalRejectedException(ProposalRejectionReason.NOT_LEADER, "not now"));
         }
         long index = group.add(
-                EntryType.CONFIGURATION, 0, GroupConfiguration.stable(next).encode());
+                WalEntryType.CONFIGURATION, 0, GroupConfiguration.stable(next).encode());
         group.settle();
         return group.leader() == this && group.commitIndex() >= index
                 ? CompletableFuture.completedFuture(null)
@@ -204,15 +212,15 @@ final class IdealEngine extends RaftEngineStub {
     void apply(int entriesMax) {
         long to = Math.min(commitIndex, appliedIndex + Math.min(entriesMax, Integer.MAX_VALUE / 2));
         while (isAlive() && appliedIndex < to) {
-            List<KvStateMachine.Entry> run = new ArrayList<>();
+            List<CommittedEntry> run = new ArrayList<>();
             long index = appliedIndex + 1;
             for (; index <= to; index++) {
                 WalEntry entry = read(index);
-                if (entry.type() == EntryType.CONFIGURATION) {
+                if (entry.type() == WalEntryType.CONFIGURATION) {
                     break;
                 }
-                if (entry.type() == EntryType.DATA) {
-                    run.add(new KvStateMachine.Entry(
+                if (entry.type() == WalEntryType.DATA) {
+                    run.add(new CommittedEntry(
                             new LogPosition(entry.term(), index), CommandCodec.decode(entry.payload())));
                 }
             }
@@ -231,8 +239,8 @@ final class IdealEngine extends RaftEngineStub {
         }
     }
 
-    private void applyRun(List<KvStateMachine.Entry> run) {
-        KvStateMachine.AppliedRun applied = state.apply(run);
+    private void applyRun(List<CommittedEntry> run) {
+        ApplyResult applied = state.apply(run);
         listener.applied(applied);
         group.truth().checkState(machine.id(), applied.header());
         for (int i = 0; i < run.size(); i++) {
@@ -241,10 +249,10 @@ final class IdealEngine extends RaftEngineStub {
                 group.truth()
                         .checkResults(machine.id(), index, applied.results().get(i));
             }
-            CompletableFuture<Applied> proposal = proposals.remove(index);
+            CompletableFuture<ProposalResult> proposal = proposals.remove(index);
             if (proposal != null) {
-                proposal.complete(
-                        new Applied(run.get(i).position(), applied.results().get(i), 0, -1));
+                proposal.complete(new ProposalResult(
+                        run.get(i).position(), applied.results().get(i), 0, -1));
             }
         }
     }
@@ -277,7 +285,7 @@ final class IdealEngine extends RaftEngineStub {
         log.truncatePrefix(index + 1);
     }
 
-    private io.raftkv.store.StateHeader header(PublishedSnapshot published) throws IOException {
+    private StateHeader header(PublishedSnapshot published) throws IOException {
         return machine.headerOf(published);
     }
 

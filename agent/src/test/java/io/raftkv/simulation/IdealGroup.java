@@ -1,12 +1,13 @@
 package io.raftkv.simulation;
 
 import io.raftkv.api.Quorum;
+import io.raftkv.raft.GroupConfiguration;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
-import io.raftkv.raft.RaftEngine.PeerProgress;
+import io.raftkv.raft.PeerProgress;
 import io.raftkv.store.MemoryKeySpace;
 import io.raftkv.wal.WalEntry;
-import io.raftkv.wal.WalEntry.EntryType;
+import io.raftkv.wal.WalEntryType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -186,7 +187,7 @@ final class IdealGroup {
         }
         trace.say(name + " leader " + elected.self() + " term " + term + " last "
                 + elected.log().wal().lastIndex());
-        long first = add(EntryType.NO_OP, 0, new byte[0]);
+        long first = add(WalEntryType.NO_OP, 0, new byte[0]);
         elected.leads(first);
     }
 
@@ -209,12 +210,12 @@ final class IdealGroup {
         return leader.log().wal().lastIndex() + unwritten.size();
     }
 
-    long add(EntryType type, long stampMillis, byte[] payload) {
+    long add(WalEntryType type, long stampMillis, byte[] payload) {
         long index = lastIndex() + 1;
         WalEntry entry = new WalEntry(term, index, type, stampMillis, payload);
         unwritten.add(entry);
-        if (type == EntryType.CONFIGURATION) {
-            pending = io.raftkv.raft.GroupConfiguration.decode(payload).membership();
+        if (type == WalEntryType.CONFIGURATION) {
+            pending = GroupConfiguration.decode(payload).membership();
             pendingIndex = index;
         }
         return index;

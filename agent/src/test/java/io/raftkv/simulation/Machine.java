@@ -4,17 +4,17 @@ import io.raftkv.config.AgentConfig;
 import io.raftkv.disk.SimulatedDisk;
 import io.raftkv.disk.SimulatedDisk.Survival;
 import io.raftkv.node.SteppedNode;
-import io.raftkv.node.member.ServingGate.Reason;
+import io.raftkv.node.member.NotServingReason;
 import io.raftkv.node.start.PreparedNode;
 import io.raftkv.node.start.StartRefusedException;
 import io.raftkv.node.start.SteppedStart;
-import io.raftkv.raft.EngineFiles.TermAndVote;
-import io.raftkv.raft.EngineFiles.TermReading;
-import io.raftkv.raft.EngineOptions.Compaction;
-import io.raftkv.raft.EngineOptions.EngineListener;
+import io.raftkv.raft.EngineListener;
+import io.raftkv.raft.LogCompactionPolicy;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.ReplicatedState;
+import io.raftkv.raft.TermAndVote;
+import io.raftkv.raft.TermReadResult;
 import io.raftkv.raft.jraft.JraftFiles;
 import io.raftkv.raft.jraft.SteppedLog;
 import io.raftkv.snapshot.PublishedSnapshot;
@@ -178,7 +178,7 @@ final class Machine {
     private IdealEngine engine(PreparedNode prepared, ReplicatedState state, EngineListener events) {
         SteppedLog log = new SteppedLog(
                 prepared,
-                new Compaction(true, 5),
+                new LogCompactionPolicy(true, 5),
                 () -> state.newestSnapshot()
                         .map(snapshot -> snapshot.manifest().index())
                         .orElse(0L),
@@ -254,8 +254,8 @@ final class Machine {
 
     private long termOnDisk() {
         try {
-            TermReading reading = new JraftFiles(disk, data.resolve("raft")).readTermAndVote();
-            if (reading instanceof TermReading.Whole whole) {
+            TermReadResult reading = new JraftFiles(disk, data.resolve("raft")).readTermAndVote();
+            if (reading instanceof TermReadResult.Whole whole) {
                 return whole.value().term();
             }
             throw new Violation(id + " has lost its term: " + reading);
@@ -267,7 +267,8 @@ final class Machine {
 
     /** Raft paper, section 5.1: forced before it counts. */
     boolean vote(long newTerm, PeerAddress candidate) {
-        for (Reason never : List.of(Reason.SUPERSEDED, Reason.REMOVED, Reason.DISOWNED)) {
+        for (NotServingReason never :
+                List.of(NotServingReason.SUPERSEDED, NotServingReason.REMOVED, NotServingReason.DISOWNED)) {
             if (node.gate().isClosed(never)) {
                 throw new Violation(id + " votes although it is fenced: " + never);
             }

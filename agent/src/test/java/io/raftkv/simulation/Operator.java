@@ -1,6 +1,7 @@
 package io.raftkv.simulation;
 
 import io.raftkv.api.ApiException;
+import io.raftkv.api.JoinRequest;
 import io.raftkv.node.start.DirectoryReading;
 import io.raftkv.node.start.ForcedRecovery;
 import io.raftkv.node.start.Identity;
@@ -231,7 +232,7 @@ final class Operator {
             try {
                 leader.machine()
                         .node()
-                        .join(new io.raftkv.api.ClusterApi.JoinRequest(
+                        .join(new JoinRequest(
                                 machine.id(),
                                 machine.address().toString(),
                                 machine.url(),

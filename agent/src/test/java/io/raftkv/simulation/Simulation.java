@@ -1,5 +1,6 @@
 package io.raftkv.simulation;
 
+import io.raftkv.api.ApiException;
 import io.raftkv.disk.SimulatedDisk.Survival;
 import java.util.List;
 
@@ -140,7 +141,7 @@ final class Simulation {
                 leader.atOnce(true);
                 try {
                     leader.machine().node().carryOn();
-                } catch (io.raftkv.api.ApiException | NullPointerException failed) {
+                } catch (ApiException | NullPointerException failed) {
                     world.say("a duty failed");
                 } finally {
                     leader.atOnce(false);

@@ -2,11 +2,12 @@ package io.raftkv.simulation;
 
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandResult;
+import io.raftkv.command.LogPosition;
 import io.raftkv.store.KvStateMachine;
 import io.raftkv.store.MemoryKeySpace;
 import io.raftkv.store.StateHeader;
 import io.raftkv.wal.WalEntry;
-import io.raftkv.wal.WalEntry.EntryType;
+import io.raftkv.wal.WalEntryType;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
@@ -44,12 +45,12 @@ final class Truth {
         require(entry.index() == committed + 1, "entry %d committed after %d", entry.index(), committed);
         committed = entry.index();
         entries.put(committed, entry);
-        if (entry.type() != EntryType.DATA) {
+        if (entry.type() != WalEntryType.DATA) {
             return;
         }
         StateHeader before = keySpace.header();
-        KvStateMachine.Applied applied = reference.apply(
-                new io.raftkv.command.LogPosition(entry.term(), entry.index()), CommandCodec.decode(entry.payload()));
+        KvStateMachine.Applied applied =
+                reference.apply(new LogPosition(entry.term(), entry.index()), CommandCodec.decode(entry.payload()));
         results.put(committed, applied.results());
         headers.put(committed, applied.header());
         StateHeader after = applied.header();

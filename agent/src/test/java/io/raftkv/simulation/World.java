@@ -1,13 +1,13 @@
 package io.raftkv.simulation;
 
 import io.raftkv.api.ApiException;
-import io.raftkv.api.ClusterApi.JoinRequest;
+import io.raftkv.api.JoinRequest;
 import io.raftkv.api.PeerHello;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.disk.SimulatedDisk.Survival;
 import io.raftkv.node.start.ClusterContacts;
-import io.raftkv.node.start.ClusterContacts.JoinAnswer;
 import io.raftkv.node.start.Identity;
+import io.raftkv.node.start.JoinOutcome;
 import io.raftkv.node.start.PreparedNode;
 import io.raftkv.node.start.SteppedStart;
 import io.raftkv.raft.PeerAddress;
@@ -244,21 +244,21 @@ final class World implements SteppedStart.World {
         }
 
         @Override
-        public CompletableFuture<JoinAnswer> join(String baseUrl, JoinRequest request) {
+        public CompletableFuture<JoinOutcome> join(String baseUrl, JoinRequest request) {
             Machine asked = at(baseUrl);
             IdealEngine leader = asked == null || asked.engine() == null
                     ? null
                     : asked.engine().group().leader();
             if (leader == null) {
-                return CompletableFuture.completedFuture(new JoinAnswer.Refused("nobody leads"));
+                return CompletableFuture.completedFuture(new JoinOutcome.Refused("nobody leads"));
             }
             leader.group().settle();
             leader.atOnce(true);
             try {
                 return CompletableFuture.completedFuture(
-                        new JoinAnswer.Accepted(leader.machine().node().join(request)));
+                        new JoinOutcome.Accepted(leader.machine().node().join(request)));
             } catch (ApiException | NullPointerException e) {
-                return CompletableFuture.completedFuture(new JoinAnswer.Refused(String.valueOf(e.getMessage())));
+                return CompletableFuture.completedFuture(new JoinOutcome.Refused(String.valueOf(e.getMessage())));
             } finally {
                 leader.atOnce(false);
             }

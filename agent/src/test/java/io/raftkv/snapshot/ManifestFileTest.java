@@ -3,8 +3,6 @@ package io.raftkv.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.snapshot.SnapshotManifest.FileEntry;
-import io.raftkv.snapshot.SnapshotManifest.Member;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -29,11 +27,11 @@ class ManifestFileTest {
             21,
             "20ff2e648eae546ab8e9823afc2417b4",
             List.of(
-                    new Member("node1", "node1:7000", "http://node1:8080", "Voter"),
-                    new Member("node2", "node2:7000", "", "Nonvoter")),
+                    new SnapshotMember("node1", "node1:7000", "http://node1:8080", "Voter"),
+                    new SnapshotMember("node2", "node2:7000", "", "Nonvoter")),
             List.of(
-                    new FileEntry("000008.sst", 1234, FileDigest.sha256(new byte[0])),
-                    new FileEntry("CURRENT", 16, FileDigest.sha256("hello".getBytes(StandardCharsets.UTF_8)))),
+                    new SnapshotFileEntry("000008.sst", 1234, FileDigest.sha256(new byte[0])),
+                    new SnapshotFileEntry("CURRENT", 16, FileDigest.sha256("hello".getBytes(StandardCharsets.UTF_8)))),
             1_700_000_001_000L,
             "node1 raftkv-agent/1.0.0");
 

@@ -4,7 +4,6 @@ import io.raftkv.command.LogPosition;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.rocks.DisposableState;
 import io.raftkv.rocks.RocksOptions;
-import io.raftkv.snapshot.SnapshotManifest.Member;
 import io.raftkv.store.KvStateMachine;
 import io.raftkv.store.RandomEntries;
 import java.io.IOException;
@@ -19,7 +18,7 @@ import java.util.stream.Stream;
 /** A data directory with a state that snapshots are made of. */
 final class SnapshotFixture implements AutoCloseable {
     static final UUID CLUSTER = UUID.fromString("7f3a1c52-0d5b-4c1e-9a55-2f6d1f0e8b11");
-    static final List<Member> MEMBERS = List.of(new Member("node1", "node1:7000", "", "Voter"));
+    static final List<SnapshotMember> MEMBERS = List.of(new SnapshotMember("node1", "node1:7000", "", "Voter"));
 
     final LocalDisk disk = new LocalDisk();
     final Path data;

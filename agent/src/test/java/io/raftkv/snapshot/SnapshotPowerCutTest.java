@@ -3,10 +3,9 @@ package io.raftkv.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.campaign.Campaign;
-import io.raftkv.disk.Disk.DiskFile;
+import io.raftkv.disk.DiskFile;
 import io.raftkv.disk.SimulatedDisk;
 import io.raftkv.disk.SimulatedDisk.Survival;
-import io.raftkv.snapshot.SnapshotManifest.FileEntry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -78,12 +77,12 @@ class SnapshotPowerCutTest {
         private long publish(long index) throws IOException {
             Path staging = store.newStaging();
             disk.createDirectories(staging);
-            List<FileEntry> files = new ArrayList<>();
+            List<SnapshotFileEntry> files = new ArrayList<>();
             Optional<PublishedSnapshot> last = store.newest();
             files.add(written(staging));
             for (int number = 0; number < random.nextInt(3); number++) {
                 if (last.isPresent() && random.nextBoolean()) {
-                    FileEntry shared = last.get().manifest().files().get(0);
+                    SnapshotFileEntry shared = last.get().manifest().files().get(0);
                     if (files.stream().noneMatch(file -> file.name().equals(shared.name()))) {
                         disk.link(last.get().directory().resolve(shared.name()), staging.resolve(shared.name()));
                         files.add(shared);
@@ -96,7 +95,7 @@ class SnapshotPowerCutTest {
             return index;
         }
 
-        private FileEntry written(Path staging) throws IOException {
+        private SnapshotFileEntry written(Path staging) throws IOException {
             byte[] content = new byte[1 + random.nextInt(2_000)];
             random.nextBytes(content);
             Path file = staging.resolve("00" + ++sharedFiles + ".sst");
@@ -104,10 +103,10 @@ class SnapshotPowerCutTest {
                 opened.write(ByteBuffer.wrap(content), 0);
                 opened.force();
             }
-            return new FileEntry(file.getFileName().toString(), content.length, FileDigest.sha256(content));
+            return new SnapshotFileEntry(file.getFileName().toString(), content.length, FileDigest.sha256(content));
         }
 
-        private static SnapshotManifest manifest(long index, List<FileEntry> files) {
+        private static SnapshotManifest manifest(long index, List<SnapshotFileEntry> files) {
             return new SnapshotManifest(
                     SnapshotManifest.FORMAT_VERSION_FIRST,
                     SnapshotFixture.CLUSTER,

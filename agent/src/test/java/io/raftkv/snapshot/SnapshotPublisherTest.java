@@ -7,8 +7,7 @@ import io.raftkv.disk.LocalDisk;
 import io.raftkv.rocks.DisposableState;
 import io.raftkv.rocks.RocksKeySpace;
 import io.raftkv.rocks.RocksOptions;
-import io.raftkv.snapshot.SnapshotManifest.FileEntry;
-import io.raftkv.store.KeySpaceReader;
+import io.raftkv.store.KeySpaceView;
 import io.raftkv.store.StateTotals;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +42,7 @@ class SnapshotPublisherTest {
                 .isEqualTo(node.store
                         .directory()
                         .resolve("snapshot-" + snapshot.manifest().index()));
-        try (KeySpaceReader.View view = RocksKeySpace.openReadOnly(snapshot.directory())) {
+        try (KeySpaceView view = RocksKeySpace.openReadOnly(snapshot.directory())) {
             assertThat(snapshot.manifest().contradiction(view.header())).isEmpty();
             assertThat(StateTotals.of(view).matches(view.header())).isTrue();
         }
@@ -67,7 +66,7 @@ class SnapshotPublisherTest {
         node.skip(1);
         PublishedSnapshot second = node.publisher.create(node.state, node.origin());
 
-        FileEntry shared = first.manifest().files().stream()
+        SnapshotFileEntry shared = first.manifest().files().stream()
                 .filter(file -> file.name().endsWith(".sst"))
                 .findFirst()
                 .orElseThrow();

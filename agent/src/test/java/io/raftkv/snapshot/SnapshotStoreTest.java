@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.disk.Disk;
-import io.raftkv.disk.Disk.ForceFailedException;
+import io.raftkv.disk.FsyncFailedException;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -180,8 +180,8 @@ class SnapshotStoreTest {
     void shouldPruneWhatIsHeldOnceItIsReleased() throws Exception {
         PublishedSnapshot first = node.snapshot();
         node.snapshot();
-        SnapshotStore.Hold hold = node.store.hold(first);
-        SnapshotStore.Hold another = node.store.hold(first);
+        SnapshotHold hold = node.store.hold(first);
+        SnapshotHold another = node.store.hold(first);
 
         assertThat(node.store.prune(1)).isZero();
         hold.close();
@@ -278,18 +278,18 @@ class SnapshotStoreTest {
         Disk disk = (Disk) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
                     if (failing.get() && method.getName().equals("syncDirectory")) {
-                        throw new ForceFailedException((Path) arguments[0], new IOException("I/O error"));
+                        throw new FsyncFailedException((Path) arguments[0], new IOException("I/O error"));
                     }
                     return method.invoke(node.disk, arguments);
                 });
         SnapshotStore store = new SnapshotStore(disk, node.data);
-        SnapshotStore.Hold backup = store.hold(first);
+        SnapshotHold backup = store.hold(first);
         assertThat(store.prune(1)).isZero();
         failing.set(true);
         backup.close();
         failing.set(false);
 
         assertThatThrownBy(() -> new SnapshotPublisher(disk, store).create(node.state, node.origin()))
-                .matches(ForceFailedException::isBehind);
+                .matches(FsyncFailedException::isBehind);
     }
 }

@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
-import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.LogPosition;
+import io.raftkv.command.Mutation;
 import io.raftkv.command.Space;
-import io.raftkv.store.KvStateMachine.AppliedRun;
-import io.raftkv.store.KvStateMachine.Entry;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -18,16 +16,16 @@ import org.junit.jupiter.api.Test;
 final class ChangeTrailTest {
     @Test
     void shouldBeTheSameWhereverARunIsCut() {
-        List<Entry> all = entries(put("a"), put("a"), new Command.OpenEpoch(1), put("b"), put("a"));
+        List<CommittedEntry> all = entries(put("a"), put("a"), new Command.OpenEpoch(1), put("b"), put("a"));
         for (int length = 2; length <= all.size(); length++) {
-            List<Entry> run = all.subList(0, length);
+            List<CommittedEntry> run = all.subList(0, length);
             ChangeTrail whole =
                     new KvStateMachine(new MemoryKeySpace()).apply(run).trail();
             assertThat(whole.steps()).hasSize(length < 3 ? length : length - 3);
             for (int cut = 1; cut < length; cut++) {
                 KvStateMachine machine = new KvStateMachine(new MemoryKeySpace());
-                AppliedRun first = machine.apply(run.subList(0, cut));
-                AppliedRun second = machine.apply(run.subList(cut, length));
+                ApplyResult first = machine.apply(run.subList(0, cut));
+                ApplyResult second = machine.apply(run.subList(cut, length));
                 assertThat(first.trail()
                                 .followedBy(second.trail(), first.header().revision()))
                         .isEqualTo(whole);
@@ -39,9 +37,9 @@ final class ChangeTrailTest {
         return new Command.Write(Space.DATA, List.of(), List.of(new Mutation.Put(Bytes.utf8(key), Bytes.EMPTY)));
     }
 
-    private static List<Entry> entries(Command... commands) {
+    private static List<CommittedEntry> entries(Command... commands) {
         return IntStream.range(0, commands.length)
-                .mapToObj(i -> new Entry(new LogPosition(1, i + 1), new CommandGroup(0, List.of(commands[i]))))
+                .mapToObj(i -> new CommittedEntry(new LogPosition(1, i + 1), new CommandGroup(0, List.of(commands[i]))))
                 .toList();
     }
 }

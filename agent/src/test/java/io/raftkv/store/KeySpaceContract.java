@@ -121,7 +121,7 @@ public abstract class KeySpaceContract {
     void shouldShowOneInstantInAView() {
         put("a");
         StateHeader before = keySpace.header();
-        try (KeySpaceReader.View view = keySpace.view()) {
+        try (KeySpaceView view = keySpace.view()) {
             put("b");
             Changes changes = new Changes();
             changes.remove(Space.DATA, bytes("a"));

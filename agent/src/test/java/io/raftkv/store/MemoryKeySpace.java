@@ -50,7 +50,7 @@ public final class MemoryKeySpace implements KeySpace {
     }
 
     @Override
-    public void scan(Space space, KeyRange range, boolean reverse, Visitor visitor) {
+    public void scan(Space space, KeyRange range, boolean reverse, ScanVisitor visitor) {
         NavigableMap<Bytes, StoredValue> all = values.get(space);
         NavigableMap<Bytes, StoredValue> inRange = range.end() == null
                 ? all.tailMap(range.start(), true)
@@ -79,9 +79,9 @@ public final class MemoryKeySpace implements KeySpace {
     }
 
     @Override
-    public View view() {
+    public KeySpaceView view() {
         MemoryKeySpace instant = copy();
-        return new View() {
+        return new KeySpaceView() {
             @Override
             public StoredValue get(Space space, Bytes key) {
                 return instant.get(space, key);
@@ -98,7 +98,7 @@ public final class MemoryKeySpace implements KeySpace {
             }
 
             @Override
-            public void scan(Space space, KeyRange range, boolean reverse, Visitor visitor) {
+            public void scan(Space space, KeyRange range, boolean reverse, ScanVisitor visitor) {
                 instant.scan(space, range, reverse, visitor);
             }
 

@@ -3,12 +3,12 @@ package io.raftkv.store;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.ClockReading;
 import io.raftkv.command.Command;
-import io.raftkv.command.Command.Condition;
-import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.CommandResult;
+import io.raftkv.command.Condition;
 import io.raftkv.command.Lifetime;
 import io.raftkv.command.LogPosition;
+import io.raftkv.command.Mutation;
 import io.raftkv.command.Space;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,12 +30,12 @@ public final class RandomEntries {
         random = new Random(seed);
     }
 
-    public List<KvStateMachine.Entry> next(int count) {
-        List<KvStateMachine.Entry> entries = new ArrayList<>();
+    public List<CommittedEntry> next(int count) {
+        List<CommittedEntry> entries = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             term += random.nextInt(20) == 0 ? 1 : 0;
             index += random.nextInt(10) == 0 ? 2 : 1;
-            KvStateMachine.Entry entry = new KvStateMachine.Entry(new LogPosition(term, index), group());
+            CommittedEntry entry = new CommittedEntry(new LogPosition(term, index), group());
             entries.add(entry);
             for (CommandResult result :
                     machine.apply(entry.position(), entry.group()).results()) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Space;
-import io.raftkv.store.RecentValues.Figures;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
@@ -21,8 +20,8 @@ final class RecentValuesTest {
         return Bytes.utf8("key" + number);
     }
 
-    private static Figures figures(long number) {
-        return new Figures(number, number + 1, new StateHash(number + 2, number + 3), null);
+    private static ValueMetadata figures(long number) {
+        return new ValueMetadata(number, number + 1, new StateHash(number + 2, number + 3), null);
     }
 
     @RepeatedTest(5)
@@ -30,10 +29,10 @@ final class RecentValuesTest {
         long seed = new Random().nextLong();
         Random random = new Random(seed);
         int keys = 1 << 8 + random.nextInt(10);
-        Map<Integer, Figures> expected = new HashMap<>();
+        Map<Integer, ValueMetadata> expected = new HashMap<>();
         for (int i = 0; i < 200_000; i++) {
             int number = random.nextInt(keys);
-            Figures found = recent.of(Space.DATA, key(number));
+            ValueMetadata found = recent.of(Space.DATA, key(number));
             if (found != null) {
                 assertThat(found).as("seed %s, step %s", seed, i).isEqualTo(expected.get(number));
             }

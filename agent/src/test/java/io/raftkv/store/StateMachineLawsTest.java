@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.CommandResult;
 import io.raftkv.command.Space;
-import io.raftkv.store.KvStateMachine.Entry;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,13 +21,13 @@ class StateMachineLawsTest {
 
     @RepeatedTest(20)
     void shouldComeToOneStateFromOneLog() {
-        List<Entry> log = new RandomEntries(seed).next(ENTRIES);
+        List<CommittedEntry> log = new RandomEntries(seed).next(ENTRIES);
         assertThat(content(replayed(log))).as("seed %s", seed).isEqualTo(content(replayed(log)));
     }
 
     @RepeatedTest(20)
     void shouldNotDependOnHowEntriesAreGroupedIntoCommits() {
-        List<Entry> log = new RandomEntries(seed).next(ENTRIES);
+        List<CommittedEntry> log = new RandomEntries(seed).next(ENTRIES);
         List<List<CommandResult>> oneByOne = new ArrayList<>();
         MemoryKeySpace single = new MemoryKeySpace();
         KvStateMachine machine = new KvStateMachine(single);
@@ -52,7 +51,7 @@ class StateMachineLawsTest {
 
     @RepeatedTest(20)
     void shouldReachTheStateOfAFullReplayFromASnapshotAndTheLogAroundIt() {
-        List<Entry> log = new RandomEntries(seed).next(ENTRIES);
+        List<CommittedEntry> log = new RandomEntries(seed).next(ENTRIES);
         int taken = new Random(seed).nextInt(log.size());
         MemoryKeySpace snapshot = replayed(log.subList(0, taken)).copy();
 
@@ -66,7 +65,7 @@ class StateMachineLawsTest {
     void shouldKeepCountBytesAndHashAsAFullScanFindsThem() {
         MemoryKeySpace keySpace = new MemoryKeySpace();
         KvStateMachine machine = new KvStateMachine(keySpace);
-        for (Entry entry : new RandomEntries(seed).next(ENTRIES)) {
+        for (CommittedEntry entry : new RandomEntries(seed).next(ENTRIES)) {
             StateHeader header = machine.apply(entry.position(), entry.group()).header();
             assertThat(StateTotals.of(keySpace).matches(header))
                     .as("seed %s at %s", seed, entry.position())
@@ -79,7 +78,7 @@ class StateMachineLawsTest {
         MemoryKeySpace keySpace = new MemoryKeySpace();
         KvStateMachine machine = new KvStateMachine(keySpace);
 
-        for (Entry entry : new RandomEntries(seed).next(ENTRIES)) {
+        for (CommittedEntry entry : new RandomEntries(seed).next(ENTRIES)) {
             machine.apply(entry.position(), entry.group());
 
             Map<Bytes, Long> expected = new HashMap<>();
@@ -87,7 +86,7 @@ class StateMachineLawsTest {
                 KeyEnd end = value.end();
                 if (end != null) {
                     expected.put(end.entry(key), value.revision());
-                    assertThat(end.kind() == KeyEnd.Kind.DEADLINE
+                    assertThat(end.kind() == ExpiryKind.DEADLINE
                                     || keySpace.get(Space.SYSTEM, SessionRecord.key(end.number())) != null)
                             .as("seed %s", seed)
                             .isTrue();
@@ -95,7 +94,7 @@ class StateMachineLawsTest {
                 return true;
             });
             Map<Bytes, Long> indexed = new HashMap<>();
-            for (KeyEnd.Kind kind : KeyEnd.Kind.values()) {
+            for (ExpiryKind kind : ExpiryKind.values()) {
                 keySpace.scan(
                         Space.SYSTEM, kind.index(), false, (key, value) -> indexed.put(key, value.revision()) == null);
             }
@@ -108,7 +107,7 @@ class StateMachineLawsTest {
         MemoryKeySpace keySpace = new MemoryKeySpace();
         KvStateMachine machine = new KvStateMachine(keySpace);
         StateHeader before = keySpace.header();
-        for (Entry entry : new RandomEntries(seed).next(ENTRIES)) {
+        for (CommittedEntry entry : new RandomEntries(seed).next(ENTRIES)) {
             StateHeader after = machine.apply(entry.position(), entry.group()).header();
             assertThat(after.revision()).as("seed %s", seed).isGreaterThanOrEqualTo(before.revision());
             assertThat(after.stampMillis()).isGreaterThanOrEqualTo(before.stampMillis());
@@ -131,7 +130,7 @@ class StateMachineLawsTest {
         assertThat(hash.toHex()).isEqualTo("20ff2e648eae546ab8e9823afc2417b4");
     }
 
-    private static MemoryKeySpace replayed(List<Entry> log) {
+    private static MemoryKeySpace replayed(List<CommittedEntry> log) {
         MemoryKeySpace keySpace = new MemoryKeySpace();
         new KvStateMachine(keySpace).apply(log);
         return keySpace;

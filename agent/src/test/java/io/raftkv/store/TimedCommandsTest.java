@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.ClockReading;
 import io.raftkv.command.Command;
-import io.raftkv.command.Command.Condition.RevisionIs;
-import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.CommandResult;
+import io.raftkv.command.Condition.RevisionIs;
 import io.raftkv.command.Lifetime;
 import io.raftkv.command.LogPosition;
+import io.raftkv.command.Mutation;
 import io.raftkv.command.Space;
 import java.util.HexFormat;
 import java.util.List;
@@ -47,7 +47,7 @@ final class TimedCommandsTest {
         assertThat(at(1000, new Command.Expire(List.of(new RevisionIs(KEY, 2)))))
                 .isEqualTo(new CommandResult.Expired(1));
 
-        assertThat(trail.steps()).containsExactly(new ChangeTrail.Step(3, 2, true, KEY, null, KeyEnd.Cause.EXPIRED));
+        assertThat(trail.steps()).containsExactly(new AppliedKeyChange(3, 2, true, KEY, null, ExpiryCause.EXPIRED));
     }
 
     @Test
@@ -67,7 +67,7 @@ final class TimedCommandsTest {
 
         assertThat(trail.steps())
                 .hasSize(1000)
-                .filteredOn(ChangeTrail.Step::first)
+                .filteredOn(AppliedKeyChange::first)
                 .hasSize(1);
         assertThat(at(0, put(KEY, new Lifetime.Session(id)))).isEqualTo(new CommandResult.SessionGone(id));
         assertThat(at(0, new Command.EndSession(id, 0))).isEqualTo(new CommandResult.SessionEnded(true));
@@ -118,8 +118,8 @@ final class TimedCommandsTest {
 
     private CommandResult apply(ClockReading clock, Command command) {
         LogPosition next = new LogPosition(TERM, state.header().applied().index() + 1);
-        KvStateMachine.AppliedRun run =
-                machine.apply(List.of(new KvStateMachine.Entry(next, new CommandGroup(0, clock, List.of(command)))));
+        ApplyResult run =
+                machine.apply(List.of(new CommittedEntry(next, new CommandGroup(0, clock, List.of(command)))));
         trail = run.trail();
         return run.results().get(0).get(0);
     }

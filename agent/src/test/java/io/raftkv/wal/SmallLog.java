@@ -1,8 +1,6 @@
 package io.raftkv.wal;
 
 import io.raftkv.disk.SimulatedDisk;
-import io.raftkv.wal.Wal.WalOptions;
-import io.raftkv.wal.WalRecovery.RecoveredWal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -4,11 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.wal.Wal.LogHold;
-import io.raftkv.wal.Wal.WalListener;
-import io.raftkv.wal.Wal.WalOptions;
-import io.raftkv.wal.WalExport.SegmentFiles;
-import io.raftkv.wal.WalScan.WalReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -107,7 +102,7 @@ class WalConcurrencyTest {
                 long after = wal.firstIndex() + 5;
                 Path target = Files.createDirectory(directory.resolve("copy-" + round));
                 new WalExport(disk, source, WalFixture.CLUSTER)
-                        .export(after, 1, last, 32 << 10, new SegmentFiles(disk, target));
+                        .export(after, 1, last, 32 << 10, new FileSegmentSink(disk, target));
                 hold.close();
                 WalReport copied =
                         new WalScan(disk, target).expecting(WalFixture.CLUSTER).run();

@@ -6,10 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.raftkv.disk.SimulatedDisk;
-import io.raftkv.wal.SegmentHeader.SegmentName;
-import io.raftkv.wal.WalRecovery.RecoveredWal;
-import io.raftkv.wal.WalScan.WalReport;
-import io.raftkv.wal.WalVerdict.WalCorruptException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -8,7 +8,6 @@ import io.raftkv.campaign.Campaign;
 import io.raftkv.disk.SimulatedDisk;
 import io.raftkv.disk.SimulatedDisk.Survival;
 import io.raftkv.wal.Wal.WalClosedException;
-import io.raftkv.wal.Wal.WalListener;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

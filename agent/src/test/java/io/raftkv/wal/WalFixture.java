@@ -3,10 +3,6 @@ package io.raftkv.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.disk.Disk;
-import io.raftkv.wal.Wal.WalListener;
-import io.raftkv.wal.Wal.WalOptions;
-import io.raftkv.wal.WalEntry.EntryType;
-import io.raftkv.wal.WalRecovery.RecoveredWal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -47,11 +43,11 @@ final class WalFixture {
         for (int at = 0; at < payloadBytes; at++) {
             payload[at] = (byte) (index * 31 + at + term);
         }
-        return new WalEntry(term, index, EntryType.DATA, 1_700_000_000_000L + index, payload);
+        return new WalEntry(term, index, WalEntryType.DATA, 1_700_000_000_000L + index, payload);
     }
 
     static WalEntry configuration(long term, long index, String text) {
-        return new WalEntry(term, index, EntryType.CONFIGURATION, 0, text.getBytes(StandardCharsets.UTF_8));
+        return new WalEntry(term, index, WalEntryType.CONFIGURATION, 0, text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Entries {@code from..to} of one term, all of one size. */

@@ -4,10 +4,6 @@ import static io.raftkv.wal.WalFixture.requireSame;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.disk.SimulatedDisk;
-import io.raftkv.wal.SegmentHeader.SegmentInfo;
-import io.raftkv.wal.Wal.WalOptions;
-import io.raftkv.wal.WalEntry.EntryType;
-import io.raftkv.wal.WalRecovery.RecoveredWal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,10 +24,10 @@ class WalGoldenTest {
     /** Two epochs, a seal, every type of entry, batches of several, an empty payload. */
     private static List<WalEntry> entries() {
         List<WalEntry> entries = new ArrayList<>();
-        entries.add(new WalEntry(1, 1, EntryType.NO_OP, 0, new byte[0]));
+        entries.add(new WalEntry(1, 1, WalEntryType.NO_OP, 0, new byte[0]));
         entries.add(WalFixture.configuration(1, 2, "node1:7000"));
         entries.addAll(WalFixture.entries(1, 3, 5, 21));
-        entries.add(new WalEntry(2, 6, EntryType.NO_OP, 0, new byte[0]));
+        entries.add(new WalEntry(2, 6, WalEntryType.NO_OP, 0, new byte[0]));
         entries.addAll(WalFixture.entries(2, 7, 8, 64));
         return entries;
     }

@@ -9,14 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.wal.OpenSegments.SegmentRange;
-import io.raftkv.wal.SegmentHeader.SegmentInfo;
-import io.raftkv.wal.Wal.LogHold;
 import io.raftkv.wal.Wal.WalClosedException;
-import io.raftkv.wal.Wal.WalOptions;
-import io.raftkv.wal.WalEntry.EntryType;
-import io.raftkv.wal.WalRecovery.RecoveredWal;
-import io.raftkv.wal.WalVerdict.WalCorruptException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -54,7 +47,7 @@ class WalTest {
     @Test
     void shouldReadAfterReopeningWhatWasAppended() throws IOException {
         List<WalEntry> written = new ArrayList<>(entries(1, 1, 3, 100));
-        written.add(new WalEntry(2, 4, EntryType.NO_OP, 0, new byte[0]));
+        written.add(new WalEntry(2, 4, WalEntryType.NO_OP, 0, new byte[0]));
         written.add(WalFixture.configuration(2, 5, "node1:7000"));
         written.addAll(entries(2, 6, 7, 333));
         try (Wal wal = fixture().open().wal()) {
@@ -282,7 +275,7 @@ class WalTest {
         }
         List<Long> visited = new ArrayList<>();
         try (OpenSegments files = OpenSegments.open(disk, directory, SegmentRange.ALL)) {
-            new WalScan(disk, directory).judge(files, new WalScan.RecordVisitor() {
+            new WalScan(disk, directory).judge(files, new WalRecordVisitor() {
                 @Override
                 public void segment(Path file, SegmentHeader header) {
                     visited.add(header.sequence());

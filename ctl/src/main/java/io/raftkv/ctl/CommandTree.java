@@ -1,8 +1,5 @@
 package io.raftkv.ctl;
 
-import io.raftkv.ctl.backup.BackupCreateCommand;
-import io.raftkv.ctl.Completion.CompletionCommand;
-import io.raftkv.ctl.Completion.CompletionScript;
 import io.raftkv.ctl.access.AccessCommand;
 import io.raftkv.ctl.access.AuthCommand;
 import io.raftkv.ctl.access.LoginCommand;
@@ -11,20 +8,21 @@ import io.raftkv.ctl.access.StageChange;
 import io.raftkv.ctl.access.TokenCommand;
 import io.raftkv.ctl.access.WhoAmICommand;
 import io.raftkv.ctl.backup.BackupCommand;
+import io.raftkv.ctl.backup.BackupCreateCommand;
 import io.raftkv.ctl.backup.RepoCommand;
 import io.raftkv.ctl.bench.BenchCommand;
-import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
+import io.raftkv.ctl.cli.ExtensionRegistry;
 import io.raftkv.ctl.cli.GlobalOptions;
+import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.InitialAccess;
 import io.raftkv.ctl.cli.RootCommand;
-import io.raftkv.ctl.cli.RootCommand.Registry;
 import io.raftkv.ctl.context.HomePath;
 import io.raftkv.ctl.data.CompactCommand;
 import io.raftkv.ctl.data.DataCommand;
 import io.raftkv.ctl.data.SnapshotCommand;
 import io.raftkv.ctl.doctor.DoctorCommand;
-import io.raftkv.ctl.kv.ExportedRecords.Store;
 import io.raftkv.ctl.kv.KvCommand;
+import io.raftkv.ctl.kv.SourceStore;
 import io.raftkv.ctl.lock.LockCommand;
 import io.raftkv.ctl.member.ClusterCommand;
 import io.raftkv.ctl.member.ClusterKind;
@@ -42,7 +40,7 @@ import io.raftkv.ctl.op.AuditCommand;
 import io.raftkv.ctl.op.LeaseCommand;
 import io.raftkv.ctl.op.OpCommand;
 import io.raftkv.ctl.output.Console;
-import io.raftkv.ctl.output.Output.OutputFormat;
+import io.raftkv.ctl.output.OutputFormat;
 import io.raftkv.ctl.playground.PlaygroundCommand;
 import io.raftkv.ctl.playground.PlaygroundService;
 import io.raftkv.ctl.restore.RecoverCommand;
@@ -58,7 +56,7 @@ import io.raftkv.ctl.status.HealthCommand;
 import io.raftkv.ctl.status.StatusCommand;
 import io.raftkv.ctl.status.TopCommand;
 import io.raftkv.ctl.status.WaitCommand;
-import io.raftkv.ctl.status.WaitCommand.WaitCondition;
+import io.raftkv.ctl.status.WaitCondition;
 import io.raftkv.ctl.support.SupportCommand;
 import io.raftkv.ctl.timeline.TimelineCommand;
 import io.raftkv.ctl.tls.AuthorityChange;
@@ -84,7 +82,7 @@ import picocli.CommandLine.TypeConversionException;
  * annotations by reflection, which for the whole tree would cost more than most commands take.
  */
 final class CommandTree {
-    private static final Registry REGISTRY = new Registry(
+    private static final ExtensionRegistry REGISTRY = new ExtensionRegistry(
             PlaygroundService::of,
             invocation -> List.of(
                     new RestoreKind(invocation),
@@ -97,88 +95,89 @@ final class CommandTree {
                     new ConfigApply(invocation),
                     new StageChange(invocation),
                     new SecretChange(invocation)),
-Map.of("status", StatusCommand::new, "doctor", DoctorCommand::new, "backup create", BackupCreateCommand::new));
+            Map.of(
+                    "status",
+                    StatusCommand::new,
+                    "doctor",
+                    DoctorCommand::new,
+                    "backup create",
+                    BackupCreateCommand::new));
 
     private CommandTree() {}
 
-    record Group(String heading, List<Entry> entries) {}
-
-    /** A class and not its constructor: the JVM would link a lambda for each of them, at every start. */
-    record Entry(String name, Class<?> command) {}
-
     /** No constant: it loads the class of each command. */
-    static List<Group> groups() {
+    static List<CommandCategory> groups() {
         return List.of(
-                new Group(
+                new CommandCategory(
                         "Keys and locks",
-                        List.of(new Entry("kv", KvCommand.class), new Entry("lock", LockCommand.class))),
-                new Group(
+                        List.of(new CommandEntry("kv", KvCommand.class), new CommandEntry("lock", LockCommand.class))),
+                new CommandCategory(
                         "Health and diagnosis",
                         List.of(
-                                new Entry("status", StatusCommand.class),
-                                new Entry("health", HealthCommand.class),
-                                new Entry("top", TopCommand.class),
-                                new Entry("doctor", DoctorCommand.class),
-                                new Entry("timeline", TimelineCommand.class),
-                                new Entry("report", ReportCommand.class),
-                                new Entry("support", SupportCommand.class),
-                                new Entry("runbook", RunbookCommand.class),
-                                new Entry("wait", WaitCommand.class))),
-                new Group(
+                                new CommandEntry("status", StatusCommand.class),
+                                new CommandEntry("health", HealthCommand.class),
+                                new CommandEntry("top", TopCommand.class),
+                                new CommandEntry("doctor", DoctorCommand.class),
+                                new CommandEntry("timeline", TimelineCommand.class),
+                                new CommandEntry("report", ReportCommand.class),
+                                new CommandEntry("support", SupportCommand.class),
+                                new CommandEntry("runbook", RunbookCommand.class),
+                                new CommandEntry("wait", WaitCommand.class))),
+                new CommandCategory(
                         "Backup and recovery",
                         List.of(
-                                new Entry("backup", BackupCommand.class),
-                                new Entry("repo", RepoCommand.class),
-                                new Entry("restore", RestoreCommand.class),
-                                new Entry("recover", RecoverCommand.class),
-                                new Entry("snapshot", SnapshotCommand.class),
-                                new Entry("data", DataCommand.class))),
-                new Group(
+                                new CommandEntry("backup", BackupCommand.class),
+                                new CommandEntry("repo", RepoCommand.class),
+                                new CommandEntry("restore", RestoreCommand.class),
+                                new CommandEntry("recover", RecoverCommand.class),
+                                new CommandEntry("snapshot", SnapshotCommand.class),
+                                new CommandEntry("data", DataCommand.class))),
+                new CommandCategory(
                         "Membership",
                         List.of(
-                                new Entry("cluster", ClusterCommand.class),
-                                new Entry("member", MemberCommand.class),
-                                new Entry("join", JoinCommand.class),
-                                new Entry("promote", PromoteCommand.class),
-                                new Entry("remove", RemoveCommand.class),
-                                new Entry("replace", ReplaceCommand.class))),
-                new Group(
+                                new CommandEntry("cluster", ClusterCommand.class),
+                                new CommandEntry("member", MemberCommand.class),
+                                new CommandEntry("join", JoinCommand.class),
+                                new CommandEntry("promote", PromoteCommand.class),
+                                new CommandEntry("remove", RemoveCommand.class),
+                                new CommandEntry("replace", ReplaceCommand.class))),
+                new CommandCategory(
                         "Maintenance",
                         List.of(
-                                new Entry("node", NodeCommand.class),
-                                new Entry("leader", LeaderCommand.class),
-                                new Entry("upgrade", UpgradeCommand.class),
-                                new Entry("config", ConfigCommand.class),
-                                new Entry("compact", CompactCommand.class),
-                                new Entry("bench", BenchCommand.class),
-                                new Entry("op", OpCommand.class),
-                                new Entry("lease", LeaseCommand.class))),
-                new Group(
+                                new CommandEntry("node", NodeCommand.class),
+                                new CommandEntry("leader", LeaderCommand.class),
+                                new CommandEntry("upgrade", UpgradeCommand.class),
+                                new CommandEntry("config", ConfigCommand.class),
+                                new CommandEntry("compact", CompactCommand.class),
+                                new CommandEntry("bench", BenchCommand.class),
+                                new CommandEntry("op", OpCommand.class),
+                                new CommandEntry("lease", LeaseCommand.class))),
+                new CommandCategory(
                         "Security",
                         List.of(
-                                new Entry("access", AccessCommand.class),
-                                new Entry("auth", AuthCommand.class),
-                                new Entry("tls", TlsCommand.class),
-                                new Entry("token", TokenCommand.class),
-                                new Entry("login", LoginCommand.class),
-                                new Entry("whoami", WhoAmICommand.class),
-                                new Entry("audit", AuditCommand.class))),
-                new Group(
+                                new CommandEntry("access", AccessCommand.class),
+                                new CommandEntry("auth", AuthCommand.class),
+                                new CommandEntry("tls", TlsCommand.class),
+                                new CommandEntry("token", TokenCommand.class),
+                                new CommandEntry("login", LoginCommand.class),
+                                new CommandEntry("whoami", WhoAmICommand.class),
+                                new CommandEntry("audit", AuditCommand.class))),
+                new CommandCategory(
                         "Setup",
                         List.of(
-                                new Entry("playground", PlaygroundCommand.class),
-                                new Entry("context", ContextCommand.class),
-                                new Entry("monitor", MonitorCommand.class),
-                                new Entry("completion", CompletionCommand.class),
-                                new Entry("version", VersionCommand.class),
-                                new Entry("help", HelpCommand.class))));
+                                new CommandEntry("playground", PlaygroundCommand.class),
+                                new CommandEntry("context", ContextCommand.class),
+                                new CommandEntry("monitor", MonitorCommand.class),
+                                new CommandEntry("completion", CompletionCommand.class),
+                                new CommandEntry("version", VersionCommand.class),
+                                new CommandEntry("help", HelpCommand.class))));
     }
 
     /** Every command, for the manual and for suggestions. */
     public static CommandLine whole(Map<String, String> environment, Console console) {
         CommandLine line = root(environment, console);
-        for (Group group : groups()) {
-            for (Entry entry : group.entries()) {
+        for (CommandCategory group : groups()) {
+            for (CommandEntry entry : group.entries()) {
                 line.addSubcommand(entry.name(), entry.command());
             }
         }
@@ -188,8 +187,8 @@ Map.of("status", StatusCommand::new, "doctor", DoctorCommand::new, "backup creat
     /** The program's own options, and of each command only its name and what it is for. */
     private static CommandLine outline(Map<String, String> environment, Console console) {
         CommandLine line = root(environment, console);
-        for (Group group : groups()) {
-            for (Entry entry : group.entries()) {
+        for (CommandCategory group : groups()) {
+            for (CommandEntry entry : group.entries()) {
                 CommandSpec command = CommandSpec.create();
                 command.usageMessage()
                         .description(
@@ -206,7 +205,7 @@ Map.of("status", StatusCommand::new, "doctor", DoctorCommand::new, "backup creat
         if (words.isEmpty()) {
             return outline(environment, console);
         }
-        Optional<Entry> called = entry(words.get(0));
+        Optional<CommandEntry> called = entry(words.get(0));
         if (called.isEmpty()) {
             return whole(environment, console);
         }
@@ -238,7 +237,7 @@ Map.of("status", StatusCommand::new, "doctor", DoctorCommand::new, "backup creat
         line.registerConverter(OutputFormat.class, new OneOf<>(OutputFormat.class));
         line.registerConverter(CompletionScript.class, new OneOf<>(CompletionScript.class));
         line.registerConverter(WaitCondition.class, new OneOf<>(WaitCondition.class));
-        line.registerConverter(Store.class, new OneOf<>(Store.class));
+        line.registerConverter(SourceStore.class, new OneOf<>(SourceStore.class));
         line.registerConverter(InitialAccess.class, InitialAccess::parse);
         WholeNumber<Long> longs = new WholeNumber<>(Long::valueOf);
         line.registerConverter(long.class, longs);
@@ -263,9 +262,9 @@ Map.of("status", StatusCommand::new, "doctor", DoctorCommand::new, "backup creat
         return words;
     }
 
-    private static Optional<Entry> entry(String name) {
-        for (Group group : groups()) {
-            for (Entry entry : group.entries()) {
+    private static Optional<CommandEntry> entry(String name) {
+        for (CommandCategory group : groups()) {
+            for (CommandEntry entry : group.entries()) {
                 if (entry.name().equals(name)) {
                     return Optional.of(entry);
                 }

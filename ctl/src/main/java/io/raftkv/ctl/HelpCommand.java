@@ -69,7 +69,7 @@ final class HelpCommand extends CtlCommand {
         public Iterator<String> iterator() {
             Stream<String> commands = CommandTree.groups().stream()
                     .flatMap(group -> group.entries().stream())
-                    .map(CommandTree.Entry::name);
+                    .map(CommandEntry::name);
             return Stream.concat(Stream.of(EXIT_CODES, ENVIRONMENT), commands).iterator();
         }
     }

@@ -66,9 +66,9 @@ final class HelpLayout {
 
     private static String commandGroups(Help help) {
         StringBuilder text = new StringBuilder();
-        for (CommandTree.Group group : CommandTree.groups()) {
+        for (CommandCategory group : CommandTree.groups()) {
             text.append('\n').append(group.heading()).append(":\n");
-            for (CommandTree.Entry entry : group.entries()) {
+            for (CommandEntry entry : group.entries()) {
                 CommandSpec command =
                         help.commandSpec().subcommands().get(entry.name()).getCommandSpec();
                 String[] description = command.usageMessage().description();

@@ -1,7 +1,7 @@
 package io.raftkv.ctl;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.cli.RootCommand.ProgramVersion;
+import io.raftkv.ctl.cli.CtlVersion;
 import io.raftkv.ctl.cli.Subcommands;
 import io.raftkv.ctl.output.Console;
 import java.io.IOException;
@@ -44,7 +44,7 @@ final class ManualPages {
         boolean isRoot = command.parent() == null;
         List<String> description = List.of(command.usageMessage().description());
         Roff page = new Roff();
-        page.title(pageName(command), "RaftKV " + ProgramVersion.text());
+        page.title(pageName(command), "RaftKV " + CtlVersion.text());
         page.section("NAME").line(pageName(command) + " - " + (description.isEmpty() ? "" : description.get(0)));
         page.section("SYNOPSIS").bold(command.qualifiedName()).line(synopsis(command));
         if (description.size() > 1 || isRoot) {

@@ -7,16 +7,16 @@ import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.check.ProblemWords;
 import io.raftkv.check.UnreadableText;
 import io.raftkv.ctl.cli.ChildCommand;
+import io.raftkv.ctl.cli.CtlVersion;
 import io.raftkv.ctl.cli.RootCommand;
-import io.raftkv.ctl.cli.RootCommand.ProgramVersion;
 import io.raftkv.ctl.context.HomeOwner;
 import io.raftkv.ctl.output.Console;
-import io.raftkv.ctl.output.Console.OutputLostException;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.LocalZone;
 import io.raftkv.ctl.output.Palette;
-import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.PlaceException;
+import io.raftkv.ctl.output.StdoutWriteException;
+import io.raftkv.ctl.output.TextStyle;
 import io.raftkv.ctl.output.VisibleText;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -87,7 +87,7 @@ public final class RaftkvCtl {
      */
     public static int run(List<String> arguments, Map<String, String> environment, Console console) {
         if (arguments.equals(List.of("--version"))) {
-            console.out().println("raftkvctl " + ProgramVersion.text()); // before Picocli is even loaded
+            console.out().println("raftkvctl " + CtlVersion.text()); // before Picocli is even loaded
             console.out().flush();
             return ExitCode.OK.value();
         }
@@ -105,7 +105,7 @@ public final class RaftkvCtl {
             int status = program.execute(arguments);
             console.out().flush();
             return status;
-        } catch (OutputLostException lost) {
+        } catch (StdoutWriteException lost) {
             return program.failure(lost);
         }
     }
@@ -171,7 +171,7 @@ public final class RaftkvCtl {
             errors.print(known.exitStatus(), known.code(), known.getMessage(), known.remedy());
             return known.exitStatus();
         }
-        if (problem instanceof OutputLostException lost) {
+        if (problem instanceof StdoutWriteException lost) {
             if (!lost.isReaderGone()) {
                 errors.print(ExitCode.FAILURE.value(), "IO", lost.getMessage(), Optional.empty());
             }
@@ -248,11 +248,11 @@ public final class RaftkvCtl {
             }
             if (quiet) {
                 String line = message + remedy.map(text -> "; try: " + text).orElse("");
-                print(palette.paint("error:", Style.BAD), line.replaceAll("\\s*\\R\\s*", "; "));
+                print(palette.paint("error:", TextStyle.BAD), line.replaceAll("\\s*\\R\\s*", "; "));
                 return;
             }
-            print(palette.paint("error:", Style.BAD), message);
-            remedy.ifPresent(text -> print("  " + palette.paint("try:", Style.FAINT), text));
+            print(palette.paint("error:", TextStyle.BAD), message);
+            remedy.ifPresent(text -> print("  " + palette.paint("try:", TextStyle.FAINT), text));
         }
 
         private void print(String label, String text) {

@@ -1,13 +1,13 @@
 package io.raftkv.ctl;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.NodeApi.VersionResponse;
+import io.raftkv.api.VersionResponse;
 import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.CtlVersion;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.RootCommand.ProgramVersion;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Table;
+import io.raftkv.ctl.output.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,9 +34,9 @@ final class VersionCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) {
         List<Server> servers = clientOnly ? List.of() : servers(invocation);
         String java = System.getProperty("java.version");
-        Report report = Report.of("Version", new Versions(ProgramVersion.text(), java, servers))
-                .line("raftkvctl ", ProgramVersion.text(), "  java ", java)
-                .name(ProgramVersion.text());
+        Report report = Report.of("Version", new Versions(CtlVersion.text(), java, servers))
+                .line("raftkvctl ", CtlVersion.text(), "  java ", java)
+                .name(CtlVersion.text());
         if (!servers.isEmpty()) {
             report.line().table(table(servers));
             formats(servers).forEach((formats, nodes) -> report.line("Format versions on ", nodes, ": ", formats));

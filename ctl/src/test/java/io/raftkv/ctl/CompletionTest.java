@@ -2,7 +2,6 @@ package io.raftkv.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.ctl.Completion.CompletionScript;
 import io.raftkv.ctl.testing.CtlRun;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -84,7 +84,9 @@ final class EveryJavaIT {
         Files.createSymbolicLink(copyOf(AGENT).resolve("native"), AGENT.resolve("native"));
     }
 
-private Path ctlArchive() throws Exception { return Path.of(ctl("__archive").strip()); }
+    private Path ctlArchive() throws Exception {
+        return Path.of(ctl("__archive").strip());
+    }
 
     private Path copyOf(Path dist) {
         return home.resolve(dist.equals(CTL) ? "ctl" : "agent");

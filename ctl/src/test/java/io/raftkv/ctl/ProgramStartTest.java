@@ -35,8 +35,10 @@ final class ProgramStartTest {
         Files.writeString(java, "#!/bin/sh\necho \"$LC_ALL $LANGUAGE\"\n");
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
         Path installed = Files.copy(Path.of(launcher), home.resolve("bin/launcher"));
-Files.copy(Path.of("../agent/core/src/main/dist/lib/launcher.sh"), Files.createDirectories(home.resolve("lib")).resolve("launcher.sh"));
-ProcessBuilder builder = new ProcessBuilder("sh", installed.toString(), "--version").redirectErrorStream(true);
+        Files.copy(
+                Path.of("../agent/core/src/main/dist/lib/launcher.sh"),
+                Files.createDirectories(home.resolve("lib")).resolve("launcher.sh"));
+        ProcessBuilder builder = new ProcessBuilder("sh", installed.toString(), "--version").redirectErrorStream(true);
         builder.environment().put("JAVA_HOME", home.toString());
         builder.environment().put("LC_ALL", "xx_XX.UTF-8");
         builder.environment().put("LANGUAGE", "de");

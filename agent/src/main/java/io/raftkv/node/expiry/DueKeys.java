@@ -1,12 +1,11 @@
 package io.raftkv.node.expiry;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Command.Condition.RevisionIs;
 import io.raftkv.command.Space;
+import io.raftkv.store.ExpiryKind;
 import io.raftkv.store.KeyEnd;
 import io.raftkv.store.KeyRange;
 import io.raftkv.store.KeySpaceReader;
-import io.raftkv.store.StoredValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -19,42 +18,13 @@ import java.util.function.UnaryOperator;
  * earlier one stays. So no entry is missed, and the apply thread never waits for a search.
  */
 final class DueKeys {
-    static final KeyRange INDEX = KeyEnd.Kind.DEADLINE.index();
+    static final KeyRange INDEX = ExpiryKind.DEADLINE.index();
     static final int KEYS_MAX = 1000;
-    private static final int BYTES_MAX = 256 << 10;
+    static final int BYTES_MAX = 256 << 10;
 
     private final KeySpaceReader state;
     /** No entry is before this; {@code null} if there is none at all. */
     private Bytes mark;
-
-    /** Keys for one command. */
-    static final class Due {
-        private final List<RevisionIs> keys = new ArrayList<>();
-        private Bytes firstEntry;
-        private int bytes;
-
-        List<RevisionIs> keys() {
-            return keys;
-        }
-
-        boolean isFull() {
-            return keys.size() >= KEYS_MAX || bytes >= BYTES_MAX;
-        }
-
-        /** For how long the first of them has been due. */
-        long lateMillis(long nowMillis) {
-            return firstEntry == null
-                    ? 0
-                    : nowMillis - KeyEnd.Kind.DEADLINE.endOf(firstEntry).number();
-        }
-
-        private boolean add(Bytes entry, StoredValue value) {
-            firstEntry = firstEntry == null ? entry : firstEntry;
-            keys.add(new RevisionIs(KeyEnd.Kind.DEADLINE.keyOf(entry), value.revision()));
-            bytes += entry.length();
-            return !isFull();
-        }
-    }
 
     DueKeys(KeySpaceReader state) {
         this.state = state;
@@ -73,9 +43,9 @@ final class DueKeys {
     }
 
     /** As many as one command takes, the earliest first. */
-    Due first(long nowMillis) {
+    ExpiredKeyBatch first(long nowMillis) {
         Bytes later = KeyEnd.at(nowMillis + 1).entry(Bytes.EMPTY);
-        Due due = new Due();
+        ExpiredKeyBatch due = new ExpiredKeyBatch();
         search(from -> {
             if (from.compareTo(later) >= 0) {
                 return from;

@@ -146,7 +146,7 @@ public final class Expiry implements AutoCloseable {
 
     /** @return whether more may be due */
     private boolean expireKeys(long nowMillis) {
-        DueKeys.Due due = deadlines.keys.first(nowMillis);
+        ExpiredKeyBatch due = deadlines.keys.first(nowMillis);
         backlogMillis = due.lateMillis(nowMillis);
         if (due.keys().isEmpty()) {
             return false;

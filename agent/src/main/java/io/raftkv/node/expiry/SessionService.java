@@ -3,8 +3,7 @@ package io.raftkv.node.expiry;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.auth.Caller;
-import io.raftkv.command.Bytes;
-import io.raftkv.command.Command.Mutation;
+import io.raftkv.command.Mutation;
 import io.raftkv.node.write.RequestTrace;
 import java.time.Duration;
 import java.util.List;
@@ -19,19 +18,19 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface SessionService {
     /** @param trace is told if this was the first use in the cluster; so is that of {@link #admit} */
-    CompletableFuture<Session> open(Caller caller, Duration ttl, String name, RequestTrace trace);
+    CompletableFuture<ActiveSession> open(Caller caller, Duration ttl, String name, RequestTrace trace);
 
     /** The session then lives for at least its time to live, counted from before this call. */
-    CompletableFuture<Session> renew(Caller caller, long id);
+    CompletableFuture<ActiveSession> renew(Caller caller, long id);
 
     /** Completes when it has ended and all its keys are gone. */
     CompletableFuture<?> close(Caller caller, long id);
 
     /** @param keysMax of its keys, the first in their order */
-    CompletableFuture<Described> describe(Caller caller, long id, int keysMax);
+    CompletableFuture<SessionWithKeys> describe(Caller caller, long id, int keysMax);
 
     /** Those that the caller may see, by their ids. */
-    CompletableFuture<List<Session>> list(Caller caller, long after, int most);
+    CompletableFuture<List<ActiveSession>> list(Caller caller, long after, int most);
 
     /** Completes when these mutations, of which some have a lifetime, may be proposed for this caller. */
     CompletableFuture<?> admit(Caller caller, List<Mutation> mutations, RequestTrace trace);
@@ -40,16 +39,7 @@ public interface SessionService {
     long millisUntil(long deadline);
 
     /** What this node has done since it started. */
-    Figures figures();
-
-    /** @param by empty if it was opened without credentials */
-    record Session(long id, String name, String by, long ttlMillis, long expiresInMillis) {}
-
-    record Described(Session session, List<Bytes> keys) {}
-
-    /** @param backlogMillis for how long the first key that is due has been so */
-    record Figures(
-            long sessions, long renewed, long lost, long closed, long expired, long expiredKeys, long backlogMillis) {}
+    SessionStats figures();
 
     static ApiException lost(long id) {
         return new ApiException(

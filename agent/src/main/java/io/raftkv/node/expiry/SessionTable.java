@@ -1,6 +1,5 @@
 package io.raftkv.node.expiry;
 
-import io.raftkv.node.expiry.SessionService.Session;
 import io.raftkv.store.SessionRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,13 +78,13 @@ final class SessionTable {
     }
 
     /** Empty once it has ended. */
-    synchronized Optional<Session> find(long id) {
+    synchronized Optional<ActiveSession> find(long id) {
         return Optional.ofNullable(rows.get(id))
                 .filter(row -> !row.record.hasEnded())
                 .map(row -> session(id, row));
     }
 
-    synchronized List<Session> list(long after, int most, Predicate<Session> wanted) {
+    synchronized List<ActiveSession> list(long after, int most, Predicate<ActiveSession> wanted) {
         return rows.tailMap(after, false).entrySet().stream()
                 .filter(each -> !each.getValue().record.hasEnded())
                 .map(each -> session(each.getKey(), each.getValue()))
@@ -98,10 +97,10 @@ final class SessionTable {
         return rows.size();
     }
 
-    private Session session(long id, Row row) {
+    private ActiveSession session(long id, Row row) {
         long ttl = row.record.ttlMillis();
         long left = row.renewedMillis + ttl - clock.reading().millis();
-        return new Session(
+        return new ActiveSession(
                 id, row.record.name().toUtf8(), row.record.by().toUtf8(), ttl, Math.max(0, Math.min(ttl, left)));
     }
 }

@@ -4,13 +4,15 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Role;
 import io.raftkv.auth.Caller;
+import io.raftkv.auth.CallerKind;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
-import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandResult;
 import io.raftkv.command.Lifetime;
+import io.raftkv.command.Mutation;
 import io.raftkv.command.Space;
 import io.raftkv.node.write.RequestTrace;
+import io.raftkv.store.ExpiryKind;
 import io.raftkv.store.KeyEnd;
 import io.raftkv.store.KeySpaceReader;
 import java.time.Duration;
@@ -52,12 +54,12 @@ public final class Sessions implements SessionService {
     }
 
     @Override
-    public CompletableFuture<Session> open(Caller caller, Duration ttl, String name, RequestTrace trace) {
+    public CompletableFuture<ActiveSession> open(Caller caller, Duration ttl, String name, RequestTrace trace) {
         String by = owner(caller);
         Command open = new Command.OpenSession(ttl.toMillis(), Bytes.utf8(name), Bytes.utf8(by));
         return unless(node.refusal().or(node::shortage).or(this::crowded), () -> raiseFormats(caller, trace))
                 .thenCompose(raised -> node.submit(open))
-                .thenApply(result -> new Session(
+                .thenApply(result -> new ActiveSession(
                         ((CommandResult.SessionOpened) result).id(), name, by, ttl.toMillis(), ttl.toMillis()));
     }
 
@@ -72,9 +74,9 @@ public final class Sessions implements SessionService {
     }
 
     @Override
-    public CompletableFuture<Session> renew(Caller caller, long id) {
+    public CompletableFuture<ActiveSession> renew(Caller caller, long id) {
         return confirmed().thenCompose(term -> {
-            Optional<Session> session = find(caller, Role.WRITE, id);
+            Optional<ActiveSession> session = find(caller, Role.WRITE, id);
             if (session.isEmpty()) {
                 lost.increment();
                 throw SessionService.lost(id);
@@ -109,23 +111,23 @@ public final class Sessions implements SessionService {
     }
 
     @Override
-    public CompletableFuture<Described> describe(Caller caller, long id, int keysMax) {
+    public CompletableFuture<SessionWithKeys> describe(Caller caller, long id, int keysMax) {
         return confirmed()
                 .thenApplyAsync(
                         term -> {
-                            Session session = require(caller, Role.READ, id);
+                            ActiveSession session = require(caller, Role.READ, id);
                             List<Bytes> keys = new ArrayList<>();
                             state.scan(Space.SYSTEM, KeyEnd.with(id).entries(), false, (entry, value) -> {
-                                keys.add(KeyEnd.Kind.SESSION.keyOf(entry));
+                                keys.add(ExpiryKind.SESSION.keyOf(entry));
                                 return keys.size() < keysMax;
                             });
-                            return new Described(session, keys);
+                            return new SessionWithKeys(session, keys);
                         },
                         readers);
     }
 
     @Override
-    public CompletableFuture<List<Session>> list(Caller caller, long after, int most) {
+    public CompletableFuture<List<ActiveSession>> list(Caller caller, long after, int most) {
         return confirmed()
                 .thenApplyAsync(
                         term -> deadlines.sessions.list(after, most, session -> may(caller, Role.READ, session)),
@@ -157,8 +159,8 @@ public final class Sessions implements SessionService {
     }
 
     @Override
-    public Figures figures() {
-        return new Figures(
+    public SessionStats figures() {
+        return new SessionStats(
                 deadlines.sessions.size(),
                 renewed.sum(),
                 lost.sum(),
@@ -182,20 +184,20 @@ public final class Sessions implements SessionService {
         return unless(node.refusal(), () -> node.confirm(term).thenApply(led -> term));
     }
 
-    private Session require(Caller caller, Role role, long id) {
+    private ActiveSession require(Caller caller, Role role, long id) {
         return find(caller, role, id).orElseThrow(() -> SessionService.lost(id));
     }
 
-    private Optional<Session> find(Caller caller, Role role, long id) {
+    private Optional<ActiveSession> find(Caller caller, Role role, long id) {
         return deadlines.sessions.find(id).filter(session -> may(caller, role, session));
     }
 
-    private static boolean may(Caller caller, Role role, Session session) {
+    private static boolean may(Caller caller, Role role, ActiveSession session) {
         return caller.has(role) || session.by().isEmpty() || session.by().equals(owner(caller));
     }
 
     private static String owner(Caller caller) {
-        return caller.kind() == Caller.Kind.TOKEN || caller.kind() == Caller.Kind.JWT ? caller.name() : "";
+        return caller.kind() == CallerKind.TOKEN || caller.kind() == CallerKind.JWT ? caller.name() : "";
     }
 
     private static <T> CompletableFuture<T> unless(

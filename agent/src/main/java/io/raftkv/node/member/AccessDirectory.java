@@ -1,11 +1,11 @@
 package io.raftkv.node.member;
 
-import io.raftkv.api.TokenApi.Denial;
-import io.raftkv.api.TokenApi.Token;
-import io.raftkv.api.TokenApi.TokensResponse;
+import io.raftkv.api.JwtRevocation;
+import io.raftkv.api.StoredToken;
+import io.raftkv.api.TokensResponse;
 import io.raftkv.auth.StoredAccess;
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Command.Mutation;
+import io.raftkv.command.Mutation;
 import io.raftkv.command.Space;
 import io.raftkv.store.KeyRange;
 import io.raftkv.store.KeySpaceReader;
@@ -39,9 +39,9 @@ public final class AccessDirectory implements SystemRecords, StoredAccess {
 
     /** Replaced as a whole with the state, so that no request meets half of a snapshot. */
     private final class Records {
-        private final Map<String, Token> byName = new ConcurrentHashMap<>();
-        private final Map<String, Token> byHash = new ConcurrentHashMap<>();
-        private final Map<String, Denial> denials = new ConcurrentHashMap<>();
+        private final Map<String, StoredToken> byName = new ConcurrentHashMap<>();
+        private final Map<String, StoredToken> byHash = new ConcurrentHashMap<>();
+        private final Map<String, JwtRevocation> denials = new ConcurrentHashMap<>();
 
         /** @return whether it is a record of these */
         boolean follow(Bytes key, StoredValue value) {
@@ -53,7 +53,8 @@ public final class AccessDirectory implements SystemRecords, StoredAccess {
                         text.substring(DENIAL_PREFIX.length()),
                         (name, before) -> value == null
                                 ? null
-                                : SystemRecords.decode(value, Denial.class).value());
+                                : SystemRecords.decode(value, JwtRevocation.class)
+                                        .value());
             } else {
                 return false;
             }
@@ -62,10 +63,10 @@ public final class AccessDirectory implements SystemRecords, StoredAccess {
 
         /** The new one first: a secret that both have is never missing. */
         private void token(String name, StoredValue value) {
-            Token now = value == null
+            StoredToken now = value == null
                     ? null
-                    : SystemRecords.decode(value, Token.class).value();
-            Token before = now == null ? byName.remove(name) : byName.put(name, now);
+                    : SystemRecords.decode(value, StoredToken.class).value();
+            StoredToken before = now == null ? byName.remove(name) : byName.put(name, now);
             if (now == null) {
                 lastUsedMillis.remove(name);
             } else if (now.cluster().equals(clusterId)) {
@@ -119,13 +120,13 @@ public final class AccessDirectory implements SystemRecords, StoredAccess {
     }
 
     @Override
-    public Optional<Token> find(String sha256) {
+    public Optional<StoredToken> find(String sha256) {
         return Optional.ofNullable(records.byHash.get(sha256));
     }
 
     @Override
     public long deniedBefore(String subject) {
-        Denial denial = records.denials.get(subject);
+        JwtRevocation denial = records.denials.get(subject);
         return denial == null ? Long.MIN_VALUE : denial.beforeMs();
     }
 
@@ -146,7 +147,7 @@ public final class AccessDirectory implements SystemRecords, StoredAccess {
         return records.byName.size() + records.denials.size();
     }
 
-    Optional<Token> named(String name) {
+    Optional<StoredToken> named(String name) {
         return Optional.ofNullable(records.byName.get(name))
                 .filter(token -> token.cluster().equals(clusterId));
     }
@@ -161,11 +162,11 @@ public final class AccessDirectory implements SystemRecords, StoredAccess {
                 sinceMillis,
                 now.byName.values().stream()
                         .filter(token -> token.cluster().equals(clusterId))
-                        .sorted(Comparator.comparing(Token::name))
+                        .sorted(Comparator.comparing(StoredToken::name))
                         .map(token -> token.shown(withHashes, lastUsedMillis.get(token.name())))
                         .toList(),
                 now.denials.values().stream()
-                        .sorted(Comparator.comparing(Denial::name))
+                        .sorted(Comparator.comparing(JwtRevocation::name))
                         .toList());
     }
 
@@ -192,11 +193,11 @@ public final class AccessDirectory implements SystemRecords, StoredAccess {
         return mutations;
     }
 
-    static Mutation put(Token token) {
+    static Mutation put(StoredToken token) {
         return new Mutation.Put(Bytes.utf8(TOKEN_PREFIX + token.name()), SystemRecords.encode(token));
     }
 
-    static Mutation put(Denial denial) {
+    static Mutation put(JwtRevocation denial) {
         return new Mutation.Put(Bytes.utf8(DENIAL_PREFIX + denial.name()), SystemRecords.encode(denial));
     }
 

@@ -1,7 +1,7 @@
 package io.raftkv.node.member;
 
-import io.raftkv.api.NodeApi.VersionResponse;
 import io.raftkv.api.PeerHello;
+import io.raftkv.api.VersionResponse;
 import io.raftkv.node.start.ClusterContacts;
 import io.raftkv.raft.PeerAddress;
 import java.io.IOException;
@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  *
  * @param mine a hello that does not name our cluster, because the answer must not depend on who we are
  */
-public record AskedAgents(ClusterContacts client, Supplier<PeerHello> mine) implements JoinProcedure.OtherAgents {
+public record AskedAgents(ClusterContacts client, Supplier<PeerHello> mine) implements PeerProbe {
     private static final int ANSWER_MILLIS_MAX = 2000;
 
     @Override

@@ -2,7 +2,7 @@ package io.raftkv.node.member;
 
 import io.raftkv.api.Json;
 import io.raftkv.api.TokenApi;
-import io.raftkv.api.TokenApi.TokensResponse;
+import io.raftkv.api.TokensResponse;
 import io.raftkv.disk.AtomicFile;
 import io.raftkv.disk.Disk;
 import java.io.IOException;

@@ -1,16 +1,16 @@
 package io.raftkv.node.member;
 
-import io.raftkv.api.ClusterApi.JoinRequest;
-import io.raftkv.api.ClusterApi.JoinResponse;
-import io.raftkv.api.ClusterApi.LeaderResponse;
-import io.raftkv.api.ClusterApi.NodesResponse;
-import io.raftkv.api.ClusterApi.PromoteRequest;
-import io.raftkv.api.ClusterApi.PromoteResponse;
-import io.raftkv.api.ClusterApi.RemoveRequest;
-import io.raftkv.api.ClusterApi.RemoveResponse;
-import io.raftkv.api.ClusterApi.TransferRequest;
-import io.raftkv.api.ClusterApi.TransferResponse;
+import io.raftkv.api.JoinRequest;
+import io.raftkv.api.JoinResponse;
+import io.raftkv.api.LeaderResponse;
+import io.raftkv.api.NodesResponse;
 import io.raftkv.api.PeerHello;
+import io.raftkv.api.PromoteRequest;
+import io.raftkv.api.PromoteResponse;
+import io.raftkv.api.RemoveRequest;
+import io.raftkv.api.RemoveResponse;
+import io.raftkv.api.TransferRequest;
+import io.raftkv.api.TransferResponse;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -31,24 +31,7 @@ public interface ClusterService {
     void onNewLeader(Runnable listener);
 
     /** For each other member, by its id. From local knowledge; never waits. */
-    List<PeerFigures> peers();
-
-    /**
-     * What this node knows of another member from its own exchange with it, counted since its start.
-     *
-     * @param lag in entries, and {@code lastContactMillis}; {@code null} unless this node leads
-     * @param failures requests that could not be sent, or were not answered in time
-     * @param heartbeats that were answered, and the time that this took altogether
-     */
-    record PeerFigures(
-            String id,
-            Long lag,
-            Long lastContactMillis,
-            long sentBytes,
-            long receivedBytes,
-            long failures,
-            long heartbeats,
-            long heartbeatNanos) {}
+    List<PeerStats> peers();
 
     /** @param fromMember whether the sender has the cluster token: only then is it sent to the URL in the request */
     CompletableFuture<JoinResponse> join(JoinRequest request, boolean fromMember, OptionalLong lease);

@@ -1,21 +1,17 @@
 package io.raftkv.node.member;
 
-import io.raftkv.api.ClusterApi.LeaderResponse;
-import io.raftkv.api.ClusterApi.NodesResponse;
-import io.raftkv.api.ClusterApi.NodesResponse.NodeView;
+import io.raftkv.api.LeaderResponse;
+import io.raftkv.api.NodeView;
+import io.raftkv.api.NodesResponse;
 import io.raftkv.api.PeerHello;
+import io.raftkv.api.PeerStorageStatus;
 import io.raftkv.api.Quorum;
-import io.raftkv.node.member.ClusterService.PeerFigures;
-import io.raftkv.node.member.LogReach.ReachRecord;
-import io.raftkv.node.member.MemberDirectory.MemberRecord;
-import io.raftkv.node.member.PeerExchange.PeerTable;
-import io.raftkv.node.member.SystemRecords.Versioned;
+import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.PeerAddress;
+import io.raftkv.raft.PeerProgress;
+import io.raftkv.raft.PeerTraffic;
 import io.raftkv.raft.RaftEngine;
-import io.raftkv.raft.RaftEngine.EngineRole;
-import io.raftkv.raft.RaftEngine.EngineStatus;
-import io.raftkv.raft.RaftEngine.PeerProgress;
-import io.raftkv.raft.RaftEngine.PeerTraffic;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -36,8 +32,8 @@ public final class ClusterView {
     private final NodeIdentity self;
     private final RaftEngine engine;
     private final MemberDirectory directory;
-    private final PeerTable peers;
-    private final ReachRecord reach;
+    private final PeerHelloCache peers;
+    private final MatchIndexStore reach;
     private final Duration contactWindow;
 
     /** @param contactWindow a member that has not answered for longer than this counts as down */
@@ -45,8 +41,8 @@ public final class ClusterView {
             NodeIdentity self,
             RaftEngine engine,
             MemberDirectory directory,
-            PeerTable peers,
-            ReachRecord reach,
+            PeerHelloCache peers,
+            MatchIndexStore reach,
             Duration contactWindow) {
         this.self = self;
         this.engine = engine;
@@ -62,9 +58,10 @@ public final class ClusterView {
         List<NodeView> nodes = new ArrayList<>();
         status.membership().voters().forEach(peer -> nodes.add(view(peer, VOTER, status, progress)));
         status.membership().nonvoters().forEach(peer -> nodes.add(view(peer, NONVOTER, status, progress)));
-        for (Versioned<MemberRecord> member : directory.contents().members().values()) {
+        for (VersionedRecord<MemberRecord> member :
+                directory.contents().members().values()) {
             PeerAddress peer = PeerAddress.parse(member.value().address());
-            if (member.value().intent() == MemberRecord.Intent.PROMOTING && !contains(status, peer)) {
+            if (member.value().intent() == MemberIntent.PROMOTING && !contains(status, peer)) {
                 nodes.add(view(peer, NONVOTER, status, progress));
             }
         }
@@ -86,7 +83,7 @@ public final class ClusterView {
                 status.term());
     }
 
-    List<PeerFigures> peers() {
+    List<PeerStats> peers() {
         EngineStatus status = engine.status();
         Map<PeerAddress, PeerProgress> progress = engine.progress();
         Map<PeerAddress, PeerTraffic> traffic = engine.traffic();
@@ -96,7 +93,7 @@ public final class ClusterView {
                 .map(peer -> {
                     PeerTraffic exchanged = traffic.getOrDefault(peer, PeerTraffic.NONE);
                     Optional<PeerProgress> known = Optional.ofNullable(progress.get(peer));
-                    return new PeerFigures(
+                    return new PeerStats(
                             idOf(peer),
                             known.map(at -> at.matchIndex() > 0 ? at.matchIndex() : lastReached(peer))
                                     .filter(onDisk -> onDisk > 0)
@@ -128,14 +125,14 @@ public final class ClusterView {
     }
 
     Optional<MemberRecord> record(PeerAddress peer) {
-        return directory.contents().byAddress(peer.toString()).map(Versioned::value);
+        return directory.contents().byAddress(peer.toString()).map(VersionedRecord::value);
     }
 
     /** Whether this node is to get a vote that it does not have yet. A read replica is not. */
     public boolean awaitsVote() {
         return !engine.status().membership().voters().contains(self.address())
                 && record(self.address())
-                        .filter(own -> own.intent() == MemberRecord.Intent.NONVOTER)
+                        .filter(own -> own.intent() == MemberIntent.NONVOTER)
                         .isEmpty();
     }
 
@@ -156,7 +153,7 @@ public final class ClusterView {
     public boolean isStalled(PeerAddress peer) {
         return heard(peer)
                 .map(PeerHello::storage)
-                .filter(PeerHello.Storage::stalled)
+                .filter(PeerStorageStatus::stalled)
                 .isPresent();
     }
 
@@ -164,7 +161,7 @@ public final class ClusterView {
     boolean isAnyPeerCompacting() {
         return engine.progress().keySet().stream()
                 .flatMap(peer -> heard(peer).map(PeerHello::storage).stream())
-                .anyMatch(PeerHello.Storage::compacting);
+                .anyMatch(PeerStorageStatus::compacting);
     }
 
     /** For how long a node has run at least. */
@@ -195,10 +192,10 @@ public final class ClusterView {
     }
 
     /** Voters with their last contact, as the leader's guard counts them. */
-    List<QuorumGuard.Voter> voters() {
+    List<VoterLiveness> voters() {
         Map<PeerAddress, PeerProgress> progress = engine.progress();
         return engine.status().membership().voters().stream()
-                .map(peer -> new QuorumGuard.Voter(
+                .map(peer -> new VoterLiveness(
                         idOf(peer), alive(peer, progress) && !isStalled(peer), lastContact(peer, progress)))
                 .toList();
     }
@@ -208,7 +205,7 @@ public final class ClusterView {
      * of them count.
      */
     public int tolerates() {
-        List<QuorumGuard.Voter> voters = voters();
+        List<VoterLiveness> voters = voters();
         Quorum quorum = new Quorum(voters.size());
         return engine.status().role() == EngineRole.LEADER
                 ? Math.max(0, quorum.spare(QuorumGuard.answering(voters)))
@@ -262,17 +259,17 @@ public final class ClusterView {
             Optional<MemberRecord> record,
             EngineStatus status,
             Map<PeerAddress, PeerProgress> progress) {
-        MemberRecord.Intent intent = record.map(MemberRecord::intent).orElse(null);
-        if (intent == MemberRecord.Intent.LEAVING) {
+        MemberIntent intent = record.map(MemberRecord::intent).orElse(null);
+        if (intent == MemberIntent.LEAVING) {
             return "leaving";
         }
-        if (intent == MemberRecord.Intent.PROMOTING && !suffrage.equals(VOTER)) {
+        if (intent == MemberIntent.PROMOTING && !suffrage.equals(VOTER)) {
             return "promoting";
         }
         if (!isUp(peer, status, progress)) {
             return status.role() == EngineRole.LEADER ? "down" : "unknown";
         }
-        return intent == MemberRecord.Intent.VOTER && suffrage.equals(NONVOTER) ? "joining" : "up";
+        return intent == MemberIntent.VOTER && suffrage.equals(NONVOTER) ? "joining" : "up";
     }
 
     private boolean isUp(PeerAddress peer, EngineStatus status, Map<PeerAddress, PeerProgress> progress) {

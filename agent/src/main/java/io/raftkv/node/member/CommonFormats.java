@@ -3,8 +3,6 @@ package io.raftkv.node.member;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Formats;
-import io.raftkv.node.member.MemberDirectory.MemberRecord;
-import io.raftkv.node.member.SystemRecords.Versioned;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -23,7 +21,7 @@ final class CommonFormats {
      */
     static List<String> tooOldFor(Map<String, Integer> versions, MemberDirectory directory) {
         return directory.contents().members().values().stream()
-                .map(Versioned::value)
+                .map(VersionedRecord::value)
                 .filter(member -> member.instanceId() != null)
                 .filter(member -> versions.entrySet().stream()
                         .anyMatch(format -> member.node().reads().newest(format.getKey()) < format.getValue()))

@@ -1,14 +1,14 @@
 package io.raftkv.node.member;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Command;
+import io.raftkv.command.Condition;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /** A leader's task that appends empty entries while any member is compacting, because each new snapshot needs a new index. */
 public final class CompactionEntries implements Runnable {
     /** Holds for a key that is never written. The entry changes nothing, and every version can apply it. */
-    private static final Command.Condition ALWAYS = new Command.Condition.RevisionIs(Bytes.utf8("no-op"), 0);
+    private static final Condition ALWAYS = new Condition.RevisionIs(Bytes.utf8("no-op"), 0);
 
     private final BooleanSupplier compactingHere;
     private final ClusterView view;

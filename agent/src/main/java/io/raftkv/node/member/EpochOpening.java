@@ -3,12 +3,9 @@ package io.raftkv.node.member;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.command.Command;
-import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandGroup;
+import io.raftkv.command.Mutation;
 import io.raftkv.command.Space;
-import io.raftkv.node.member.MemberDirectory.MemberRecord;
-import io.raftkv.node.member.MemberDirectory.MemberRecord.Intent;
-import io.raftkv.node.member.OperationLeases.LeaseRecord;
 import io.raftkv.raft.RaftEngine;
 import io.raftkv.store.KeySpaceReader;
 import java.time.Duration;
@@ -81,7 +78,7 @@ public final class EpochOpening {
         List<Mutation> mutations = new ArrayList<>(tokenChanges.get());
         directory.contents().members().keySet().forEach(id -> mutations.add(MemberDirectory.delete(id)));
         directory.contents().tombstones().keySet().forEach(id -> mutations.add(MemberDirectory.lift(id)));
-        mutations.add(MemberDirectory.put(new MemberRecord(self.description(), Intent.VOTER)));
+        mutations.add(MemberDirectory.put(new MemberRecord(self.description(), MemberIntent.VOTER)));
         if (self.epoch() > 1) {
             mutations.add(LeaseRecord.put(lease.current().value().inNextEpoch()));
         }

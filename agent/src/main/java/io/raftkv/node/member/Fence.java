@@ -2,18 +2,17 @@ package io.raftkv.node.member;
 
 import io.raftkv.api.PeerHello;
 import io.raftkv.api.Problem;
+import io.raftkv.api.RecordedPeerState;
 import io.raftkv.check.Daemon;
 import io.raftkv.node.member.Fence.PeerJudgement.Verdict;
-import io.raftkv.node.member.NodeIdentity.BootId;
-import io.raftkv.node.member.ServingGate.Reason;
 import io.raftkv.node.start.FenceMemory;
-import io.raftkv.node.start.Identity;
-import io.raftkv.node.start.Identity.Ahead;
-import io.raftkv.node.start.Identity.Fencing;
-import io.raftkv.node.start.StartRefusedException.Replacement;
+import io.raftkv.node.start.FenceReason;
+import io.raftkv.node.start.FenceRecord;
+import io.raftkv.node.start.HigherEpochMember;
+import io.raftkv.node.start.ReplaceRemedy;
+import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.RaftEngine;
-import io.raftkv.raft.RaftEngine.EngineStatus;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -110,11 +109,11 @@ public final class Fence {
             case AHEAD -> suspend(by);
             case SUPERSEDED -> supersede(by);
             case REMOVED -> {
-                boolean first = shut(Reason.REMOVED, by.nodeId(), removed(self, by.nodeId()));
-                remember(first, Fencing.REMOVED, by);
+                boolean first = shut(NotServingReason.REMOVED, by.nodeId(), removed(self, by.nodeId()));
+                remember(first, FenceReason.REMOVED, by);
             }
-            case OLD_COPY -> disown(by, Fencing.OLD_COPY);
-            case OTHER_INSTANCE -> disown(by, Fencing.OTHER_INSTANCE);
+            case OLD_COPY -> disown(by, FenceReason.OLD_COPY);
+            case OTHER_INSTANCE -> disown(by, FenceReason.OTHER_INSTANCE);
         }
     }
 
@@ -127,15 +126,15 @@ public final class Fence {
      * Remembered, or the next starts would wear the proof out: each raises the boot counter, also of an old copy, until
      * it is above the one that members have seen. A service that is started again by itself gets there in a minute.
      */
-    private void disown(PeerHello by, Fencing kind) {
+    private void disown(PeerHello by, FenceReason kind) {
         Problem problem = disowned(self, kind, by.nodeId());
         disowned = problem.message();
-        boolean first = shut(Reason.DISOWNED, by.nodeId(), problem);
+        boolean first = shut(NotServingReason.DISOWNED, by.nodeId(), problem);
         remember(first, kind, by);
     }
 
     /** Why this data directory must not be used, as an earlier process on it was told. */
-    static Problem disowned(NodeIdentity self, Fencing kind, String toldBy) {
+    static Problem disowned(NodeIdentity self, FenceReason kind, String toldBy) {
         return switch (kind) {
             case OLD_COPY ->
                 new Problem(
@@ -143,13 +142,13 @@ public final class Fence {
                         self.nodeId() + " runs on an old copy of its data directory: " + toldBy
                                 + " has seen it in a later state. It may be missing votes and entries that it"
                                 + " acknowledged",
-                        Replacement.of(self.nodeId()));
+                        ReplaceRemedy.of(self.nodeId()));
             case OTHER_INSTANCE ->
                 new Problem(
                         Problem.REPLACED,
                         "the member " + self.nodeId() + " has another data directory now, according to " + toldBy
                                 + ": this one, instance " + self.instanceId() + ", was replaced",
-                        Replacement.of(self.nodeId()));
+                        ReplaceRemedy.of(self.nodeId()));
             case SUPERSEDED, REMOVED ->
                 throw new IllegalArgumentException("this kind of fencing does not prevent startup: " + kind);
         };
@@ -160,7 +159,7 @@ public final class Fence {
      * Not remembered, because a start builds the state anew.
      */
     public synchronized void diverged(Problem problem) {
-        shut(Reason.DIVERGED, "state hashes", problem);
+        shut(NotServingReason.DIVERGED, "state hashes", problem);
     }
 
     /**
@@ -168,7 +167,7 @@ public final class Fence {
      * engine stops.
      */
     public synchronized void deleted(Problem problem) {
-        shut(Reason.DELETED, "itself", problem);
+        shut(NotServingReason.DELETED, "itself", problem);
     }
 
     private void suspend(PeerHello by) {
@@ -185,7 +184,7 @@ public final class Fence {
     }
 
     /** Takes up what an earlier process on this data directory saw, before anybody is asked again. */
-    public synchronized void recall(List<Ahead> members) {
+    public synchronized void recall(List<HigherEpochMember> members) {
         members.forEach(member -> ahead.put(member.nodeId(), member.epoch()));
         if (!ahead.isEmpty()) {
             closeSuspended();
@@ -206,7 +205,7 @@ public final class Fence {
      * who was only configured to be asked while this node had no records yet. Before it has applied its own join, a
      * member that is missing in the records proves nothing.
      */
-    public synchronized void look(MemberDirectory.Contents records) {
+    public synchronized void look(MemberRecords records) {
         if (ahead.isEmpty()) {
             return;
         }
@@ -223,7 +222,7 @@ public final class Fence {
     private void noLongerAhead(String why) {
         rememberAhead();
         if (ahead.isEmpty()) {
-            gate.open(Reason.SUSPENDED);
+            gate.open(NotServingReason.SUSPENDED);
             log.info("node no longer suspended {}", why);
         } else {
             closeSuspended();
@@ -231,7 +230,7 @@ public final class Fence {
     }
 
     private void closeSuspended() {
-        gate.close(Reason.SUSPENDED, suspended());
+        gate.close(NotServingReason.SUSPENDED, suspended());
     }
 
     private Problem suspended() {
@@ -249,8 +248,8 @@ public final class Fence {
     }
 
     private void rememberAhead() {
-        List<Ahead> members = ahead.entrySet().stream()
-                .map(entry -> new Ahead(entry.getKey(), entry.getValue()))
+        List<HigherEpochMember> members = ahead.entrySet().stream()
+                .map(entry -> new HigherEpochMember(entry.getKey(), entry.getValue()))
                 .toList();
         try {
             memory.ahead(members);
@@ -260,16 +259,17 @@ public final class Fence {
     }
 
     private void supersede(PeerHello by) {
-        boolean first = shut(Reason.SUPERSEDED, by.nodeId(), superseded(self, by.epoch(), by.nodeId()));
-        remember(first, Fencing.SUPERSEDED, by);
+        boolean first = shut(NotServingReason.SUPERSEDED, by.nodeId(), superseded(self, by.epoch(), by.nodeId()));
+        remember(first, FenceReason.SUPERSEDED, by);
     }
 
     /** Takes up what an earlier process on this data directory was told. */
-    static void closeAgain(NodeIdentity self, Identity.Fenced fence, ServingGate gate) {
+    static void closeAgain(NodeIdentity self, FenceRecord fence, ServingGate gate) {
         switch (fence.kind()) {
-            case SUPERSEDED -> gate.close(Reason.SUPERSEDED, superseded(self, fence.epoch(), fence.toldBy()));
-            case REMOVED -> gate.close(Reason.REMOVED, removed(self, fence.toldBy()));
-            case OLD_COPY, OTHER_INSTANCE -> gate.close(Reason.DISOWNED, disowned(self, fence.kind(), fence.toldBy()));
+            case SUPERSEDED -> gate.close(NotServingReason.SUPERSEDED, superseded(self, fence.epoch(), fence.toldBy()));
+            case REMOVED -> gate.close(NotServingReason.REMOVED, removed(self, fence.toldBy()));
+            case OLD_COPY, OTHER_INSTANCE ->
+                gate.close(NotServingReason.DISOWNED, disowned(self, fence.kind(), fence.toldBy()));
         }
     }
 
@@ -278,17 +278,17 @@ public final class Fence {
                 Problem.SUPERSEDED,
                 "superseded: this node is in epoch " + self.epoch() + " of cluster " + self.clusterId()
                         + ", which continues in epoch " + byEpoch + " (according to " + toldBy + ")",
-                Replacement.of(self.nodeId()));
+                ReplaceRemedy.of(self.nodeId()));
     }
 
     private static Problem removed(NodeIdentity self, String toldBy) {
         return new Problem(
                 Problem.REMOVED,
                 "removed: " + self.nodeId() + " was removed from the cluster (according to " + toldBy + ")",
-                "to add it back, " + Replacement.of(self.nodeId()));
+                "to add it back, " + ReplaceRemedy.of(self.nodeId()));
     }
 
-    private void remember(boolean first, Fencing kind, PeerHello by) {
+    private void remember(boolean first, FenceReason kind, PeerHello by) {
         if (!first) {
             return;
         }
@@ -300,7 +300,7 @@ public final class Fence {
     }
 
     /** @return whether this was news */
-    private boolean shut(Reason reason, String toldBy, Problem problem) {
+    private boolean shut(NotServingReason reason, String toldBy, Problem problem) {
         if (gate.isClosed(reason)) {
             return false;
         }
@@ -373,7 +373,7 @@ public final class Fence {
          */
         static Verdict judge(NodeIdentity self, EngineStatus own, boolean knowsOwnJoin, PeerHello answer) {
             Verdict byEpoch = judgeEpoch(self, answer);
-            PeerHello.Recorded you = answer.you();
+            RecordedPeerState you = answer.you();
             if (byEpoch != Verdict.FINE || you == null || answer.epoch() < self.epoch()) {
                 return byEpoch;
             }

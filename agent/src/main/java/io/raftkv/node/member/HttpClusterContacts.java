@@ -1,12 +1,13 @@
 package io.raftkv.node.member;
 
-import io.raftkv.api.ApiException.ApiError;
-import io.raftkv.api.ClusterApi.JoinRequest;
-import io.raftkv.api.ClusterApi.JoinResponse;
+import io.raftkv.api.ApiError;
+import io.raftkv.api.JoinRequest;
+import io.raftkv.api.JoinResponse;
 import io.raftkv.api.Json;
-import io.raftkv.api.NodeApi.VersionResponse;
 import io.raftkv.api.PeerHello;
+import io.raftkv.api.VersionResponse;
 import io.raftkv.node.start.ClusterContacts;
+import io.raftkv.node.start.JoinOutcome;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -54,18 +55,18 @@ public final class HttpClusterContacts implements ClusterContacts {
     }
 
     @Override
-    public CompletableFuture<JoinAnswer> join(String baseUrl, JoinRequest request) {
+    public CompletableFuture<JoinOutcome> join(String baseUrl, JoinRequest request) {
         return post(calls.toNamed(baseUrl) + "/cluster/join", request, JOIN_TIMEOUT)
                 .thenApply(HttpClusterContacts::joinAnswer);
     }
 
-    private static JoinAnswer joinAnswer(Answer answer) {
+    private static JoinOutcome joinAnswer(Answer answer) {
         if (answer.status == 200) {
-            return new JoinAnswer.Accepted(read(answer, JoinResponse.class));
+            return new JoinOutcome.Accepted(read(answer, JoinResponse.class));
         }
         // An error of the caller stays an error; everything else may go away by itself.
         if (answer.status >= 400 && answer.status < 500 && !PASSING.contains(answer.status)) {
-            return new JoinAnswer.Refused(answer.status + ": " + errorText(answer));
+            return new JoinOutcome.Refused(answer.status + ": " + errorText(answer));
         }
         return refuse(answer);
     }

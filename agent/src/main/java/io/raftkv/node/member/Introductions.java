@@ -1,15 +1,12 @@
 package io.raftkv.node.member;
 
 import io.raftkv.api.PeerHello;
-import io.raftkv.node.member.LogReach.ReachRecord;
-import io.raftkv.node.member.MemberDirectory.Contents;
-import io.raftkv.node.member.MemberDirectory.MemberRecord;
-import io.raftkv.node.member.MemberDirectory.Tombstone;
-import io.raftkv.node.member.PeerExchange.PeerTable;
-import io.raftkv.node.member.SystemRecords.Versioned;
+import io.raftkv.api.PeerStorageStatus;
+import io.raftkv.api.RecordedMatchIndex;
+import io.raftkv.api.RecordedPeerState;
+import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.RaftEngine;
-import io.raftkv.raft.RaftEngine.EngineRole;
-import io.raftkv.raft.RaftEngine.EngineStatus;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -25,11 +22,11 @@ public final class Introductions {
     private final MemberDirectory directory;
     private final ServingGate gate;
     private final StateHashHistory hashes;
-    private final ReachRecord reach;
-    private final PeerTable peers;
+    private final MatchIndexStore reach;
+    private final PeerHelloCache peers;
     private final Fence fence;
     private final MembershipIntents intents;
-    private final Supplier<PeerHello.Storage> storage;
+    private final Supplier<PeerStorageStatus> storage;
     private final long startedNanos = System.nanoTime();
 
     public Introductions(
@@ -38,11 +35,11 @@ public final class Introductions {
             MemberDirectory directory,
             ServingGate gate,
             StateHashHistory hashes,
-            ReachRecord reach,
-            PeerTable peers,
+            MatchIndexStore reach,
+            PeerHelloCache peers,
             Fence fence,
             MembershipIntents intents,
-            Supplier<PeerHello.Storage> storage) {
+            Supplier<PeerStorageStatus> storage) {
         this.self = self;
         this.engine = engine;
         this.directory = directory;
@@ -69,21 +66,21 @@ public final class Introductions {
             return hello(null, null, hashes.latest());
         }
         peers.calledBy(from);
-        Contents contents = directory.contents();
-        Versioned<MemberRecord> member = contents.members().get(from.nodeId());
-        Versioned<Tombstone> tombstone = contents.tombstones().get(from.nodeId());
+        MemberRecords contents = directory.contents();
+        VersionedRecord<MemberRecord> member = contents.members().get(from.nodeId());
+        VersionedRecord<MemberTombstone> tombstone = contents.tombstones().get(from.nodeId());
         // A leaving member has its vote until the configuration is changed. Told too early, it would stop, and its vote
         // would be missing for that change.
         boolean knows = member != null;
-        PeerHello.Reached reached = reach.toldTo(from.address());
-        PeerHello.Recorded recorded;
+        RecordedMatchIndex reached = reach.toldTo(from.address());
+        RecordedPeerState recorded;
         if (member != null) {
-            recorded = new PeerHello.Recorded(
+            recorded = new RecordedPeerState(
                     member.value().instanceId(), member.value().bootId(), false, reached);
         } else if (tombstone != null) {
-            recorded = new PeerHello.Recorded(tombstone.value().instanceId(), null, true, reached);
+            recorded = new RecordedPeerState(tombstone.value().instanceId(), null, true, reached);
         } else {
-            recorded = new PeerHello.Recorded(null, null, false, reached);
+            recorded = new RecordedPeerState(null, null, false, reached);
         }
         return hello(
                 directory.records(self) ? knows : null,
@@ -110,7 +107,7 @@ public final class Introductions {
         }
     }
 
-    private PeerHello hello(Boolean knowsYou, PeerHello.Recorded you, StateHashHistory.Sample sample) {
+    private PeerHello hello(Boolean knowsYou, RecordedPeerState you, StateHashSample sample) {
         EngineStatus status = engine.status();
         return new PeerHello(
                 self.description(),
@@ -121,8 +118,8 @@ public final class Introductions {
                 sample == null ? null : sample.hash(),
                 sample == null ? null : (Long) sample.index(),
                 knowsYou,
-                gate.isClosed(ServingGate.Reason.REMOVED),
-                gate.isClosed(ServingGate.Reason.DRAINING),
+                gate.isClosed(NotServingReason.REMOVED),
+                gate.isClosed(NotServingReason.DRAINING),
                 you,
                 status.leader().map(Object::toString).orElse(null),
                 storage.get(),

@@ -1,21 +1,16 @@
 package io.raftkv.node.member;
 
 import io.raftkv.api.ApiException;
-import io.raftkv.api.ClusterApi.JoinRequest;
-import io.raftkv.api.ClusterApi.JoinResponse;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Formats;
-import io.raftkv.api.NodeApi.VersionResponse;
+import io.raftkv.api.JoinRequest;
+import io.raftkv.api.JoinResponse;
 import io.raftkv.api.NodeDescription;
-import io.raftkv.api.PeerHello;
-import io.raftkv.command.Command.Condition;
-import io.raftkv.node.member.MemberDirectory.Contents;
-import io.raftkv.node.member.MemberDirectory.MemberRecord;
-import io.raftkv.node.member.MemberDirectory.MemberRecord.Intent;
-import io.raftkv.node.member.SystemRecords.Versioned;
-import io.raftkv.node.start.StartRefusedException.Replacement;
+import io.raftkv.api.VersionResponse;
+import io.raftkv.command.Condition;
+import io.raftkv.node.start.ReplaceRemedy;
+import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.PeerAddress;
-import io.raftkv.raft.RaftEngine.EngineStatus;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
@@ -41,22 +36,10 @@ public final class JoinProcedure {
     private final boolean raftEnabled;
     private final MemberDirectory directory;
     private final ConfigurationChanges changes;
-    private final OtherAgents others;
+    private final PeerProbe others;
     private final Supplier<Map<String, Integer>> written;
     /** What each was told last. */
     private final Map<String, String> refusals = new ConcurrentHashMap<>();
-
-    /** What the leader finds out by asking. Each question may take some seconds, and is answered empty if nobody does. */
-    public interface OtherAgents {
-        /** Without credentials, so any URL may be asked. */
-        Optional<VersionResponse> versionAt(String url);
-
-        /** With the cluster token, so only for the URL in a member's record. */
-        Optional<PeerHello> helloAt(String url);
-
-        /** Whether anybody accepts connections at a Raft address. */
-        boolean listens(PeerAddress address);
-    }
 
     /**
      * @param raftEnabled false for a node that opens no Raft port: no other could ever reach it
@@ -67,7 +50,7 @@ public final class JoinProcedure {
             boolean raftEnabled,
             MemberDirectory directory,
             ConfigurationChanges changes,
-            OtherAgents others,
+            PeerProbe others,
             Supplier<Map<String, Integer>> written) {
         this.self = self;
         this.raftEnabled = raftEnabled;
@@ -109,7 +92,7 @@ public final class JoinProcedure {
         PeerAddress address = validated(request);
         refuseOnLoneNode(request);
         changes.requireLeadership();
-        Contents contents = directory.contents();
+        MemberRecords contents = directory.contents();
         refuseNamesake(request, contents);
         refuseContradiction(request, contents);
         Formats reads = request.reads() == null ? Formats.NOT_ANNOUNCED : request.reads();
@@ -118,7 +101,7 @@ public final class JoinProcedure {
         }
         String warning = contents.members().containsKey(request.nodeId()) ? null : refuseForeigner(request, address);
 
-        Versioned<MemberRecord> known = contents.members().get(request.nodeId());
+        VersionedRecord<MemberRecord> known = contents.members().get(request.nodeId());
         MemberRecord asked = wanted(request, address, known);
         MemberRecord wanted = fromMember ? asked : announced(asked, known);
         if (known == null || !known.value().equals(wanted)) {
@@ -126,7 +109,7 @@ public final class JoinProcedure {
         }
         EngineStatus status = changes.engine().status();
         boolean member = ClusterView.contains(status, address);
-        if (!member && wanted.intent() != Intent.PROMOTING) {
+        if (!member && wanted.intent() != MemberIntent.PROMOTING) {
             log.info("member joining node_id={} address={} as=nonvoter", request.nodeId(), address);
             changes.await("adding " + request.nodeId(), changes.engine().addNonvoter(address));
         }
@@ -230,8 +213,8 @@ public final class JoinProcedure {
     }
 
     /** The member itself answers, with its own data: then a copy of its configuration runs somewhere else. */
-    void refuseNamesake(JoinRequest request, Contents contents) {
-        Versioned<MemberRecord> known = contents.members().get(request.nodeId());
+    void refuseNamesake(JoinRequest request, MemberRecords contents) {
+        VersionedRecord<MemberRecord> known = contents.members().get(request.nodeId());
         String recorded = known == null ? null : known.value().instanceId();
         if (recorded == null
                 || request.instanceId() == null
@@ -253,7 +236,7 @@ public final class JoinProcedure {
         }
     }
 
-    private static void refuseContradiction(JoinRequest request, Contents contents) {
+    private static void refuseContradiction(JoinRequest request, MemberRecords contents) {
         String id = request.nodeId();
         boolean auto = Boolean.TRUE.equals(request.auto());
         if (auto && contents.tombstones().containsKey(id)) {
@@ -264,7 +247,7 @@ public final class JoinProcedure {
                             + ", or POST /cluster/join without \"auto\"");
         }
         contents.byAddress(request.addr())
-                .map(Versioned::value)
+                .map(VersionedRecord::value)
                 .filter(other -> !other.nodeId().equals(id))
                 .ifPresent(other -> {
                     throw new ApiException(
@@ -272,7 +255,7 @@ public final class JoinProcedure {
                             request.addr() + " is already the address of member " + other.nodeId() + ": give " + id
                                     + " another address, or remove " + other.nodeId() + " first");
                 });
-        Versioned<MemberRecord> known = contents.members().get(id);
+        VersionedRecord<MemberRecord> known = contents.members().get(id);
         if (known == null) {
             return;
         }
@@ -281,9 +264,9 @@ public final class JoinProcedure {
             throw new ApiException(
                     ErrorCode.CONFLICT,
                     id + " is already a member, at " + member.address() + " and not at " + request.addr()
-                            + ". Choose another node ID. If the node has moved, " + Replacement.of(id));
+                            + ". Choose another node ID. If the node has moved, " + ReplaceRemedy.of(id));
         }
-        if (member.intent() == Intent.LEAVING) {
+        if (member.intent() == MemberIntent.LEAVING) {
             throw new ApiException(ErrorCode.CONFLICT, id + " is being removed; try again when that is done");
         }
         if (request.instanceId() != null
@@ -294,11 +277,11 @@ public final class JoinProcedure {
                     id + " is already a member, but with another data directory (instance " + member.instanceId()
                             + ", not " + request.instanceId()
                             + "). Its disk was emptied or replaced, so it may have lost"
-                            + " votes and entries that it acknowledged. Remedy: " + Replacement.of(id));
+                            + " votes and entries that it acknowledged. Remedy: " + ReplaceRemedy.of(id));
         }
     }
 
-    private MemberRecord wanted(JoinRequest request, PeerAddress address, Versioned<MemberRecord> known) {
+    private MemberRecord wanted(JoinRequest request, PeerAddress address, VersionedRecord<MemberRecord> known) {
         boolean nonvoter = Boolean.TRUE.equals(request.nonvoter());
         if (known == null) {
             return new MemberRecord(
@@ -310,7 +293,7 @@ public final class JoinProcedure {
                             bootOf(request),
                             request.version(),
                             request.reads()),
-                    nonvoter ? Intent.NONVOTER : Intent.VOTER);
+                    nonvoter ? MemberIntent.NONVOTER : MemberIntent.VOTER);
         }
         NodeDescription member = known.value().node();
         return new MemberRecord(
@@ -326,7 +309,7 @@ public final class JoinProcedure {
     }
 
     /** Members would send their token to any URL in a record, so that of an operator waits for the node's own word. */
-    private static MemberRecord announced(MemberRecord asked, Versioned<MemberRecord> known) {
+    private static MemberRecord announced(MemberRecord asked, VersionedRecord<MemberRecord> known) {
         String proven = known == null ? null : known.value().http();
         if (Objects.equals(asked.http(), proven)) {
             return new MemberRecord(
@@ -346,7 +329,7 @@ public final class JoinProcedure {
                 asked.http());
     }
 
-    private void record(MemberRecord wanted, Versioned<MemberRecord> known, boolean buried) {
+    private void record(MemberRecord wanted, VersionedRecord<MemberRecord> known, boolean buried) {
         List<Condition> conditions = new ArrayList<>();
         conditions.add(new Condition.RevisionIs(
                 MemberDirectory.memberKey(wanted.nodeId()), known == null ? 0 : known.revision()));

@@ -2,12 +2,13 @@ package io.raftkv.node.member;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.EngineStatus;
+import io.raftkv.raft.OutcomeUnknownException;
 import io.raftkv.raft.PeerAddress;
+import io.raftkv.raft.ProposalRejectedException;
+import io.raftkv.raft.ProposalRejectionReason;
 import io.raftkv.raft.RaftEngine;
-import io.raftkv.raft.RaftEngine.EngineRole;
-import io.raftkv.raft.RaftEngine.EngineStatus;
-import io.raftkv.raft.RaftEngine.OutcomeUnknownException;
-import io.raftkv.raft.RaftEngine.ProposalRejectedException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -64,7 +65,7 @@ public final class Leadership {
     public ApiException readFailure(Throwable failure) {
         Throwable cause = unwrap(failure);
         if (cause instanceof ProposalRejectedException rejected) {
-            return rejected.reason() == ProposalRejectedException.Reason.NOT_LEADER
+            return rejected.reason() == ProposalRejectionReason.NOT_LEADER
                     ? new ApiException(
                             ErrorCode.NO_LEADER,
                             "no leader: the read could not be confirmed; use ?consistency=stale to read"
@@ -105,28 +106,5 @@ public final class Leadership {
 
     public static Throwable unwrap(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-    }
-
-    /** This node does not lead; nothing was proposed. The caller forwards to the leader, if one is known. */
-    public static final class NotLeaderException extends ApiException {
-        private static final long serialVersionUID = 1L;
-
-        private final transient Optional<String> leaderHttp;
-
-        public NotLeaderException(Optional<String> leaderHttp) {
-            super(ErrorCode.NO_LEADER, "no leader: this node is not the leader, and nothing was written");
-            this.leaderHttp = leaderHttp;
-        }
-
-        /** Every forwarded request makes one, and nobody reads where. */
-        @Override
-        public synchronized Throwable fillInStackTrace() {
-            return this;
-        }
-
-        /** Base URL of the leader, if known. */
-        public Optional<String> leaderHttp() {
-            return leaderHttp;
-        }
     }
 }

@@ -1,17 +1,16 @@
 package io.raftkv.node.member;
 
 import io.raftkv.api.ApiException;
-import io.raftkv.api.ClusterApi.TransferRequest;
-import io.raftkv.api.ClusterApi.TransferResponse;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Quorum;
-import io.raftkv.node.member.QuorumGuard.Voter;
+import io.raftkv.api.TransferRequest;
+import io.raftkv.api.TransferResponse;
+import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.PeerAddress;
+import io.raftkv.raft.PeerProgress;
+import io.raftkv.raft.PeerTraffic;
 import io.raftkv.raft.RaftEngine;
-import io.raftkv.raft.RaftEngine.EngineRole;
-import io.raftkv.raft.RaftEngine.EngineStatus;
-import io.raftkv.raft.RaftEngine.PeerProgress;
-import io.raftkv.raft.RaftEngine.PeerTraffic;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -104,11 +103,11 @@ public final class LeadershipTransfer {
      * still seems alive. If it were counted on, a change of the members could stop the cluster until it is back, so each
      * has to answer another heartbeat.
      */
-    List<Voter> votersOnceHeard() {
+    List<VoterLiveness> votersOnceHeard() {
         long begun = System.nanoTime();
         Map<PeerAddress, PeerTraffic> before = engine.traffic();
         while (true) {
-            List<Voter> voters = view.voters();
+            List<VoterLiveness> voters = view.voters();
             long now = System.nanoTime();
             boolean early = now - gainedAtNanos < contactWindow.toNanos();
             Set<String> silent = silentSince(before);

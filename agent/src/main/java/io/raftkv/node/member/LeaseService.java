@@ -1,7 +1,7 @@
 package io.raftkv.node.member;
 
-import io.raftkv.api.LeaseApi.LeaseRequest;
-import io.raftkv.api.LeaseApi.LeaseResponse;
+import io.raftkv.api.LeaseRequest;
+import io.raftkv.api.LeaseResponse;
 import java.util.concurrent.CompletableFuture;
 
 /**

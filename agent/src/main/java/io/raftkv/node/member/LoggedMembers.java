@@ -1,6 +1,5 @@
 package io.raftkv.node.member;
 
-import io.raftkv.node.member.LogReach.ReachRecord;
 import io.raftkv.store.StateHeader;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -13,7 +12,7 @@ import java.util.function.Supplier;
  * @param applied base URLs of the others, as far as the state knows them
  */
 public record LoggedMembers(
-        NodeIdentity self, Supplier<Set<String>> applied, ReachRecord logged, Supplier<StateHeader> state) {
+        NodeIdentity self, Supplier<Set<String>> applied, MatchIndexStore logged, Supplier<StateHeader> state) {
     /** Base URLs. */
     public Set<String> urls() {
         Set<String> urls = new LinkedHashSet<>(applied.get());

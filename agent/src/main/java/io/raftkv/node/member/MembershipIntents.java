@@ -2,14 +2,9 @@ package io.raftkv.node.member;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.PeerHello;
-import io.raftkv.command.Command.Condition;
-import io.raftkv.node.member.MemberDirectory.Contents;
-import io.raftkv.node.member.MemberDirectory.MemberRecord;
-import io.raftkv.node.member.MemberDirectory.MemberRecord.Intent;
-import io.raftkv.node.member.NodeIdentity.BootId;
-import io.raftkv.node.member.SystemRecords.Versioned;
+import io.raftkv.command.Condition;
+import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.PeerAddress;
-import io.raftkv.raft.RaftEngine.EngineStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -70,7 +65,8 @@ public final class MembershipIntents {
         introduceSelf();
         heard.keySet().forEach(nodeId -> noteHeard(heard.remove(nodeId)));
         ApiException failed = null;
-        for (Versioned<MemberRecord> record : directory.contents().members().values()) {
+        for (VersionedRecord<MemberRecord> record :
+                directory.contents().members().values()) {
             try {
                 carryOn(record);
             } catch (ApiException e) {
@@ -83,7 +79,7 @@ public final class MembershipIntents {
         }
     }
 
-    private void carryOn(Versioned<MemberRecord> record) {
+    private void carryOn(VersionedRecord<MemberRecord> record) {
         MemberRecord member = record.value();
         PeerAddress address = PeerAddress.parse(member.address());
         EngineStatus status = changes.engine().status();
@@ -110,10 +106,11 @@ public final class MembershipIntents {
     }
 
     private void introduceSelf() {
-        Contents contents = directory.contents();
-        Versioned<MemberRecord> known = contents.members().get(self.nodeId());
+        MemberRecords contents = directory.contents();
+        VersionedRecord<MemberRecord> known = contents.members().get(self.nodeId());
         MemberRecord wanted = new MemberRecord(
-                self.description(), known == null ? Intent.VOTER : known.value().intent());
+                self.description(),
+                known == null ? MemberIntent.VOTER : known.value().intent());
         if (known != null && known.value().equals(wanted)) {
             return;
         }
@@ -124,9 +121,9 @@ public final class MembershipIntents {
     }
 
     private void noteHeard(PeerHello hello) {
-        Versioned<MemberRecord> known =
+        VersionedRecord<MemberRecord> known =
                 hello == null ? null : directory.contents().members().get(hello.nodeId());
-        if (known == null || known.value().intent() == Intent.LEAVING) {
+        if (known == null || known.value().intent() == MemberIntent.LEAVING) {
             return;
         }
         MemberRecord member = known.value();

@@ -1,17 +1,17 @@
 package io.raftkv.node.member;
 
 import io.raftkv.api.ApiException;
-import io.raftkv.api.ClusterApi.JoinRequest;
-import io.raftkv.api.ClusterApi.JoinResponse;
-import io.raftkv.api.ClusterApi.LeaderResponse;
-import io.raftkv.api.ClusterApi.NodesResponse;
-import io.raftkv.api.ClusterApi.PromoteRequest;
-import io.raftkv.api.ClusterApi.PromoteResponse;
-import io.raftkv.api.ClusterApi.RemoveRequest;
-import io.raftkv.api.ClusterApi.RemoveResponse;
-import io.raftkv.api.ClusterApi.TransferRequest;
-import io.raftkv.api.ClusterApi.TransferResponse;
+import io.raftkv.api.JoinRequest;
+import io.raftkv.api.JoinResponse;
+import io.raftkv.api.LeaderResponse;
+import io.raftkv.api.NodesResponse;
 import io.raftkv.api.PeerHello;
+import io.raftkv.api.PromoteRequest;
+import io.raftkv.api.PromoteResponse;
+import io.raftkv.api.RemoveRequest;
+import io.raftkv.api.RemoveResponse;
+import io.raftkv.api.TransferRequest;
+import io.raftkv.api.TransferResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -63,7 +63,7 @@ public final class MembershipService implements ClusterService {
     }
 
     @Override
-    public List<PeerFigures> peers() {
+    public List<PeerStats> peers() {
         return view.peers();
     }
 

@@ -2,12 +2,8 @@ package io.raftkv.node.member;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.LeaseApi.LeaseRequest;
-import io.raftkv.api.LeaseApi.LeaseResponse;
-import io.raftkv.command.Bytes;
-import io.raftkv.command.Command.Condition;
-import io.raftkv.command.Command.Mutation;
-import io.raftkv.node.member.SystemRecords.Versioned;
+import io.raftkv.api.LeaseRequest;
+import io.raftkv.api.LeaseResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -74,7 +70,7 @@ public final class OperationLeases implements LeaseService {
 
     @Override
     public LeaseResponse current() {
-        Versioned<OperationLease> now = record.current();
+        VersionedRecord<OperationLease> now = record.current();
         if (!now.value().isHeld() || !changes.leads()) {
             return now.value().response();
         }
@@ -88,7 +84,7 @@ public final class OperationLeases implements LeaseService {
         String operation = text("operation", request.operation());
         Duration ttl = ttl(request.ttlMs());
         return onLeader(() -> {
-            Versioned<OperationLease> now = record.current();
+            VersionedRecord<OperationLease> now = record.current();
             boolean inForce = isInForce(now);
             if (inForce
                     && (request.takeOver() == null
@@ -110,7 +106,7 @@ public final class OperationLeases implements LeaseService {
     @Override
     public CompletableFuture<LeaseResponse> renew(long lease) {
         return onLeader(() -> {
-            Versioned<OperationLease> now = record.current();
+            VersionedRecord<OperationLease> now = record.current();
             requireCurrent(lease, now.value());
             write(now, now.value());
             return now.value().response();
@@ -120,7 +116,7 @@ public final class OperationLeases implements LeaseService {
     @Override
     public CompletableFuture<LeaseResponse> release(long lease) {
         return onLeader(() -> {
-            Versioned<OperationLease> now = record.current();
+            VersionedRecord<OperationLease> now = record.current();
             if (now.value().lease() != lease || !now.value().isHeld()) {
                 return now.value().response();
             }
@@ -138,7 +134,7 @@ public final class OperationLeases implements LeaseService {
      */
     void require(OptionalLong lease) {
         changes.awaitLeadership();
-        Versioned<OperationLease> now = record.current();
+        VersionedRecord<OperationLease> now = record.current();
         if (lease.isPresent()) {
             requireCurrent(lease.getAsLong(), now.value());
         } else if (isInForce(now)) {
@@ -164,7 +160,7 @@ public final class OperationLeases implements LeaseService {
         }
     }
 
-    private boolean isInForce(Versioned<OperationLease> lease) {
+    private boolean isInForce(VersionedRecord<OperationLease> lease) {
         look();
         return lease.value().isHeld() && age() <= lease.value().ttlMillis();
     }
@@ -186,7 +182,7 @@ public final class OperationLeases implements LeaseService {
                         + " s unless it is renewed. It can also be taken over by its number");
     }
 
-    private void write(Versioned<OperationLease> from, OperationLease to) {
+    private void write(VersionedRecord<OperationLease> from, OperationLease to) {
         changes.write(List.of(LeaseRecord.unchanged(from)), LeaseRecord.put(to));
     }
 
@@ -266,23 +262,6 @@ public final class OperationLeases implements LeaseService {
                             ttlMillis,
                             null)
                     : LeaseResponse.free(lease);
-        }
-    }
-
-    /** The record of the {@link OperationLease}. */
-    public static final class LeaseRecord extends SystemRecords.Single<OperationLease> {
-        private static final Bytes KEY = Bytes.utf8("lease");
-
-        public LeaseRecord() {
-            super(KEY, OperationLease.class, OperationLease.NONE);
-        }
-
-        static Mutation put(OperationLease lease) {
-            return new Mutation.Put(KEY, SystemRecords.encode(lease));
-        }
-
-        static Condition unchanged(Versioned<OperationLease> since) {
-            return new Condition.RevisionIs(KEY, since.revision());
         }
     }
 }

@@ -1,8 +1,6 @@
 package io.raftkv.node.member;
 
 import io.raftkv.api.PeerHello;
-import io.raftkv.node.member.MemberDirectory.MemberRecord;
-import io.raftkv.node.member.SystemRecords.Versioned;
 import io.raftkv.node.start.ClusterContacts;
 import io.raftkv.raft.PeerAddress;
 import java.net.URI;
@@ -68,7 +66,7 @@ public final class PeerVerification {
                 || !self.clusterId().toString().equals(hello.clusterId())) {
             return;
         }
-        Versioned<MemberRecord> known = directory.contents().members().get(hello.nodeId());
+        VersionedRecord<MemberRecord> known = directory.contents().members().get(hello.nodeId());
         if (known == null || !isNews(known.value(), hello)) {
             return;
         }

@@ -1,16 +1,13 @@
 package io.raftkv.node.member;
 
 import io.raftkv.api.ApiException;
-import io.raftkv.api.ClusterApi.PromoteRequest;
-import io.raftkv.api.ClusterApi.PromoteResponse;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.command.Command.Condition;
-import io.raftkv.node.member.MemberDirectory.MemberRecord;
-import io.raftkv.node.member.MemberDirectory.MemberRecord.Intent;
-import io.raftkv.node.member.SystemRecords.Versioned;
+import io.raftkv.api.PromoteRequest;
+import io.raftkv.api.PromoteResponse;
+import io.raftkv.command.Condition;
+import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.PeerAddress;
-import io.raftkv.raft.RaftEngine.EngineStatus;
-import io.raftkv.raft.RaftEngine.PeerProgress;
+import io.raftkv.raft.PeerProgress;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,21 +35,21 @@ public final class PromoteProcedure {
             throw new ApiException(ErrorCode.BAD_REQUEST, "node_id is missing");
         }
         changes.requireLeadership();
-        Versioned<MemberRecord> found = directory
+        VersionedRecord<MemberRecord> found = directory
                 .contents()
                 .find(request.nodeId())
                 .orElseThrow(() -> new ApiException(
                         ErrorCode.NODE_NOT_FOUND, request.nodeId() + " is not a member: join it first"));
         MemberRecord member = found.value();
         PeerAddress address = PeerAddress.parse(member.address());
-        if (member.intent() == Intent.LEAVING) {
+        if (member.intent() == MemberIntent.LEAVING) {
             throw new ApiException(ErrorCode.CONFLICT, member.nodeId() + " is being removed");
         }
         if (votes(address)) {
             return new PromoteResponse(member.nodeId(), ClusterView.VOTER, "up");
         }
         long lag = lag(address);
-        if (lag > LAG_ENTRIES_MAX && member.intent() != Intent.PROMOTING) {
+        if (lag > LAG_ENTRIES_MAX && member.intent() != MemberIntent.PROMOTING) {
             throw new ApiException(
                     ErrorCode.CONFLICT,
                     member.nodeId()
@@ -69,23 +66,23 @@ public final class PromoteProcedure {
     }
 
     /** Gives the vote, continuing from wherever an earlier attempt was interrupted. */
-    void carryOut(Versioned<MemberRecord> found) {
+    void carryOut(VersionedRecord<MemberRecord> found) {
         MemberRecord member = found.value();
         PeerAddress address = PeerAddress.parse(member.address());
-        if (member.intent() != Intent.PROMOTING && !votes(address)) {
-            rewrite(found, Intent.PROMOTING);
+        if (member.intent() != MemberIntent.PROMOTING && !votes(address)) {
+            rewrite(found, MemberIntent.PROMOTING);
         }
         if (!votes(address)) {
             log.info("promoting member node_id={} address={}", member.nodeId(), address);
             changes.await("promoting " + member.nodeId(), changes.engine().addVoter(address));
         }
-        Versioned<MemberRecord> now = directory.contents().members().get(member.nodeId());
-        if (now != null && now.value().intent() == Intent.PROMOTING) {
-            rewrite(now, Intent.VOTER);
+        VersionedRecord<MemberRecord> now = directory.contents().members().get(member.nodeId());
+        if (now != null && now.value().intent() == MemberIntent.PROMOTING) {
+            rewrite(now, MemberIntent.VOTER);
         }
     }
 
-    private void rewrite(Versioned<MemberRecord> record, Intent intent) {
+    private void rewrite(VersionedRecord<MemberRecord> record, MemberIntent intent) {
         MemberRecord member = record.value();
         changes.write(
                 List.of(new Condition.RevisionIs(MemberDirectory.memberKey(member.nodeId()), record.revision())),

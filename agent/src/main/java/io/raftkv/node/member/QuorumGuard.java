@@ -12,28 +12,16 @@ import java.util.stream.Collectors;
 final class QuorumGuard {
     private QuorumGuard() {}
 
-    /**
-     * One voter as the leader sees it.
-     *
-     * @param lastContactMillis milliseconds since it last answered, -1 if it never did; 0 for the leader itself
-     */
-    public record Voter(String id, boolean alive, long lastContactMillis) {
-        /** The same, whatever was heard of it before. */
-        Voter silent() {
-            return new Voter(id, false, lastContactMillis);
-        }
-    }
-
-    static long answering(List<Voter> voters) {
-        return voters.stream().filter(Voter::alive).count();
+    static long answering(List<VoterLiveness> voters) {
+        return voters.stream().filter(VoterLiveness::alive).count();
     }
 
     /** Why removing {@code target} from {@code voters} must be refused, empty when it is safe. */
-    public static Optional<String> refusal(String target, List<Voter> voters) {
+    public static Optional<String> refusal(String target, List<VoterLiveness> voters) {
         if (voters.stream().noneMatch(voter -> voter.id().equals(target))) {
             return Optional.empty();
         }
-        List<Voter> left =
+        List<VoterLiveness> left =
                 voters.stream().filter(voter -> !voter.id().equals(target)).toList();
         if (left.isEmpty()) {
             return Optional.of(target + " is the last voter: a cluster needs at least one");
@@ -53,7 +41,7 @@ final class QuorumGuard {
                 + "). Bring back an unreachable voter, or remove it first");
     }
 
-    private static String describe(Voter voter) {
+    private static String describe(VoterLiveness voter) {
         return voter.lastContactMillis() < 0
                 ? voter.id() + " has never responded to this leader"
                 : voter.id() + " last responded " + voter.lastContactMillis() / 1000 + " s ago";

@@ -1,16 +1,11 @@
 package io.raftkv.node.member;
 
 import io.raftkv.api.ApiException;
-import io.raftkv.api.ClusterApi.RemoveRequest;
-import io.raftkv.api.ClusterApi.RemoveResponse;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Quorum;
-import io.raftkv.command.Command.Condition;
-import io.raftkv.node.member.MemberDirectory.Contents;
-import io.raftkv.node.member.MemberDirectory.MemberRecord;
-import io.raftkv.node.member.MemberDirectory.MemberRecord.Intent;
-import io.raftkv.node.member.MemberDirectory.Tombstone;
-import io.raftkv.node.member.SystemRecords.Versioned;
+import io.raftkv.api.RemoveRequest;
+import io.raftkv.api.RemoveResponse;
+import io.raftkv.command.Condition;
 import io.raftkv.raft.PeerAddress;
 import java.util.List;
 import java.util.Optional;
@@ -43,20 +38,20 @@ public final class RemoveProcedure {
             throw new ApiException(ErrorCode.BAD_REQUEST, "node_id is missing");
         }
         changes.requireLeadership();
-        Contents contents = directory.contents();
-        Optional<Versioned<MemberRecord>> found = contents.find(request.nodeId());
+        MemberRecords contents = directory.contents();
+        Optional<VersionedRecord<MemberRecord>> found = contents.find(request.nodeId());
         if (found.isEmpty()) {
             return alreadyGone(request, contents);
         }
         MemberRecord member = found.get().value();
         PeerAddress address = PeerAddress.parse(member.address());
-        if (member.intent() != Intent.LEAVING || stillVotes(address)) {
+        if (member.intent() != MemberIntent.LEAVING || stillVotes(address)) {
             guard(member.nodeId(), request.acceptDataLoss());
         }
         if (address.equals(self.address())) {
             handOver(member.nodeId());
         }
-        if (member.intent() != Intent.LEAVING) {
+        if (member.intent() != MemberIntent.LEAVING) {
             bury(found.get());
         }
         leave(member.nodeId());
@@ -83,7 +78,7 @@ public final class RemoveProcedure {
 
     /** Carries out a recorded intent to leave, from wherever it was interrupted. */
     private void leave(String nodeId) {
-        Versioned<MemberRecord> record = directory.contents().members().get(nodeId);
+        VersionedRecord<MemberRecord> record = directory.contents().members().get(nodeId);
         if (record == null) {
             return;
         }
@@ -111,7 +106,7 @@ public final class RemoveProcedure {
                     ErrorCode.CONFLICT,
                     "accept_data_loss names cluster " + acceptDataLoss + ", but this is " + self.clusterId());
         }
-        List<QuorumGuard.Voter> voters = transfer.votersOnceHeard();
+        List<VoterLiveness> voters = transfer.votersOnceHeard();
         boolean last = voters.size() == 1;
         QuorumGuard.refusal(nodeId, voters)
                 .filter(reason -> last || acceptDataLoss == null)
@@ -128,17 +123,17 @@ public final class RemoveProcedure {
                 ErrorCode.CONFLICT, nodeId + " is the leader and could not transfer leadership: nothing was removed");
     }
 
-    private void bury(Versioned<MemberRecord> found) {
+    private void bury(VersionedRecord<MemberRecord> found) {
         MemberRecord member = found.value();
-        Tombstone tombstone = new Tombstone(
+        MemberTombstone tombstone = new MemberTombstone(
                 member.nodeId(), member.address(), member.http(), member.instanceId(), System.currentTimeMillis());
         changes.write(
                 List.of(new Condition.RevisionIs(MemberDirectory.memberKey(member.nodeId()), found.revision())),
-                MemberDirectory.put(member.with(Intent.LEAVING)),
+                MemberDirectory.put(member.with(MemberIntent.LEAVING)),
                 MemberDirectory.put(tombstone));
     }
 
-    private RemoveResponse alreadyGone(RemoveRequest request, Contents contents) {
+    private RemoveResponse alreadyGone(RemoveRequest request, MemberRecords contents) {
         if (contents.tombstones().containsKey(request.nodeId())) {
             return answer(request.nodeId());
         }

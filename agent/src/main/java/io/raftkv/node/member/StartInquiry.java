@@ -2,9 +2,9 @@ package io.raftkv.node.member;
 
 import io.raftkv.api.PeerHello;
 import io.raftkv.node.start.ClusterContacts;
-import io.raftkv.node.start.Identity.Fenced;
+import io.raftkv.node.start.FenceRecord;
+import io.raftkv.node.start.ReplaceRemedy;
 import io.raftkv.node.start.StartRefusedException;
-import io.raftkv.node.start.StartRefusedException.Replacement;
 import io.raftkv.store.StateHeader;
 import java.time.Duration;
 import java.util.Optional;
@@ -30,10 +30,10 @@ public final class StartInquiry {
      * @throws StartRefusedException if members know, or knew, that this data directory must not be used
      */
     public boolean mayTakePart(
-            Optional<Fenced> remembered, Set<String> baseUrls, Duration wait, Fence fence, ServingGate gate)
+            Optional<FenceRecord> remembered, Set<String> baseUrls, Duration wait, Fence fence, ServingGate gate)
             throws StartRefusedException {
         if (remembered.isPresent()) {
-            Fenced known = remembered.get();
+            FenceRecord known = remembered.get();
             if (known.kind().isDisowned()) {
                 throw refused(Fence.disowned(self, known.kind(), known.toldBy()).message());
             }
@@ -50,7 +50,7 @@ public final class StartInquiry {
     }
 
     private StartRefusedException refused(String reason) {
-        return new StartRefusedException(reason, Replacement.of(self.nodeId()));
+        return new StartRefusedException(reason, ReplaceRemedy.of(self.nodeId()));
     }
 
     /** Not a member's hello yet: nobody records its boot id before the answers were judged. */

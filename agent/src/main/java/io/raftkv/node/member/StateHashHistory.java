@@ -3,7 +3,7 @@ package io.raftkv.node.member;
 import io.raftkv.api.PeerHello;
 import io.raftkv.api.Problem;
 import io.raftkv.api.Quorum;
-import io.raftkv.node.start.StartRefusedException.Replacement;
+import io.raftkv.node.start.ReplaceRemedy;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -42,7 +42,7 @@ public final class StateHashHistory {
     private final NavigableMap<Long, String> own = new TreeMap<>();
     private final NavigableMap<Long, Map<String, String>> others = new TreeMap<>();
     private final Map<String, String> instances = new HashMap<>();
-    private volatile Sample latest;
+    private volatile StateHashSample latest;
     private volatile Alarm alarm;
     /** The highest index at which a majority had this node's state. So a difference before that was not its fault. */
     private long sharedIndex;
@@ -62,13 +62,10 @@ public final class StateHashHistory {
         this.differs = differs;
     }
 
-    /** A hash and the applied index that it belongs to. */
-    public record Sample(long index, String hash) {}
-
     private record Alarm(long index, Problem problem) {}
 
     /** The newest own sample, or {@code null}. */
-    public Sample latest() {
+    public StateHashSample latest() {
         return latest;
     }
 
@@ -78,9 +75,9 @@ public final class StateHashHistory {
      *
      * @param index where the asking member's newest sample is, {@code null} when it has none
      */
-    public synchronized Sample comparable(Long index) {
+    public synchronized StateHashSample comparable(Long index) {
         String hash = index == null ? null : own.get(index);
-        return hash == null ? latest : new Sample(index, hash);
+        return hash == null ? latest : new StateHashSample(index, hash);
     }
 
     /** That replicas differ; empty if no difference was seen. */
@@ -92,7 +89,7 @@ public final class StateHashHistory {
     public synchronized void own(long index, String hash) {
         own.put(index, hash);
         trim(own);
-        latest = new Sample(index, hash);
+        latest = new StateHashSample(index, hash);
         compare(index);
     }
 
@@ -134,7 +131,7 @@ public final class StateHashHistory {
                         Problem.DIVERGED,
                         selfId + " has different data from the majority at index " + index + ", so it stopped serving",
                         "restart it; it then rebuilds its data from snapshot and log. If it differs again, "
-                                + Replacement.of(selfId)));
+                                + ReplaceRemedy.of(selfId)));
             }
         }
         sayWhetherDiffers(alarm != null && alarm.index() > sharedIndex);

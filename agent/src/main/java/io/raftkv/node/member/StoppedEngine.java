@@ -1,13 +1,15 @@
 package io.raftkv.node.member;
 
 import io.raftkv.command.CommandGroup;
+import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
+import io.raftkv.raft.PeerProgress;
+import io.raftkv.raft.ProposalRejectedException;
+import io.raftkv.raft.ProposalRejectionReason;
+import io.raftkv.raft.ProposalResult;
 import io.raftkv.raft.RaftEngine;
-import io.raftkv.raft.RaftEngine.EngineRole;
-import io.raftkv.raft.RaftEngine.EngineStatus;
-import io.raftkv.raft.RaftEngine.PeerProgress;
-import io.raftkv.raft.RaftEngine.ProposalRejectedException;
 import io.raftkv.snapshot.SnapshotManifest;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +48,7 @@ public final class StoppedEngine implements RaftEngine {
     }
 
     @Override
-    public CompletableFuture<Applied> propose(CommandGroup group) {
+    public CompletableFuture<ProposalResult> propose(CommandGroup group) {
         return refused();
     }
 
@@ -85,6 +87,6 @@ public final class StoppedEngine implements RaftEngine {
 
     private static <T> CompletableFuture<T> refused() {
         return CompletableFuture.failedFuture(new ProposalRejectedException(
-                ProposalRejectedException.Reason.STOPPED, "this node's Raft engine is not running"));
+                ProposalRejectionReason.STOPPED, "this node's Raft engine is not running"));
     }
 }

@@ -1,18 +1,18 @@
 package io.raftkv.node.member;
 
 import io.raftkv.api.ApiException;
+import io.raftkv.api.CreateTokenRequest;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Grant;
+import io.raftkv.api.JwtRevocation;
 import io.raftkv.api.Role;
+import io.raftkv.api.RotateTokenRequest;
+import io.raftkv.api.SecretHash;
+import io.raftkv.api.StoredToken;
 import io.raftkv.api.TokenApi;
-import io.raftkv.api.TokenApi.CreateRequest;
-import io.raftkv.api.TokenApi.Denial;
-import io.raftkv.api.TokenApi.Grant;
-import io.raftkv.api.TokenApi.RotateRequest;
-import io.raftkv.api.TokenApi.SecretHash;
-import io.raftkv.api.TokenApi.Token;
-import io.raftkv.api.TokenApi.TokenChange;
-import io.raftkv.api.TokenApi.TokensResponse;
-import io.raftkv.command.Command.Mutation;
+import io.raftkv.api.TokenChangeResponse;
+import io.raftkv.api.TokensResponse;
+import io.raftkv.command.Mutation;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
@@ -71,13 +71,13 @@ public final class TokenChanges implements TokenService {
     }
 
     @Override
-    public CompletableFuture<TokenChange> create(CreateRequest request, String caller) {
+    public CompletableFuture<TokenChangeResponse> create(CreateTokenRequest request, String caller) {
         String name = name(request.name());
         SecretHash secret = secret(request.sha256());
         List<Grant> grants = grants(request.grants());
         requireFuture(request.expiresMs());
         return change("made", name, () -> {
-            Optional<Token> there = access.named(name);
+            Optional<StoredToken> there = access.named(name);
             if (there.isPresent()) {
                 if (isNewest(there.get(), secret)
                         && there.get().grants().equals(grants)
@@ -91,13 +91,13 @@ public final class TokenChanges implements TokenService {
             requireUnused(secret);
             requireRoom();
             String cluster = self.clusterId().toString();
-            return Optional.of(AccessDirectory.put(new Token(
+            return Optional.of(AccessDirectory.put(new StoredToken(
                     name, cluster, grants, clock.millis(), caller, request.expiresMs(), List.of(secret), null)));
         });
     }
 
     @Override
-    public CompletableFuture<TokenChange> rotate(RotateRequest request) {
+    public CompletableFuture<TokenChangeResponse> rotate(RotateTokenRequest request) {
         String name = name(request.name());
         SecretHash secret = secret(request.sha256());
         Long overlap = request.overlapMs();
@@ -106,7 +106,7 @@ public final class TokenChanges implements TokenService {
         }
         requireFuture(request.expiresMs());
         return change("rotated", name, () -> {
-            Token token = existing(name);
+            StoredToken token = existing(name);
             if (isNewest(token, secret)) {
                 return Optional.empty();
             }
@@ -124,7 +124,7 @@ public final class TokenChanges implements TokenService {
     }
 
     @Override
-    public CompletableFuture<TokenChange> revoke(String name) {
+    public CompletableFuture<TokenChangeResponse> revoke(String name) {
         return change(
                 "revoked",
                 name(name),
@@ -132,7 +132,7 @@ public final class TokenChanges implements TokenService {
     }
 
     @Override
-    public CompletableFuture<TokenChange> deny(String subject) {
+    public CompletableFuture<TokenChangeResponse> deny(String subject) {
         if (subject.isBlank()
                 || subject.length() > SUBJECT_CHARS_MAX
                 || subject.chars().anyMatch(Character::isISOControl)) {
@@ -141,30 +141,31 @@ public final class TokenChanges implements TokenService {
         return change("denied", subject, () -> {
             requireRoom();
             long before = Math.max(clock.millis(), access.deniedBefore(subject));
-            return Optional.of(AccessDirectory.put(new Denial(subject, before)));
+            return Optional.of(AccessDirectory.put(new JwtRevocation(subject, before)));
         });
     }
 
     /** @param decision what to write; empty if that was done already */
-    private CompletableFuture<TokenChange> change(String what, String name, Supplier<Optional<Mutation>> decision) {
+    private CompletableFuture<TokenChangeResponse> change(
+            String what, String name, Supplier<Optional<Mutation>> decision) {
         return duties.asLeader(gate, changes, () -> {
-            if (gate.isClosed(ServingGate.Reason.STARTING)) { // the entry that opens an epoch may replace all tokens
+            if (gate.isClosed(NotServingReason.STARTING)) { // the entry that opens an epoch may replace all tokens
                 throw new ApiException(ErrorCode.NOT_READY, "this node is starting");
             }
             decision.get().ifPresent(mutation -> {
                 changes.write(List.of(), mutation);
                 log.info("token {} name=\"{}\"", what, name);
             });
-            return new TokenChange(name, revision.getAsLong());
+            return new TokenChangeResponse(name, revision.getAsLong());
         });
     }
 
-    private Token existing(String name) {
+    private StoredToken existing(String name) {
         return access.named(name)
                 .orElseThrow(() -> new ApiException(ErrorCode.TOKEN_NOT_FOUND, "there is no token '" + name + "'"));
     }
 
-    private static boolean isNewest(Token token, SecretHash secret) {
+    private static boolean isNewest(StoredToken token, SecretHash secret) {
         return token.secrets().get(0).sha256().equals(secret.sha256());
     }
 

@@ -1,9 +1,9 @@
 package io.raftkv.node.member;
 
-import io.raftkv.api.TokenApi.CreateRequest;
-import io.raftkv.api.TokenApi.RotateRequest;
-import io.raftkv.api.TokenApi.TokenChange;
-import io.raftkv.api.TokenApi.TokensResponse;
+import io.raftkv.api.CreateTokenRequest;
+import io.raftkv.api.RotateTokenRequest;
+import io.raftkv.api.TokenChangeResponse;
+import io.raftkv.api.TokensResponse;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -15,13 +15,13 @@ public interface TokenService {
     TokensResponse list(boolean withHashes);
 
     /** Repeating it is harmless. Fails with CONFLICT if the name is taken by another token. */
-    CompletableFuture<TokenChange> create(CreateRequest request, String caller);
+    CompletableFuture<TokenChangeResponse> create(CreateTokenRequest request, String caller);
 
     /** Gives a token a new secret. Repeating it is harmless. */
-    CompletableFuture<TokenChange> rotate(RotateRequest request);
+    CompletableFuture<TokenChangeResponse> rotate(RotateTokenRequest request);
 
-    CompletableFuture<TokenChange> revoke(String name);
+    CompletableFuture<TokenChangeResponse> revoke(String name);
 
     /** Revokes all JWTs with this {@code sub} that were issued until now. */
-    CompletableFuture<TokenChange> deny(String subject);
+    CompletableFuture<TokenChangeResponse> deny(String subject);
 }

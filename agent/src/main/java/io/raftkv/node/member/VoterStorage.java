@@ -2,12 +2,12 @@ package io.raftkv.node.member;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.PeerHello.Storage;
+import io.raftkv.api.PeerStorageStatus;
 import io.raftkv.api.Quorum;
+import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.RaftEngine;
-import io.raftkv.raft.RaftEngine.EngineRole;
-import io.raftkv.raft.RaftEngine.EngineStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +30,7 @@ public final class VoterStorage {
     private static final Logger log = LoggerFactory.getLogger(VoterStorage.class);
 
     private final NodeIdentity self;
-    private final Supplier<Storage> mine;
+    private final Supplier<PeerStorageStatus> mine;
     private final RaftEngine engine;
     private final ClusterView view;
     private final LeadershipTransfer transfer;
@@ -41,7 +41,7 @@ public final class VoterStorage {
     /** @param mine of this node */
     public VoterStorage(
             NodeIdentity self,
-            Supplier<Storage> mine,
+            Supplier<PeerStorageStatus> mine,
             RaftEngine engine,
             ClusterView view,
             LeadershipTransfer transfer,
@@ -96,7 +96,7 @@ public final class VoterStorage {
     }
 
     private String lack(PeerAddress voter) {
-        Storage storage = storage(voter).orElseThrow();
+        PeerStorageStatus storage = storage(voter).orElseThrow();
         return storage.filesDeleted()
                 ? "the files of " + view.idOf(voter) + " were deleted"
                 : view.idOf(voter) + " has " + storage.freeBytes() + " bytes free, less than its reserve of "
@@ -108,20 +108,22 @@ public final class VoterStorage {
             return;
         }
         long roomy = voters.stream()
-                .filter(voter -> storage(voter).filter(Storage::hasRoom).isPresent())
+                .filter(voter ->
+                        storage(voter).filter(PeerStorageStatus::hasRoom).isPresent())
                 .count();
         if (!new Quorum(voters.size()).isReachedBy(roomy)) {
             return;
         }
         nextTryNanos = nanoClock.getAsLong() + AFTER_FAILURE.toNanos();
-        if (transfer.toOneOf(voter -> storage(voter).filter(Storage::hasPlenty).isPresent())) {
+        if (transfer.toOneOf(
+                voter -> storage(voter).filter(PeerStorageStatus::hasPlenty).isPresent())) {
             nextTryNanos = nanoClock.getAsLong() + AFTER_SUCCESS.toNanos();
             log.warn("leadership transferred because this node cannot store new writes");
         }
     }
 
     /** Empty for a voter that does not tell. */
-    private Optional<Storage> storage(PeerAddress voter) {
+    private Optional<PeerStorageStatus> storage(PeerAddress voter) {
         return isSelf(voter) ? Optional.of(mine.get()) : view.heard(voter).map(hello -> hello.storage());
     }
 

@@ -1,9 +1,8 @@
 package io.raftkv.node.start;
 
-import io.raftkv.api.ClusterApi.JoinRequest;
-import io.raftkv.api.ClusterApi.JoinResponse;
-import io.raftkv.api.NodeApi.VersionResponse;
+import io.raftkv.api.JoinRequest;
 import io.raftkv.api.PeerHello;
+import io.raftkv.api.VersionResponse;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -18,7 +17,7 @@ public interface ClusterContacts {
         }
 
         @Override
-        public CompletableFuture<JoinAnswer> join(String baseUrl, JoinRequest request) {
+        public CompletableFuture<JoinOutcome> join(String baseUrl, JoinRequest request) {
             return CompletableFuture.failedFuture(new IllegalStateException("this agent contacts no other agent"));
         }
     };
@@ -32,13 +31,5 @@ public interface ClusterContacts {
     }
 
     /** Asks to join. A refusal is a normal answer; the future fails only for errors that may go away by themselves. */
-    CompletableFuture<JoinAnswer> join(String baseUrl, JoinRequest request);
-
-    /** What a member said to a node that wants to join. */
-    sealed interface JoinAnswer {
-        record Accepted(JoinResponse response) implements JoinAnswer {}
-
-        /** @param reason the member's own text, including the remedy */
-        record Refused(String reason) implements JoinAnswer {}
-    }
+    CompletableFuture<JoinOutcome> join(String baseUrl, JoinRequest request);
 }

@@ -97,19 +97,6 @@ public final class DirectoryLock implements AutoCloseable {
         }
     }
 
-    /** Another process, an agent or a tool, uses the data directory. */
-    public static final class DirectoryInUseException extends StartRefusedException {
-        private static final long serialVersionUID = 1L;
-
-        /** @param holder process id, where the kernel tells it */
-        DirectoryInUseException(Path dataDirectory, Optional<Long> holder) {
-            super(
-                    "the data directory " + dataDirectory + " is in use by another process"
-                            + holder.map(pid -> " (pid " + pid + ")").orElse(""),
-                    "stop that agent first");
-        }
-    }
-
     /** Who holds a lock on a file, as Linux lists it in {@code /proc/locks}. Only used in a message. */
     static final class LockHolder {
         private static final Path LOCKS = Path.of("/proc/locks");

@@ -1,17 +1,13 @@
 package io.raftkv.node.start;
 
 import io.raftkv.disk.Disk;
-import io.raftkv.node.start.FoundingProbe.PeerAnswers;
-import io.raftkv.node.start.LogFacts.Fit;
-import io.raftkv.node.start.MembersOnDisk.MembersInForce;
-import io.raftkv.node.start.StartRules.StartSettings;
-import io.raftkv.raft.EngineFiles.TermAndVote;
 import io.raftkv.raft.GroupConfiguration;
+import io.raftkv.raft.TermAndVote;
 import io.raftkv.snapshot.FoundSnapshot;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.snapshot.SnapshotStore;
-import io.raftkv.wal.WalScan.WalReport;
+import io.raftkv.wal.WalReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -77,9 +73,9 @@ public record DirectoryReading(
                 usable(snapshots, found),
                 found.log().map(LogFacts::report),
                 found.log().map(LogFacts::termFrom).orElseGet(TreeMap::new),
-                found.identity().map(identity -> MembersInForce.of(identity, found.log(), manifest)),
+                found.identity().map(identity -> StoredMembership.of(identity, found.log(), manifest)),
                 found.identity()
-                        .map(identity -> MembersInForce.isLoneVoter(identity, found.log(), manifest))
+                        .map(identity -> StoredMembership.isLoneVoter(identity, found.log(), manifest))
                         .orElse(false),
                 refusal(found));
     }
@@ -114,15 +110,15 @@ public record DirectoryReading(
     private static boolean continuedBy(Optional<LogFacts> log, FoundSnapshot candidate) {
         return candidate.isUsable()
                 && log.map(facts ->
-                                facts.fits(candidate.snapshot().orElseThrow().manifest()) == Fit.CONTINUES)
+                                facts.fits(candidate.snapshot().orElseThrow().manifest()) == WalContinuity.CONTINUES)
                         .orElse(true);
     }
 
     /** As for a start that is told neither to found nor to join: only the files count. */
     private static Optional<StartRefusedException> refusal(Inspection found) {
         String nodeId = found.identity().map(Identity::nodeId).orElse("NODE");
-        StartDecision decision =
-                StartRules.decide(found.files(), new StartSettings(true, false, true), PeerAnswers.nothing(), nodeId);
+        StartDecision decision = StartRules.decide(
+                found.files(), new StartSettings(true, false, true), BootstrapCheckResult.nothing(), nodeId);
         return decision instanceof StartDecision.Refuse refuse
                 ? Optional.of(new StartRefusedException(refuse.reason(), refuse.remedy()))
                 : Optional.empty();

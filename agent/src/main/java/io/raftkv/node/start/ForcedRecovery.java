@@ -2,10 +2,7 @@ package io.raftkv.node.start;
 
 import io.raftkv.command.LogPosition;
 import io.raftkv.disk.Disk;
-import io.raftkv.node.start.Identity.Founding;
-import io.raftkv.raft.EngineFiles.TermAndVote;
 import io.raftkv.raft.TermAndVoteFile;
-import io.raftkv.raft.jraft.JraftFiles;
 import io.raftkv.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,7 +22,7 @@ public final class ForcedRecovery {
     private final Disk disk;
     private final DataDirectory directory;
     private final DirectoryReading reading;
-    private final Optional<Refounding> refounding;
+    private final Optional<EpochTransition> refounding;
     private final LogPosition last;
     private final Instant now;
 
@@ -33,7 +30,7 @@ public final class ForcedRecovery {
             Disk disk,
             DataDirectory directory,
             DirectoryReading reading,
-            Optional<Refounding> refounding,
+            Optional<EpochTransition> refounding,
             LogPosition last,
             Instant now) {
         this.disk = disk;
@@ -68,7 +65,7 @@ public final class ForcedRecovery {
                     "recover the member with the newest data; raftkv-agent offline inspect shows each"
                             + " member's last index");
         }
-        Refounding refounding = Refounding.of(found, was.nodeId(), was.address(), was.raftEnabled(), now);
+        EpochTransition refounding = EpochTransition.of(found, was.nodeId(), was.address(), was.raftEnabled(), now);
         return new ForcedRecovery(disk, directory, reading, Optional.of(refounding), last, now);
     }
 
@@ -93,7 +90,7 @@ public final class ForcedRecovery {
      * @throws IOException if the disk failed; run it again once the disk works
      */
     public Path carryOut() throws IOException {
-        Refounding decided = refounding.orElseThrow(() -> new IllegalStateException("there is nothing to do"));
+        EpochTransition decided = refounding.orElseThrow(() -> new IllegalStateException("there is nothing to do"));
         Path kept = new SetAside(disk, directory, now)
                 .copy(List.of(
                         directory.raft().resolve(IdentityFile.FILE_NAME),
@@ -120,7 +117,7 @@ public final class ForcedRecovery {
     }
 
     private static void requireNotFenced(Identity was) throws StartRefusedException {
-        Identity.Fenced fence = was.fence();
+        FenceRecord fence = was.fence();
         if (fence == null) {
             return;
         }
@@ -144,46 +141,5 @@ public final class ForcedRecovery {
                 .filter(position -> position.index() > ofLog)
                 .orElseGet(() ->
                         new LogPosition(found.log().map(LogFacts::lastTerm).orElse(0L), ofLog));
-    }
-
-    /**
-     * Opens a new epoch with the data of a member, and with that member as its only voter: for a lone voter that moved,
-     * or for the node from which a forced recovery continues.
-     */
-    record Refounding(Identity next, long term) {
-
-        /** @param now an epoch is the second in which it was opened, see {@link Epochs} */
-        static Refounding of(Inspection found, String nodeId, String address, boolean raftEnabled, Instant now) {
-            Identity was = found.identity().orElseThrow();
-            long epoch = Epochs.next(Math.max(was.epoch(), found.highestEpoch()), now);
-            Identity next = was.refounded(nodeId, address, raftEnabled, new Founding(epoch, found.lastIndex()));
-            // The vote in the old group means nothing to the new one. The term is above every term in which this node
-            // voted: if the power fails before the identity is written, the old group must not get a second vote in the
-            // same term.
-            return new Refounding(next, found.highestTerm() + 1);
-        }
-
-        /** Durable when this returns. The identity is written last, because it is what makes the change effective. */
-        void write(Disk disk, DataDirectory directory) throws IOException {
-            new JraftFiles(disk, directory.raft()).writeTermAndVote(TermAndVote.withoutVote(term));
-            new IdentityFile(disk, directory.raft()).write(next);
-        }
-    }
-
-    /** Numbers of epochs. */
-    static final class Epochs {
-        static final long FIRST = 1;
-
-        private Epochs() {}
-
-        /**
-         * The epoch that a founder or a forced recovery opens. If one backup is restored twice, on disks that know
-         * nothing of each other, the two groups must not get the same epoch, or they would take each other for
-         * themselves. So an epoch is the second in which it was opened, and always higher than every epoch that this
-         * node has seen.
-         */
-        static long next(long highestSeen, Instant now) {
-            return Math.max(highestSeen + 1, now.getEpochSecond());
-        }
     }
 }

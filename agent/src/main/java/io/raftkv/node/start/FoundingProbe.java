@@ -4,9 +4,9 @@ import io.raftkv.api.NodeDescription;
 import io.raftkv.api.PeerHello;
 import io.raftkv.check.Daemon;
 import io.raftkv.config.AgentConfig;
-import io.raftkv.config.AgentConfig.ListenAddress;
-import io.raftkv.config.AgentConfig.Tls;
-import io.raftkv.node.start.FoundingProbe.PeerAnswers.Finding;
+import io.raftkv.config.ListenAddress;
+import io.raftkv.config.TlsConfig;
+import io.raftkv.node.start.BootstrapCheckResult.Finding;
 import io.raftkv.raft.jraft.RaftTraffic;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -64,12 +64,12 @@ final class FoundingProbe {
      * Listens even if nothing on disk shows an earlier life. A founder that lost its disk looks exactly like that, and
      * then only the group that still calls it knows better.
      */
-    static PeerAnswers ask(AgentConfig config, ClusterContacts contacts, String version, Inspection found)
+    static BootstrapCheckResult ask(AgentConfig config, ClusterContacts contacts, String version, Inspection found)
             throws IOException, InterruptedException {
         return takesTime(config, found)
                 ? new FoundingProbe(config, contacts, version, found)
                         .run(config.raft().enabled())
-                : PeerAnswers.nothing();
+                : BootstrapCheckResult.nothing();
     }
 
     /** Whether there is a port to listen on, or somebody to ask. */
@@ -77,7 +77,7 @@ final class FoundingProbe {
         return config.raft().enabled() || !targets(config, found).isEmpty();
     }
 
-    private PeerAnswers run(boolean listens) throws IOException, InterruptedException {
+    private BootstrapCheckResult run(boolean listens) throws IOException, InterruptedException {
         Duration window = Duration.ofMillis(Long.getLong(
                 WINDOW_MILLIS,
                 config.raft().electionTimeout().multipliedBy(ELECTION_TIMEOUTS).toMillis()));
@@ -92,7 +92,7 @@ final class FoundingProbe {
                 ? RaftPortWatch.open(config.raft().raftAddr(), config.raft().tls())
                 : null) {
             while (true) {
-                PeerAnswers so = heard(
+                BootstrapCheckResult so = heard(
                         config, answers.values(), Optional.ofNullable(watch).flatMap(RaftPortWatch::heardFrom));
                 boolean certain = so.finding() == Finding.MEMBER || so.finding() == Finding.ADDRESSED;
                 // Without a port to listen on, there is nothing to wait for but the answers.
@@ -126,7 +126,7 @@ final class FoundingProbe {
     }
 
     /** @param caller who sent a Raft request to this node's port */
-    static PeerAnswers heard(AgentConfig config, Collection<PeerHello> answers, Optional<String> caller) {
+    static BootstrapCheckResult heard(AgentConfig config, Collection<PeerHello> answers, Optional<String> caller) {
         Optional<PeerHello> stranger = Optional.empty();
         Optional<PeerHello> unsure = Optional.empty();
         for (PeerHello answer : answers) {
@@ -134,7 +134,7 @@ final class FoundingProbe {
                 continue;
             }
             if (Boolean.TRUE.equals(answer.knowsYou())) {
-                return new PeerAnswers(
+                return new BootstrapCheckResult(
                         Finding.MEMBER,
                         answer.nodeId() + " still counts this node as a member of " + answer.clusterId());
             }
@@ -145,7 +145,7 @@ final class FoundingProbe {
             }
         }
         if (caller.isPresent()) {
-            return new PeerAnswers(
+            return new BootstrapCheckResult(
                     Finding.ADDRESSED,
                     "a Raft request for " + config.raft().advertiseAddr() + " came from " + caller.get()
                             + ": a cluster still counts this node as a member");
@@ -154,11 +154,12 @@ final class FoundingProbe {
             return alive(stranger.get(), Finding.STRANGER, " and does not know this node");
         }
         return unsure.map(answer -> alive(answer, Finding.UNSURE, " and is still loading its member list"))
-                .orElseGet(PeerAnswers::nothing);
+                .orElseGet(BootstrapCheckResult::nothing);
     }
 
-    private static PeerAnswers alive(PeerHello who, Finding finding, String whatItKnows) {
-        return new PeerAnswers(finding, who.nodeId() + " is alive in cluster " + who.clusterId() + whatItKnows);
+    private static BootstrapCheckResult alive(PeerHello who, Finding finding, String whatItKnows) {
+        return new BootstrapCheckResult(
+                finding, who.nodeId() + " is alive in cluster " + who.clusterId() + whatItKnows);
     }
 
     /** A node that is waiting to join, or that was removed, cannot speak for a cluster. */
@@ -194,19 +195,19 @@ final class FoundingProbe {
         private static final int READ_MILLIS = 500;
 
         private final ServerSocket server;
-        private final Tls tls;
+        private final TlsConfig tls;
         private final AtomicReference<String> heardFrom = new AtomicReference<>();
         private final Thread thread;
         private volatile boolean closed;
 
-        private RaftPortWatch(ServerSocket server, Tls tls) {
+        private RaftPortWatch(ServerSocket server, TlsConfig tls) {
             this.server = server;
             this.tls = tls;
             this.thread = Daemon.of("raftkv-founding-watch", this::listen);
         }
 
         /** @throws IOException if the port cannot be bound */
-        static RaftPortWatch open(ListenAddress address, Tls tls) throws IOException {
+        static RaftPortWatch open(ListenAddress address, TlsConfig tls) throws IOException {
             ServerSocket server = new ServerSocket();
             try {
                 server.setReuseAddress(true);
@@ -280,35 +281,6 @@ final class FoundingProbe {
                 return Arrays.copyOf(read, length);
             }
             return Arrays.copyOf(read, length);
-        }
-    }
-
-    /**
-     * What other members know about a node that is about to found a cluster.
-     *
-     * @param text for the operator: who said so
-     */
-    record PeerAnswers(Finding finding, String text) {
-
-        /** The most serious answer. */
-        enum Finding {
-            /** Nobody was asked, nobody answered, or the answers came from nodes without a cluster. */
-            NOTHING,
-            /** There is a live cluster, and this node is not a member of it. */
-            STRANGER,
-            /**
-             * There is a live cluster, but the member that answered is still catching up and cannot say whether this
-             * node belongs to it.
-             */
-            UNSURE,
-            /** Somebody sent a Raft request to this node's address, so a group still counts on it. */
-            ADDRESSED,
-            /** A live member counts this node as one of its own. */
-            MEMBER
-        }
-
-        static PeerAnswers nothing() {
-            return new PeerAnswers(Finding.NOTHING, "");
         }
     }
 }

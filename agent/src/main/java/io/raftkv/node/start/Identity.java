@@ -29,9 +29,9 @@ public record Identity(
         long bootCounter,
         UUID clusterId,
         long epoch,
-        List<Founding> foundings,
-        Fenced fence,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Ahead> ahead) {
+        List<BootstrapRecord> foundings,
+        FenceRecord fence,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<HigherEpochMember> ahead) {
     public Identity {
         Objects.requireNonNull(nodeId, "node ID");
         Objects.requireNonNull(address, "address");
@@ -51,7 +51,7 @@ public record Identity(
             String instanceId,
             UUID clusterId,
             long epoch,
-            List<Founding> foundings) {
+            List<BootstrapRecord> foundings) {
         return new Identity(nodeId, address, raftEnabled, instanceId, 0, clusterId, epoch, foundings, null, List.of());
     }
 
@@ -64,7 +64,7 @@ public record Identity(
     public long foundingIndex() {
         return foundings.stream()
                 .filter(founding -> founding.epoch() == epoch)
-                .mapToLong(Founding::index)
+                .mapToLong(BootstrapRecord::index)
                 .findFirst()
                 .orElse(0);
     }
@@ -74,24 +74,25 @@ public record Identity(
                 nodeId, address, raftEnabled, instanceId, bootCounter + 1, clusterId, epoch, foundings, fence, ahead);
     }
 
-    Identity fenced(Fenced newFence) {
+    Identity fenced(FenceRecord newFence) {
         return new Identity(
                 nodeId, address, raftEnabled, instanceId, bootCounter, clusterId, epoch, foundings, newFence, ahead);
     }
 
-    Identity seenAhead(List<Ahead> members) {
+    Identity seenAhead(List<HigherEpochMember> members) {
         return new Identity(
                 nodeId, address, raftEnabled, instanceId, bootCounter, clusterId, epoch, foundings, fence, members);
     }
 
     /** The highest epoch that this node belongs to or has heard of. */
     long highestEpoch() {
-        return Math.max(epoch, ahead.stream().mapToLong(Ahead::epoch).max().orElse(0));
+        return Math.max(
+                epoch, ahead.stream().mapToLong(HigherEpochMember::epoch).max().orElse(0));
     }
 
     /** This directory as the only founder of a new epoch, without any earlier fence. */
-    Identity refounded(String newNodeId, String newAddress, boolean newRaftEnabled, Founding founding) {
-        List<Founding> all = new ArrayList<>(foundings);
+    Identity refounded(String newNodeId, String newAddress, boolean newRaftEnabled, BootstrapRecord founding) {
+        List<BootstrapRecord> all = new ArrayList<>(foundings);
         all.add(founding);
         return new Identity(
                 newNodeId,
@@ -104,34 +105,5 @@ public record Identity(
                 all,
                 null,
                 List.of());
-    }
-
-    /** @param index last index of the log when the epoch was founded, 0 for an empty one */
-    public record Founding(long epoch, long index) {}
-
-    /**
-     * @param epoch the one in which the cluster continued, for {@link Fencing#SUPERSEDED}
-     * @param toldBy node id of the member that said so
-     */
-    public record Fenced(Fencing kind, long epoch, String toldBy) {}
-
-    /** A member, by node id, and the epoch that it was seen in. */
-    public record Ahead(String nodeId, long epoch) {}
-
-    /** Why a node stays silent. */
-    public enum Fencing {
-        /** The cluster continued in a higher epoch. */
-        SUPERSEDED,
-        /** The cluster removed this node. */
-        REMOVED,
-        /** Members saw a later life of this directory, so it is an old copy. */
-        OLD_COPY,
-        /** The member record for this node's id names another data directory. */
-        OTHER_INSTANCE;
-
-        /** Whether such a node must not start at all, because it may have lost what it acknowledged. */
-        public boolean isDisowned() {
-            return this == OLD_COPY || this == OTHER_INSTANCE;
-        }
     }
 }

@@ -6,9 +6,6 @@ import io.raftkv.api.Json;
 import io.raftkv.check.Checksum;
 import io.raftkv.disk.AtomicFile;
 import io.raftkv.disk.Disk;
-import io.raftkv.node.start.Identity.Ahead;
-import io.raftkv.node.start.Identity.Fenced;
-import io.raftkv.node.start.Identity.Fencing;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +31,7 @@ public final class IdentityFile implements FenceMemory {
     }
 
     /** @return empty when there is no such file */
-    public synchronized Optional<Identity> read() throws DamagedIdentityException, IOException {
+    public synchronized Optional<Identity> read() throws CorruptIdentityException, IOException {
         Optional<byte[]> content = file.read();
         return content.isEmpty() ? Optional.empty() : Optional.of(parse(content.get()));
     }
@@ -52,28 +49,28 @@ public final class IdentityFile implements FenceMemory {
         try {
             Identity found = parse(content.get());
             return found.instanceId().equals(instanceId) && found.bootCounter() == bootCounter;
-        } catch (DamagedIdentityException e) {
+        } catch (CorruptIdentityException e) {
             throw new IOException(e.getMessage(), e);
         }
     }
 
-    private Identity parse(byte[] content) throws DamagedIdentityException, IOException {
+    private Identity parse(byte[] content) throws CorruptIdentityException, IOException {
         try {
             Stored stored = MAPPER.readValue(content, Stored.class);
             if (stored == null || stored.identity() == null || stored.formatVersion() != FORMAT_VERSION) {
-                throw new DamagedIdentityException(file.path() + " is not an identity of format " + FORMAT_VERSION);
+                throw new CorruptIdentityException(file.path() + " is not an identity of format " + FORMAT_VERSION);
             }
             String expected = checksum(stored.identity());
             if (!expected.equals(stored.crc32c())) {
-                throw new DamagedIdentityException(
+                throw new CorruptIdentityException(
                         file.path() + " is corrupt: its checksum is " + stored.crc32c() + ", computed " + expected);
             }
             return stored.identity();
         } catch (JsonProcessingException e) {
-            throw new DamagedIdentityException(file.path() + " cannot be read: " + e.getOriginalMessage());
+            throw new CorruptIdentityException(file.path() + " cannot be read: " + e.getOriginalMessage());
         } catch (CharConversionException e) {
             // Bytes that are not text in any encoding, for example zeros.
-            throw new DamagedIdentityException(file.path() + " cannot be read: " + e.getMessage());
+            throw new CorruptIdentityException(file.path() + " cannot be read: " + e.getMessage());
         }
     }
 
@@ -85,12 +82,12 @@ public final class IdentityFile implements FenceMemory {
     }
 
     @Override
-    public synchronized void fence(Fencing kind, long byEpoch, String toldBy) throws IOException {
-        change(identity -> identity.fenced(new Fenced(kind, byEpoch, toldBy)));
+    public synchronized void fence(FenceReason kind, long byEpoch, String toldBy) throws IOException {
+        change(identity -> identity.fenced(new FenceRecord(kind, byEpoch, toldBy)));
     }
 
     @Override
-    public synchronized void ahead(List<Ahead> members) throws IOException {
+    public synchronized void ahead(List<HigherEpochMember> members) throws IOException {
         change(identity -> identity.seenAhead(members));
     }
 
@@ -101,7 +98,7 @@ public final class IdentityFile implements FenceMemory {
             if (present.isPresent()) {
                 write(change.apply(present.get()));
             }
-        } catch (DamagedIdentityException e) {
+        } catch (CorruptIdentityException e) {
             throw new IOException(e.getMessage(), e);
         }
     }
@@ -111,13 +108,4 @@ public final class IdentityFile implements FenceMemory {
     }
 
     private record Stored(int formatVersion, String crc32c, Identity identity) {}
-
-    /** The file exists but cannot be trusted. */
-    public static final class DamagedIdentityException extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        DamagedIdentityException(String message) {
-            super(message);
-        }
-    }
 }

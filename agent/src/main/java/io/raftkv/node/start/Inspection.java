@@ -1,15 +1,9 @@
 package io.raftkv.node.start;
 
-import io.raftkv.config.AgentConfig;
+import io.raftkv.config.RaftConfig;
 import io.raftkv.disk.Disk;
-import io.raftkv.node.start.FilesFound.RaftFound;
-import io.raftkv.node.start.FilesFound.Situation;
-import io.raftkv.node.start.FilesFound.WalFound;
-import io.raftkv.node.start.IdentityFile.DamagedIdentityException;
-import io.raftkv.node.start.LogFacts.Fit;
-import io.raftkv.node.start.MembersOnDisk.MembersInForce;
-import io.raftkv.raft.EngineFiles.TermAndVote;
-import io.raftkv.raft.EngineFiles.TermReading;
+import io.raftkv.raft.TermAndVote;
+import io.raftkv.raft.TermReadResult;
 import io.raftkv.raft.jraft.JraftFiles;
 import io.raftkv.snapshot.FoundSnapshot;
 import io.raftkv.snapshot.PublishedSnapshot;
@@ -78,16 +72,16 @@ record Inspection(
     }
 
     /** @param now what this node is configured to be; empty for the same as at its last start */
-    static Inspection of(Disk disk, DataDirectory directory, SnapshotStore store, Optional<AgentConfig.Raft> now)
+    static Inspection of(Disk disk, DataDirectory directory, SnapshotStore store, Optional<RaftConfig> now)
             throws IOException {
         RaftLook raft = RaftLook.of(disk, directory);
         Optional<LogFacts> log =
                 directory.hasLog(disk) ? Optional.of(LogFacts.scan(disk, directory.path())) : Optional.empty();
         SnapshotChoice choice = SnapshotsForStart.choose(store, raft.identity, log);
         Optional<SnapshotManifest> manifest = choice.chosen().map(PublishedSnapshot::manifest);
-        Situation situation = raft.identity
+        IdentityChange situation = raft.identity
                 .flatMap(identity -> now.map(configured -> situation(identity, configured, log, manifest)))
-                .orElse(Situation.UNCHANGED);
+                .orElse(IdentityChange.UNCHANGED);
         FilesFound files = new FilesFound(
                 raft.found,
                 raft.text(now, situation),
@@ -96,87 +90,89 @@ record Inspection(
                 SnapshotsForStart.found(choice, raft.identity.isPresent(), store.strangers()),
                 SnapshotsForStart.text(choice, store.strangers()),
                 situation,
-                raft.found == RaftFound.ABSENT
+                raft.found == RaftDirStatus.ABSENT
                                 && log.isEmpty()
                                 && choice.chosen().isEmpty()
                         ? directory.movedAway(disk)
                         : Optional.empty(),
                 disk.exists(directory.halfMoved()),
-                raft.found == RaftFound.ABSENT && disk.exists(directory.joining()));
+                raft.found == RaftDirStatus.ABSENT && disk.exists(directory.joining()));
         return new Inspection(files, raft.identity, raft.termAndVote, choice.chosen(), choice.others(), log);
     }
 
     /** What {@code raft/} holds. */
     private record RaftLook(
-            RaftFound found, String problem, Optional<Identity> identity, Optional<TermAndVote> termAndVote) {
+            RaftDirStatus found, String problem, Optional<Identity> identity, Optional<TermAndVote> termAndVote) {
         static RaftLook of(Disk disk, DataDirectory directory) throws IOException {
             if (!disk.exists(directory.raft())) {
-                return new RaftLook(RaftFound.ABSENT, "no raft/", Optional.empty(), Optional.empty());
+                return new RaftLook(RaftDirStatus.ABSENT, "no raft/", Optional.empty(), Optional.empty());
             }
             Optional<Identity> identity;
             try {
                 identity = new IdentityFile(disk, directory.raft()).read();
-            } catch (DamagedIdentityException e) {
+            } catch (CorruptIdentityException e) {
                 return damaged(e.getMessage());
             }
             if (identity.isEmpty()) {
                 return damaged("raft/" + IdentityFile.FILE_NAME + " is missing");
             }
-            TermReading reading = new JraftFiles(disk, directory.raft()).readTermAndVote();
-            if (reading instanceof TermReading.Whole whole) {
-                return new RaftLook(RaftFound.WHOLE, "", identity, Optional.of(whole.value()));
+            TermReadResult reading = new JraftFiles(disk, directory.raft()).readTermAndVote();
+            if (reading instanceof TermReadResult.Whole whole) {
+                return new RaftLook(RaftDirStatus.WHOLE, "", identity, Optional.of(whole.value()));
             }
-            return damaged(reading instanceof TermReading.Damaged bad ? bad.reason() : "its term and vote are missing");
+            return damaged(
+                    reading instanceof TermReadResult.Damaged bad ? bad.reason() : "its term and vote are missing");
         }
 
         private static RaftLook damaged(String problem) {
-            return new RaftLook(RaftFound.DAMAGED, problem, Optional.empty(), Optional.empty());
+            return new RaftLook(RaftDirStatus.DAMAGED, problem, Optional.empty(), Optional.empty());
         }
 
-        String text(Optional<AgentConfig.Raft> configured, Situation situation) {
+        String text(Optional<RaftConfig> configured, IdentityChange situation) {
             if (identity.isEmpty()) {
                 return problem;
             }
             Identity was = identity.get();
             String who =
                     was.nodeId() + " at " + was.address() + " of cluster " + was.clusterId() + " epoch " + was.epoch();
-            if (situation == Situation.UNCHANGED) {
+            if (situation == IdentityChange.UNCHANGED) {
                 return who;
             }
-            AgentConfig.Raft now = configured.orElseThrow();
+            RaftConfig now = configured.orElseThrow();
             return "this data directory is " + who + (was.raftEnabled() ? "" : " (raft.enabled: false)")
                     + ", but the configuration says " + now.nodeId() + " at " + now.advertiseAddr()
                     + (now.enabled() ? "" : " (raft.enabled: false)");
         }
     }
 
-    private static Situation situation(
-            Identity was, AgentConfig.Raft now, Optional<LogFacts> log, Optional<SnapshotManifest> manifest) {
+    private static IdentityChange situation(
+            Identity was, RaftConfig now, Optional<LogFacts> log, Optional<SnapshotManifest> manifest) {
         boolean same = was.raftEnabled() == now.enabled()
                 && was.address().equals(now.advertiseAddr())
                 && was.nodeId().equals(now.nodeId());
         if (same || was.fence() != null) {
-            return Situation.UNCHANGED;
+            return IdentityChange.UNCHANGED;
         }
-        return MembersInForce.isLoneVoter(was, log, manifest)
-                ? Situation.CHANGED_ALONE
-                : Situation.CHANGED_AMONG_OTHERS;
+        return StoredMembership.isLoneVoter(was, log, manifest)
+                ? IdentityChange.CHANGED_ALONE
+                : IdentityChange.CHANGED_AMONG_OTHERS;
     }
 
-    private static WalFound wal(
+    private static WalFilesStatus wal(
             Optional<LogFacts> log, Optional<SnapshotManifest> manifest, Optional<Identity> member) {
         if (log.isEmpty()) {
-            return WalFound.ABSENT;
+            return WalFilesStatus.ABSENT;
         }
-        Fit fit = manifest.map(log.get()::fits).orElseGet(() -> log.get().fitsNothing(member.map(Identity::clusterId)));
+        WalContinuity fit =
+                manifest.map(log.get()::fits).orElseGet(() -> log.get().fitsNothing(member.map(Identity::clusterId)));
         return switch (fit) {
-            case CONTINUES -> WalFound.CONTIGUOUS;
+            case CONTINUES -> WalFilesStatus.CONTIGUOUS;
             // A member's log may end before its own snapshot, because a committed entry need not have reached this disk
             // first.
-            case BEHIND -> member.isPresent() ? WalFound.CONTIGUOUS : WalFound.NOT_CONTIGUOUS;
-            case FOREIGN -> WalFound.FOREIGN;
-            case DAMAGED -> WalFound.DAMAGED;
-            case APART -> WalFound.NOT_CONTIGUOUS;
+            case BEHIND -> member.isPresent() ? WalFilesStatus.CONTIGUOUS : WalFilesStatus.NOT_CONTIGUOUS;
+            case FOREIGN -> WalFilesStatus.FOREIGN;
+            case DAMAGED -> WalFilesStatus.DAMAGED;
+            case APART -> WalFilesStatus.NOT_CONTIGUOUS;
         };
     }
 }

@@ -1,12 +1,8 @@
 package io.raftkv.node.start;
 
-import io.raftkv.api.ClusterApi.JoinRequest;
-import io.raftkv.api.ClusterApi.JoinResponse;
+import io.raftkv.api.JoinRequest;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.disk.AtomicFile;
-import io.raftkv.node.start.ClusterContacts.JoinAnswer;
-import io.raftkv.node.start.NodeStart.Circumstances;
-import io.raftkv.node.start.StartEnvironment.Waiting;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -29,7 +25,7 @@ final class Joining {
 
     private static final Duration ANSWER_WAIT_MAX = Duration.ofSeconds(20);
 
-    private final Circumstances given;
+    private final StartupContext given;
     private final Optional<UUID> formerCluster;
     private final AtomicFile memory;
     private String lastObstacle = "no member has responded yet";
@@ -38,16 +34,13 @@ final class Joining {
      * @param formerCluster the cluster whose data is in the directory; another cluster must not accept this node as a
      * member
      */
-    Joining(Circumstances given, Optional<UUID> formerCluster) {
+    Joining(StartupContext given, Optional<UUID> formerCluster) {
         this.given = given;
         this.formerCluster = formerCluster;
         this.memory = new AtomicFile(given.disk(), given.directory().joining());
     }
 
-    /** The answer of the cluster, and the instance id under which this node asked. */
-    record Admission(JoinResponse response, String instanceId) {}
-
-    Admission ask(Collection<String> urls) throws StartRefusedException, IOException, InterruptedException {
+    AcceptedJoin ask(Collection<String> urls) throws StartRefusedException, IOException, InterruptedException {
         String instanceId = instanceId();
         AgentConfig config = given.config();
         JoinRequest request = new JoinRequest(
@@ -64,13 +57,13 @@ final class Joining {
         Duration pause = PAUSE;
         while (true) {
             given.waiting()
-                    .on(Waiting.State.JOINING, "trying to join through " + urls + "; last problem: " + lastObstacle);
+                    .on(StartupWaitState.JOINING, "trying to join through " + urls + "; last problem: " + lastObstacle);
             for (String url : List.copyOf(urls)) {
-                JoinAnswer answer = answer(url, request);
-                if (answer instanceof JoinAnswer.Accepted accepted) {
-                    return new Admission(accepted.response(), instanceId);
+                JoinOutcome answer = answer(url, request);
+                if (answer instanceof JoinOutcome.Accepted accepted) {
+                    return new AcceptedJoin(accepted.response(), instanceId);
                 }
-                if (answer instanceof JoinAnswer.Refused refused) {
+                if (answer instanceof JoinOutcome.Refused refused) {
                     String[] answered = refused.reason().split("\\. Remedy: ", 2);
                     throw new StartRefusedException(
                             "the cluster at " + url + " rejected the join request from "
@@ -109,7 +102,7 @@ final class Joining {
     }
 
     /** @return {@code null} for no answer that counts */
-    private JoinAnswer answer(String url, JoinRequest request) throws InterruptedException {
+    private JoinOutcome answer(String url, JoinRequest request) throws InterruptedException {
         try {
             return given.contacts().join(url, request).get(ANSWER_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {

@@ -3,11 +3,11 @@ package io.raftkv.node.start;
 import io.raftkv.disk.Disk;
 import io.raftkv.raft.GroupConfiguration;
 import io.raftkv.snapshot.SnapshotManifest;
-import io.raftkv.wal.SegmentHeader.SegmentInfo;
+import io.raftkv.wal.SegmentInfo;
 import io.raftkv.wal.WalEntry;
-import io.raftkv.wal.WalEntry.EntryType;
+import io.raftkv.wal.WalEntryType;
+import io.raftkv.wal.WalReport;
 import io.raftkv.wal.WalScan;
-import io.raftkv.wal.WalScan.WalReport;
 import io.raftkv.wal.WalVerdict;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -37,43 +37,31 @@ final class LogFacts {
             if (termFrom.isEmpty() || termFrom.lastEntry().getValue() != entry.term()) {
                 termFrom.put(entry.index(), entry.term());
             }
-            if (entry.type() == EntryType.CONFIGURATION) {
+            if (entry.type() == WalEntryType.CONFIGURATION) {
                 configuration[0] = entry;
             }
         });
         return new LogFacts(report, termFrom, Optional.ofNullable(configuration[0]));
     }
 
-    /** How the log and a snapshot fit together. */
-    enum Fit {
-        /** The log contains the entry of the snapshot, or starts right after it. */
-        CONTINUES,
-        /** The log ends before the snapshot. If both have the same history, the snapshot contains all of it. */
-        BEHIND,
-        FOREIGN,
-        DAMAGED,
-        /** There is a gap between them, or they have different histories. */
-        APART
-    }
-
     /** Compares cluster, epoch, term and index, like Raft's log matching (Raft paper, section 5.3). */
-    Fit fits(SnapshotManifest manifest) {
-        Fit alone = alone(manifest.clusterId());
-        if (alone != Fit.CONTINUES) {
+    WalContinuity fits(SnapshotManifest manifest) {
+        WalContinuity alone = alone(manifest.clusterId());
+        if (alone != WalContinuity.CONTINUES) {
             return alone;
         }
         long index = manifest.index();
         if (index + 1 < report.firstIndex()) {
-            return Fit.APART;
+            return WalContinuity.APART;
         }
         if (index > report.lastIndex()) {
             // After a reset, a log starts where its snapshot ended, and does not know the term there.
             return index + 1 == report.firstIndex() && termBeforeFits(manifest) && epochFits(manifest)
-                    ? Fit.CONTINUES
-                    : Fit.BEHIND;
+                    ? WalContinuity.CONTINUES
+                    : WalContinuity.BEHIND;
         }
         boolean sameTerm = index < report.firstIndex() ? termBeforeFits(manifest) : termAt(index) == manifest.term();
-        return sameTerm && epochFits(manifest) ? Fit.CONTINUES : Fit.APART;
+        return sameTerm && epochFits(manifest) ? WalContinuity.CONTINUES : WalContinuity.APART;
     }
 
     /**
@@ -81,26 +69,28 @@ final class LogFacts {
      *
      * @param expected cluster that it must belong to; any one will do when empty
      */
-    Fit fitsNothing(Optional<UUID> expected) {
+    WalContinuity fitsNothing(Optional<UUID> expected) {
         if (report.segments().isEmpty()) {
-            return report.verdict().usable() ? Fit.CONTINUES : Fit.DAMAGED;
+            return report.verdict().usable() ? WalContinuity.CONTINUES : WalContinuity.DAMAGED;
         }
-        Fit alone = alone(expected.orElseGet(() -> clusterId().orElseThrow()));
-        return alone == Fit.CONTINUES && report.firstIndex() > 1 ? Fit.APART : alone;
+        WalContinuity alone = alone(expected.orElseGet(() -> clusterId().orElseThrow()));
+        return alone == WalContinuity.CONTINUES && report.firstIndex() > 1 ? WalContinuity.APART : alone;
     }
 
-    private Fit alone(UUID expected) {
+    private WalContinuity alone(UUID expected) {
         WalVerdict verdict = report.verdict();
         if (verdict instanceof WalVerdict.ForeignCluster) {
-            return Fit.FOREIGN;
+            return WalContinuity.FOREIGN;
         }
         if (verdict instanceof WalVerdict.NotContiguous) {
-            return Fit.APART;
+            return WalContinuity.APART;
         }
         if (!verdict.usable()) {
-            return Fit.DAMAGED;
+            return WalContinuity.DAMAGED;
         }
-        return clusterId().filter(found -> !found.equals(expected)).isPresent() ? Fit.FOREIGN : Fit.CONTINUES;
+        return clusterId().filter(found -> !found.equals(expected)).isPresent()
+                ? WalContinuity.FOREIGN
+                : WalContinuity.CONTINUES;
     }
 
     private boolean termBeforeFits(SnapshotManifest manifest) {
@@ -157,8 +147,6 @@ final class LogFacts {
         return lastConfiguration.map(
                 entry -> new LoggedConfiguration(entry.index(), GroupConfiguration.decode(entry.payload())));
     }
-
-    record LoggedConfiguration(long index, GroupConfiguration members) {}
 
     /** For the operator: how far it reaches, until when, and what is wrong with it. */
     String text() {

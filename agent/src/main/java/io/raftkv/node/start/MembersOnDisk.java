@@ -1,11 +1,10 @@
 package io.raftkv.node.start;
 
 import io.raftkv.config.AgentConfig;
-import io.raftkv.raft.GroupConfiguration;
-import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.snapshot.SnapshotMember;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,15 +27,14 @@ final class MembersOnDisk {
         boolean guessNonvoters = config.auth().clusterTokens().isEmpty();
         Set<String> urls = new LinkedHashSet<>();
         Set<String> named = new HashSet<>(Set.of(config.raft().advertiseAddr()));
-        for (SnapshotManifest.Member member :
-                snapshot.map(SnapshotManifest::members).orElse(List.of())) {
+        for (SnapshotMember member : snapshot.map(SnapshotManifest::members).orElse(List.of())) {
             named.add(member.address());
             if (isSelf(config, member)) {
                 continue;
             }
             if (!member.http().isEmpty()) {
                 urls.add(member.http());
-            } else if (guessNonvoters || member.suffrage().equals(MembersInForce.VOTER)) {
+            } else if (guessNonvoters || member.suffrage().equals(StoredMembership.VOTER)) {
                 urls.add(derived(config, member.address()));
             }
         }
@@ -55,7 +53,7 @@ final class MembersOnDisk {
         return urls;
     }
 
-    private static boolean isSelf(AgentConfig config, SnapshotManifest.Member member) {
+    private static boolean isSelf(AgentConfig config, SnapshotMember member) {
         return member.id().equals(config.raft().nodeId())
                 && member.address().equals(config.raft().advertiseAddr());
     }
@@ -64,49 +62,5 @@ final class MembersOnDisk {
         String host = address.substring(0, address.lastIndexOf(':'));
         return config.tls().scheme() + "://" + host + ":"
                 + config.server().httpAddr().port();
-    }
-
-    /** The members of a node's group, as far as its own disk knows. */
-    static final class MembersInForce {
-        private static final String VOTER = "Voter";
-
-        private MembersInForce() {}
-
-        /** Empty for a node that joined and has not received anything yet. */
-        static GroupConfiguration of(Identity identity, Optional<LogFacts> log, Optional<SnapshotManifest> snapshot) {
-            long snapshotIndex = snapshot.map(SnapshotManifest::index).orElse(0L);
-            Optional<LogFacts.LoggedConfiguration> logged = log.filter(facts -> facts.lastIndex() >= snapshotIndex)
-                    .flatMap(LogFacts::configuration)
-                    .filter(found -> found.index() > identity.foundingIndex());
-            if (logged.isPresent()) {
-                return logged.get().members();
-            }
-            if (snapshot.isPresent() && snapshotIndex > identity.foundingIndex()) {
-                return GroupConfiguration.stable(membership(snapshot.get()));
-            }
-            // Nothing was logged since the epoch was opened, and an epoch starts with its founder as the only member.
-            List<PeerAddress> voters =
-                    identity.isFounder() ? List.of(PeerAddress.parse(identity.address())) : List.of();
-            return GroupConfiguration.stable(new Membership(voters, List.of()));
-        }
-
-        /** Whether a member is the only voter of its group, as far as its own disk knows. */
-        static boolean isLoneVoter(Identity identity, Optional<LogFacts> log, Optional<SnapshotManifest> snapshot) {
-            GroupConfiguration members = of(identity, log, snapshot);
-            List<PeerAddress> self = List.of(PeerAddress.parse(identity.address()));
-            return members.voters().equals(self)
-                    && (members.oldVoters().isEmpty() || members.oldVoters().equals(self));
-        }
-
-        private static Membership membership(SnapshotManifest snapshot) {
-            return new Membership(addresses(snapshot, true), addresses(snapshot, false));
-        }
-
-        private static List<PeerAddress> addresses(SnapshotManifest snapshot, boolean voters) {
-            return snapshot.members().stream()
-                    .filter(member -> member.suffrage().equals(VOTER) == voters)
-                    .map(member -> PeerAddress.parse(member.address()))
-                    .toList();
-        }
     }
 }

@@ -1,14 +1,11 @@
 package io.raftkv.node.start;
 
 import io.raftkv.config.AgentConfig;
+import io.raftkv.config.RaftConfig;
 import io.raftkv.disk.Disk;
-import io.raftkv.node.start.FoundingProbe.PeerAnswers;
-import io.raftkv.node.start.StartEnvironment.Waiting;
-import io.raftkv.node.start.StartRefusedException.Replacement;
-import io.raftkv.node.start.StartRules.StartSettings;
 import io.raftkv.snapshot.SnapshotStore;
-import io.raftkv.wal.Wal.WalListener;
-import io.raftkv.wal.WalVerdict.WalCorruptException;
+import io.raftkv.wal.WalCorruptException;
+import io.raftkv.wal.WalListener;
 import java.io.IOException;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -19,20 +16,6 @@ public final class NodeStart {
     private static final Logger log = LoggerFactory.getLogger(NodeStart.class);
 
     private NodeStart() {}
-
-    /** What a start is given, from its first look at the files to the open log. */
-    record Circumstances(
-            AgentConfig config,
-            StartEnvironment environment,
-            Disk disk,
-            ClusterContacts contacts,
-            String version,
-            WalListener walListener,
-            Waiting waiting) {
-        DataDirectory directory() {
-            return new DataDirectory(config.storage().dataDir());
-        }
-    }
 
     /**
      * Returns when an engine can be started. A joining node asks until it is accepted; a founder may wait for three
@@ -50,14 +33,14 @@ public final class NodeStart {
             ClusterContacts contacts,
             String version,
             WalListener walListener,
-            Waiting waiting)
+            StartupWaitListener waiting)
             throws StartRefusedException, IOException, InterruptedException {
         return prepare(
-                new Circumstances(config, StartEnvironment.MACHINE, disk, contacts, version, walListener, waiting));
+                new StartupContext(config, StartEnvironment.MACHINE, disk, contacts, version, walListener, waiting));
     }
 
     /** As above, in a world that the caller makes. */
-    static PreparedNode prepare(Circumstances given) throws StartRefusedException, IOException, InterruptedException {
+    static PreparedNode prepare(StartupContext given) throws StartRefusedException, IOException, InterruptedException {
         DirectoryLock lock = given.environment().lock(given.directory().path());
         try {
             return prepare(given, lock);
@@ -65,7 +48,7 @@ public final class NodeStart {
             lock.close();
             throw new StartRefusedException(
                     "the log cannot be opened: " + e.getMessage(),
-                    "in a cluster, " + Replacement.of(given.config().raft().nodeId())
+                    "in a cluster, " + ReplaceRemedy.of(given.config().raft().nodeId())
                             + ". If the node runs standalone, restore a backup");
         } catch (StartRefusedException | IOException | InterruptedException | RuntimeException e) {
             lock.close();
@@ -73,7 +56,7 @@ public final class NodeStart {
         }
     }
 
-    private static PreparedNode prepare(Circumstances given, DirectoryLock lock)
+    private static PreparedNode prepare(StartupContext given, DirectoryLock lock)
             throws StartRefusedException, IOException, InterruptedException {
         Disk disk = given.disk();
         DataDirectory directory = given.directory();
@@ -97,12 +80,12 @@ public final class NodeStart {
         return decision.accept(new Preparation(given, lock, snapshots, found));
     }
 
-    private static StartDecision decide(Circumstances given, Inspection found)
+    private static StartDecision decide(StartupContext given, Inspection found)
             throws IOException, InterruptedException {
-        AgentConfig.Raft raft = given.config().raft();
+        RaftConfig raft = given.config().raft();
         StartSettings settings = new StartSettings(
                 raft.enabled(), raft.bootstrap(), !raft.joinAddr().isEmpty());
-        StartDecision alone = StartRules.decide(found.files(), settings, PeerAnswers.nothing(), raft.nodeId());
+        StartDecision alone = StartRules.decide(found.files(), settings, BootstrapCheckResult.nothing(), raft.nodeId());
         // A founder whose data was moved away, or that has started to join, is refused only if there is no living
         // cluster that it could join.
         boolean wantsToFound = raft.bootstrap() || !raft.enabled();
@@ -112,9 +95,9 @@ public final class NodeStart {
         }
         if (FoundingProbe.takesTime(given.config(), found)) {
             given.waiting()
-                    .on(Waiting.State.FOUNDING, "checking that no other cluster still counts this node as a member");
+                    .on(StartupWaitState.FOUNDING, "checking that no other cluster still counts this node as a member");
         }
-        PeerAnswers answers =
+        BootstrapCheckResult answers =
                 given.environment().askBeforeFounding(given.config(), given.contacts(), given.version(), found);
         return StartRules.decide(found.files(), settings, answers, raft.nodeId());
     }

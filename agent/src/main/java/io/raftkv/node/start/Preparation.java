@@ -1,28 +1,26 @@
 package io.raftkv.node.start;
 
 import io.raftkv.config.AgentConfig;
+import io.raftkv.config.RaftConfig;
 import io.raftkv.disk.Disk;
-import io.raftkv.disk.Disk.DiskFile;
-import io.raftkv.node.start.ForcedRecovery.Epochs;
-import io.raftkv.node.start.ForcedRecovery.Refounding;
-import io.raftkv.node.start.Identity.Founding;
-import io.raftkv.node.start.NodeStart.Circumstances;
+import io.raftkv.disk.DiskFile;
 import io.raftkv.node.start.StartDecision.Found;
 import io.raftkv.node.start.StartDecision.Join;
 import io.raftkv.node.start.StartDecision.Refound;
 import io.raftkv.node.start.StartDecision.Refuse;
 import io.raftkv.node.start.StartDecision.Resume;
-import io.raftkv.raft.EngineFiles.TermAndVote;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
+import io.raftkv.raft.TermAndVote;
 import io.raftkv.raft.jraft.JraftFiles;
 import io.raftkv.snapshot.FoundSnapshot;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.snapshot.SnapshotMember;
 import io.raftkv.snapshot.SnapshotStore;
-import io.raftkv.wal.Wal.WalListener;
-import io.raftkv.wal.Wal.WalOptions;
-import io.raftkv.wal.WalRecovery.RecoveredWal;
+import io.raftkv.wal.RecoveredWal;
+import io.raftkv.wal.WalListener;
+import io.raftkv.wal.WalOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -52,7 +50,7 @@ final class Preparation implements StartDecision.Cases<PreparedNode> {
     private final SetAside setAside;
     private final Instant now;
 
-    Preparation(Circumstances given, DirectoryLock lock, SnapshotStore snapshots, Inspection found) {
+    Preparation(StartupContext given, DirectoryLock lock, SnapshotStore snapshots, Inspection found) {
         this.config = given.config();
         this.environment = given.environment();
         this.disk = given.disk();
@@ -76,8 +74,9 @@ final class Preparation implements StartDecision.Cases<PreparedNode> {
 
     @Override
     public PreparedNode refound(Refound decision) throws IOException {
-        AgentConfig.Raft raft = config.raft();
-        Refounding refounding = Refounding.of(found, raft.nodeId(), raft.advertiseAddr(), raft.enabled(), now);
+        RaftConfig raft = config.raft();
+        EpochTransition refounding =
+                EpochTransition.of(found, raft.nodeId(), raft.advertiseAddr(), raft.enabled(), now);
         refounding.write(disk, directory);
         return asMember(refounding.next());
     }
@@ -103,7 +102,7 @@ final class Preparation implements StartDecision.Cases<PreparedNode> {
                 log.map(LogFacts::lastTerm).orElse(0L));
 
         Identity identity =
-                born(environment.newId().toString(), clusterId, epoch, List.of(new Founding(epoch, lastIndex)));
+                born(environment.newId().toString(), clusterId, epoch, List.of(new BootstrapRecord(epoch, lastIndex)));
         RecoveredWal wal = openLog(identity, snapshotIndex);
         return completed(identity, snapshot, wal, term);
     }
@@ -131,7 +130,7 @@ final class Preparation implements StartDecision.Cases<PreparedNode> {
     public PreparedNode join(Join decision) throws StartRefusedException, IOException, InterruptedException {
         Set<String> urls = new LinkedHashSet<>(config.raft().joinAddr());
         urls.addAll(FoundingProbe.targets(config, found));
-        Joining.Admission admission = joining.ask(urls);
+        AcceptedJoin admission = joining.ask(urls);
         setAside.take(disk.list(directory.snapshots()), "this node joined as a new member");
         setAside.take(directory.logFiles(disk), "this node joined as a new member");
         Identity identity = born(
@@ -150,8 +149,8 @@ final class Preparation implements StartDecision.Cases<PreparedNode> {
         throw new StartRefusedException(decision.reason(), decision.remedy());
     }
 
-    private Identity born(String instanceId, UUID clusterId, long epoch, List<Founding> foundings) {
-        AgentConfig.Raft raft = config.raft();
+    private Identity born(String instanceId, UUID clusterId, long epoch, List<BootstrapRecord> foundings) {
+        RaftConfig raft = config.raft();
         return Identity.born(
                         raft.nodeId(), raft.advertiseAddr(), raft.enabled(), instanceId, clusterId, epoch, foundings)
                 .bootedOnceMore();
@@ -212,8 +211,8 @@ final class Preparation implements StartDecision.Cases<PreparedNode> {
     /** Up to its founding index, an epoch has one member, no matter who was there before. */
     private static SnapshotManifest asPlaced(SnapshotManifest manifest, Identity identity) {
         boolean founderAlone = identity.isFounder() && manifest.index() <= identity.foundingIndex();
-        List<SnapshotManifest.Member> members = founderAlone
-                ? List.of(new SnapshotManifest.Member(identity.nodeId(), identity.address(), "", VOTER))
+        List<SnapshotMember> members = founderAlone
+                ? List.of(new SnapshotMember(identity.nodeId(), identity.address(), "", VOTER))
                 : manifest.members();
         return manifest.within(identity.clusterId(), identity.epoch(), members);
     }

@@ -1,7 +1,6 @@
 package io.raftkv.node.start;
 
 import io.raftkv.disk.Disk;
-import io.raftkv.node.start.StartRefusedException.Replacement;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.rocks.DisposableState;
@@ -10,7 +9,7 @@ import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotPublisher;
 import io.raftkv.snapshot.SnapshotStore;
 import io.raftkv.store.KeySpaceFailure;
-import io.raftkv.wal.WalRecovery.RecoveredWal;
+import io.raftkv.wal.RecoveredWal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -70,7 +69,7 @@ public record PreparedNode(
     private StartRefusedException refused(String reason) {
         return new StartRefusedException(
                 "the snapshot " + snapshot.orElseThrow().directory() + " cannot be used: " + reason,
-                "in a cluster, " + Replacement.of(identity.nodeId())
+                "in a cluster, " + ReplaceRemedy.of(identity.nodeId())
                         + ". If the node runs standalone, restore a backup");
     }
 

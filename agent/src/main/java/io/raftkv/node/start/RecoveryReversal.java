@@ -1,8 +1,6 @@
 package io.raftkv.node.start;
 
 import io.raftkv.disk.Disk;
-import io.raftkv.node.start.Identity.Founding;
-import io.raftkv.node.start.IdentityFile.DamagedIdentityException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -51,7 +49,7 @@ public final class RecoveryReversal {
 
     /** Whether a recovery turned one into the other, with nothing in between, not even a start. */
     private static boolean isRecovered(Identity kept, Identity now) {
-        List<Founding> foundings = now.foundings();
+        List<BootstrapRecord> foundings = now.foundings();
         return !foundings.isEmpty()
                 && kept.refounded(
                                 kept.nodeId(), kept.address(), kept.raftEnabled(), foundings.get(foundings.size() - 1))
@@ -75,7 +73,7 @@ public final class RecoveryReversal {
     private static Optional<Identity> read(IdentityFile file) throws IOException {
         try {
             return file.read();
-        } catch (DamagedIdentityException unusable) {
+        } catch (CorruptIdentityException unusable) {
             return Optional.empty();
         }
     }

@@ -1,7 +1,5 @@
 package io.raftkv.node.start;
 
-import io.raftkv.node.start.FilesFound.SnapshotsFound;
-import io.raftkv.node.start.LogFacts.Fit;
 import io.raftkv.snapshot.FoundSnapshot;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotChoice;
@@ -61,8 +59,9 @@ final class SnapshotsForStart {
         }
         SnapshotManifest manifest = candidate.snapshot().orElseThrow().manifest();
         boolean ownHistory = manifest.clusterId().equals(identity.clusterId()) && manifest.epoch() <= identity.epoch();
-        Fit fit = log.map(facts -> facts.fits(manifest)).orElse(Fit.BEHIND);
-        return ownHistory && (fit == Fit.CONTINUES || (fit == Fit.BEHIND && !candidate.broughtIn()));
+        WalContinuity fit = log.map(facts -> facts.fits(manifest)).orElse(WalContinuity.BEHIND);
+        return ownHistory
+                && (fit == WalContinuity.CONTINUES || (fit == WalContinuity.BEHIND && !candidate.broughtIn()));
     }
 
     /**
@@ -74,7 +73,7 @@ final class SnapshotsForStart {
             return choice;
         }
         PublishedSnapshot chosen = choice.chosen().get();
-        long reached = log.filter(facts -> facts.fits(chosen.manifest()) == Fit.CONTINUES)
+        long reached = log.filter(facts -> facts.fits(chosen.manifest()) == WalContinuity.CONTINUES)
                 .map(LogFacts::lastIndex)
                 .orElse(0L);
         Optional<FoundSnapshot> beyond = choice.others().stream()
@@ -97,17 +96,19 @@ final class SnapshotsForStart {
     }
 
     /** @param strangers what stands in {@code snapshots/} and is no snapshot */
-    static SnapshotsFound found(SnapshotChoice choice, boolean member, List<Path> strangers) {
+    static SnapshotDirStatus found(SnapshotChoice choice, boolean member, List<Path> strangers) {
         if (choice.chosen().isPresent()) {
-            return choice.broughtIn() ? SnapshotsFound.BROUGHT_IN : SnapshotsFound.VALID;
+            return choice.broughtIn() ? SnapshotDirStatus.BROUGHT_IN : SnapshotDirStatus.VALID;
         }
         if (!member) {
-            return choice.others().isEmpty() && strangers.isEmpty() ? SnapshotsFound.ABSENT : SnapshotsFound.INVALID;
+            return choice.others().isEmpty() && strangers.isEmpty()
+                    ? SnapshotDirStatus.ABSENT
+                    : SnapshotDirStatus.INVALID;
         }
         // A snapshot that somebody copied in does not belong to a member; a damaged one of its own may.
         boolean onlyForeign = choice.others().stream().allMatch(other -> other.isUsable() || other.broughtIn())
                 && choice.others().stream().anyMatch(FoundSnapshot::isUsable);
-        return choice.others().isEmpty() || onlyForeign ? SnapshotsFound.ABSENT : SnapshotsFound.INVALID;
+        return choice.others().isEmpty() || onlyForeign ? SnapshotDirStatus.ABSENT : SnapshotDirStatus.INVALID;
     }
 
     /** For the operator. */

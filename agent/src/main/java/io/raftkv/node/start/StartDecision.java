@@ -33,7 +33,7 @@ sealed interface StartDecision {
     }
 
     /** Opens a new epoch as its only voter. */
-    record Found(Basis basis, Log log, String text) implements StartDecision {
+    record Found(StartDecision.Found.Basis basis, StartDecision.Found.Log log, String text) implements StartDecision {
         /** What the state starts with. */
         enum Basis {
             EMPTY,

@@ -2,11 +2,10 @@ package io.raftkv.node.start;
 
 import io.raftkv.config.AgentConfig;
 import io.raftkv.disk.Disk;
-import io.raftkv.node.start.FoundingProbe.PeerAnswers;
-import io.raftkv.wal.Wal.WalListener;
-import io.raftkv.wal.Wal.WalOptions;
+import io.raftkv.wal.RecoveredWal;
+import io.raftkv.wal.WalListener;
+import io.raftkv.wal.WalOptions;
 import io.raftkv.wal.WalRecovery;
-import io.raftkv.wal.WalRecovery.RecoveredWal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -26,7 +25,7 @@ public interface StartEnvironment {
         }
 
         @Override
-        public PeerAnswers askBeforeFounding(
+        public BootstrapCheckResult askBeforeFounding(
                 AgentConfig config, ClusterContacts contacts, String version, Inspection found)
                 throws IOException, InterruptedException {
             return FoundingProbe.ask(config, contacts, version, found);
@@ -52,7 +51,8 @@ public interface StartEnvironment {
     DirectoryLock lock(Path dataDirectory) throws StartRefusedException;
 
     /** What others know of this node before it founds. */
-    PeerAnswers askBeforeFounding(AgentConfig config, ClusterContacts contacts, String version, Inspection found)
+    BootstrapCheckResult askBeforeFounding(
+            AgentConfig config, ClusterContacts contacts, String version, Inspection found)
             throws IOException, InterruptedException;
 
     Instant now();
@@ -62,27 +62,4 @@ public interface StartEnvironment {
 
     /** As {@link WalRecovery#open}; what the log prepares beside its appends runs where this says. */
     RecoveredWal openLog(Disk disk, Path directory, WalOptions options, WalListener listener) throws IOException;
-
-    /** Is told when a start waits for other nodes, and for what, so that this node can say so to anybody who asks. */
-    @FunctionalInterface
-    public interface Waiting {
-        /** Tells nobody. */
-        Waiting UNHEARD = (state, reason) -> {};
-
-        /** What a start waits for. */
-        enum State {
-            /** Checking, before it founds, whether a cluster still counts this node as a member. */
-            FOUNDING,
-            /** Waiting for permission to join a cluster. */
-            JOINING
-        }
-
-        /**
-         * Called at the beginning and again whenever the reason may have changed.
-         *
-         * @throws IOException if it cannot be told, which ends the start
-         * @throws InterruptedException if the process is to end
-         */
-        void on(State state, String reason) throws IOException, InterruptedException;
-    }
 }

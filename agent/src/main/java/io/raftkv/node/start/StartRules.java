@@ -1,7 +1,5 @@
 package io.raftkv.node.start;
 
-import io.raftkv.node.start.FilesFound.WalFound;
-import io.raftkv.node.start.FoundingProbe.PeerAnswers;
 import io.raftkv.node.start.StartDecision.Found;
 import io.raftkv.node.start.StartDecision.Found.Basis;
 import io.raftkv.node.start.StartDecision.Found.Log;
@@ -9,7 +7,6 @@ import io.raftkv.node.start.StartDecision.Join;
 import io.raftkv.node.start.StartDecision.Refound;
 import io.raftkv.node.start.StartDecision.Refuse;
 import io.raftkv.node.start.StartDecision.Resume;
-import io.raftkv.node.start.StartRefusedException.Replacement;
 import java.nio.file.Path;
 
 /**
@@ -20,10 +17,10 @@ import java.nio.file.Path;
 final class StartRules {
     private final FilesFound files;
     private final StartSettings settings;
-    private final PeerAnswers answers;
+    private final BootstrapCheckResult answers;
     private final String nodeId;
 
-    private StartRules(FilesFound files, StartSettings settings, PeerAnswers answers, String nodeId) {
+    private StartRules(FilesFound files, StartSettings settings, BootstrapCheckResult answers, String nodeId) {
         this.files = files;
         this.settings = settings;
         this.answers = answers;
@@ -31,7 +28,7 @@ final class StartRules {
     }
 
     /** @param nodeId for the remedies, which are commands that can be typed */
-    static StartDecision decide(FilesFound files, StartSettings settings, PeerAnswers answers, String nodeId) {
+    static StartDecision decide(FilesFound files, StartSettings settings, BootstrapCheckResult answers, String nodeId) {
         return new StartRules(files, settings, answers, nodeId).decision();
     }
 
@@ -47,7 +44,7 @@ final class StartRules {
     }
 
     private boolean noneReadable() {
-        return files.snapshots() == FilesFound.SnapshotsFound.INVALID;
+        return files.snapshots() == SnapshotDirStatus.INVALID;
     }
 
     private StartDecision asMember() {
@@ -74,7 +71,7 @@ final class StartRules {
                 new Refuse(
                         1,
                         files.raftText() + ". The other voters know this node by its old settings",
-                        "revert the configuration. To move the node, " + Replacement.of(nodeId));
+                        "revert the configuration. To move the node, " + ReplaceRemedy.of(nodeId));
         };
     }
 
@@ -103,7 +100,7 @@ final class StartRules {
                 new Refuse(
                         3,
                         answers.text() + ", so bootstrapping here would create a second cluster",
-                        Replacement.of(nodeId)
+                        ReplaceRemedy.of(nodeId)
                                 + ". To restore a backup alongside that cluster: raftkvctl restore run"
                                 + " --new-cluster-id. To replace that cluster, use raftkvctl restore run, which"
                                 + " stops its nodes");
@@ -149,7 +146,7 @@ final class StartRules {
     }
 
     private StartDecision founding() {
-        if (files.snapshots() != FilesFound.SnapshotsFound.ABSENT) {
+        if (files.snapshots() != SnapshotDirStatus.ABSENT) {
             return new Found(
                     Basis.SNAPSHOT,
                     log(),
@@ -218,8 +215,8 @@ final class StartRules {
     }
 
     private String whatIsSetAside() {
-        boolean snapshots = files.snapshots() != FilesFound.SnapshotsFound.ABSENT;
-        boolean log = files.wal() != WalFound.ABSENT;
+        boolean snapshots = files.snapshots() != SnapshotDirStatus.ABSENT;
+        boolean log = files.wal() != WalFilesStatus.ABSENT;
         if (!snapshots && !log) {
             return "";
         }
@@ -233,7 +230,7 @@ final class StartRules {
         return new Refuse(
                 2,
                 "raft/ is corrupt: " + files.raftText() + ". A node that has lost its vote must not vote again",
-                "in a cluster, " + Replacement.of(nodeId)
+                "in a cluster, " + ReplaceRemedy.of(nodeId)
                         + ". To bootstrap a new epoch from snapshots/ instead (raft.bootstrap: true or"
                         + " raft.enabled: false), move raft/ away; see start-rules.md");
     }
@@ -242,7 +239,7 @@ final class StartRules {
         return new Refuse(
                 6,
                 "snapshots/ is not empty, but nothing in it can be used: " + files.snapshotsText(),
-                "restore a backup over it. In a cluster, " + Replacement.of(nodeId)
+                "restore a backup over it. In a cluster, " + ReplaceRemedy.of(nodeId)
                         + ". If you need nothing from snapshots/, move it away");
     }
 
@@ -250,11 +247,8 @@ final class StartRules {
         return new Refuse(
                 1,
                 reason,
-                "in a cluster, " + Replacement.of(nodeId)
+                "in a cluster, " + ReplaceRemedy.of(nodeId)
                         + ". If the node runs standalone, move raft/ away too and start it: it bootstraps a new"
                         + " epoch from snapshots/ (" + consequence + ")");
     }
-
-    /** The part of the configuration that the start rules use. */
-    record StartSettings(boolean raftEnabled, boolean bootstrap, boolean joinAddrSet) {}
 }

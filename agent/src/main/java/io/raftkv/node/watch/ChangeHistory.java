@@ -2,9 +2,8 @@ package io.raftkv.node.watch;
 
 import io.raftkv.check.Check;
 import io.raftkv.command.Bytes;
-import io.raftkv.node.watch.Change.Kind;
+import io.raftkv.store.AppliedKeyChange;
 import io.raftkv.store.ChangeTrail;
-import io.raftkv.store.ChangeTrail.Step;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -24,7 +23,7 @@ final class ChangeHistory {
 
     private static final int MARK_EVERY_BYTES = 4 << 10;
     private static final int HEADER_BYTES = 4 * Long.BYTES + 2 * Integer.BYTES + 1;
-    private static final Kind[] KINDS = Kind.values();
+    private static final KeyChangeKind[] KINDS = KeyChangeKind.values();
 
     private final byte[] ring;
 
@@ -84,7 +83,7 @@ final class ChangeHistory {
         if (trail.after() != newest) {
             startOver(trail.after());
         }
-        List<Step> steps = trail.steps();
+        List<AppliedKeyChange> steps = trail.steps();
         int commandEnd = 0;
         for (int i = 0; i < steps.size(); i++) {
             while (commandEnd <= i
@@ -97,10 +96,10 @@ final class ChangeHistory {
         newest = revision;
     }
 
-    private void write(Step step, long bookmark, long nowNanos) {
-        Kind kind = Kind.of(step);
+    private void write(AppliedKeyChange step, long bookmark, long nowNanos) {
+        KeyChangeKind kind = KeyChangeKind.of(step);
         byte[] key = step.key().unsafeArray();
-        byte[] value = (kind == Kind.PUT ? step.value() : Bytes.EMPTY).unsafeArray();
+        byte[] value = (kind == KeyChangeKind.PUT ? step.value() : Bytes.EMPTY).unsafeArray();
         if (written - lastMarked >= MARK_EVERY_BYTES) {
             mark();
         }

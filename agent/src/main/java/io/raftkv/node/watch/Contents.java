@@ -2,10 +2,6 @@ package io.raftkv.node.watch;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.node.watch.WatchRequest.News;
-import io.raftkv.node.watch.WatchRequest.Subject;
-import io.raftkv.node.watch.WatchedNode.Content;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,17 +26,9 @@ final class Contents {
     private final Executor thread;
     private final long heldBytesMax;
     private final BiConsumer<Watcher, Throwable> done;
-    private final Map<Subject, Set<Watcher>> waiting = new LinkedHashMap<>();
+    private final Map<WatchSpec, Set<Watcher>> waiting = new LinkedHashMap<>();
     private int readings;
     private long heldBytes;
-
-    /** A content in the parts in which it is written. */
-    static final class Encoded {
-        final List<byte[]> parts = new ArrayList<>();
-        private long revision;
-        private long bytes;
-        private int readers;
-    }
 
     /**
      * @param thread that of {@link Watches}
@@ -78,7 +66,7 @@ final class Contents {
     /** Begins the readings for which there is room. */
     void read() {
         while (!waiting.isEmpty() && readings < READINGS_MAX && heldBytes < heldBytesMax) {
-            Subject subject = waiting.keySet().iterator().next();
+            WatchSpec subject = waiting.keySet().iterator().next();
             Set<Watcher> watchers = waiting.remove(subject);
             readings++;
             node.content(subject.range(), subject.values(), KEYS_MAX, BYTES_MAX)
@@ -87,10 +75,10 @@ final class Contents {
         }
     }
 
-    private void finish(Set<Watcher> watchers, Encoded read, Throwable failure) {
+    private void finish(Set<Watcher> watchers, EncodedInitialState read, Throwable failure) {
         readings--;
         for (Watcher watcher : watchers) {
-            if (watcher.stage != Watcher.Stage.LOADING) {
+            if (watcher.stage != WatcherStage.LOADING) {
                 continue;
             }
             if (failure == null) {
@@ -103,8 +91,8 @@ final class Contents {
         }
     }
 
-    private static Encoded encode(Subject subject, Content content) {
-        Encoded encoded = new Encoded();
+    private static EncodedInitialState encode(WatchSpec subject, RangeContents content) {
+        EncodedInitialState encoded = new EncodedInitialState();
         encoded.revision = content.revision();
         List<Change> keys = content.keys();
         int taken = 0;
@@ -120,7 +108,7 @@ final class Contents {
                 taken++;
             }
             Optional<Long> bookmark = taken == keys.size() ? Optional.of(content.revision()) : Optional.empty();
-            byte[] part = subject.encode(new News(encoded.parts.isEmpty(), portion.changes(), bookmark));
+            byte[] part = subject.encode(new WatchResponse(encoded.parts.isEmpty(), portion.changes(), bookmark));
             encoded.parts.add(part);
             encoded.bytes += part.length;
         } while (taken < keys.size());

@@ -4,12 +4,6 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.auth.AuthException;
 import io.raftkv.command.Bytes;
-import io.raftkv.node.watch.Receiver.Delivery;
-import io.raftkv.node.watch.Receiver.Ending;
-import io.raftkv.node.watch.Topics.Topic;
-import io.raftkv.node.watch.WatchRequest.News;
-import io.raftkv.node.watch.WatchRequest.Subject;
-import io.raftkv.node.watch.Watcher.Stage;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -30,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * was busy meanwhile reads the history by itself later, from its position. Used by the thread of {@link Watches} alone.
  */
 final class Deliveries {
-    static final Ending REVOKED = new Ending(ErrorCode.UNAUTHENTICATED, AuthException.NOT_VALID);
+    static final WatchTermination REVOKED = new WatchTermination(ErrorCode.UNAUTHENTICATED, AuthException.NOT_VALID);
 
     private static final Logger LOG = LoggerFactory.getLogger(Deliveries.class);
     /** For so long watchers that are behind are served, before the next changes get their turn. */
@@ -53,10 +47,10 @@ final class Deliveries {
 
     private long heldBytes;
 
-    private record Place(Subject subject, long position) {}
+    private record Place(WatchSpec subject, long position) {}
 
     /** @param position of a watcher that has got it */
-    private record Prepared(News news, byte[] bytes, long position) {}
+    private record Prepared(WatchResponse news, byte[] bytes, long position) {}
 
     /** The new changes of one topic. */
     private static final class Fresh {
@@ -75,8 +69,8 @@ final class Deliveries {
 
     /** Sorts new changes by topic, as the history tells first the key of each and then the rest. */
     private final class Sorting {
-        private final Map<Topic, Fresh> fresh = new LinkedHashMap<>();
-        private final List<Topic> found = new ArrayList<>();
+        private final Map<WatchTopic, Fresh> fresh = new LinkedHashMap<>();
+        private final List<WatchTopic> found = new ArrayList<>();
         private int atHand;
 
         boolean isWatched(Bytes key) {
@@ -86,7 +80,7 @@ final class Deliveries {
         }
 
         boolean add(Change change) {
-            for (Topic topic : found) {
+            for (WatchTopic topic : found) {
                 Fresh ofTopic = fresh.computeIfAbsent(topic, first -> new Fresh(change));
                 ofTopic.last = change.revision();
                 if (atHand < AT_HAND_MAX) {
@@ -113,7 +107,7 @@ final class Deliveries {
             handedOut = history.newest();
         }
         watcher.topic = topics.join(request.subject().range(), watcher, handedOut);
-        watcher.stage = Stage.FOLLOWING;
+        watcher.stage = WatcherStage.FOLLOWING;
         long newest = history.newest();
         watcher.position = request.after().orElse(newest);
         boolean inReach = watcher.position >= history.oldest() && watcher.position <= newest;
@@ -144,10 +138,10 @@ final class Deliveries {
         }
     }
 
-    void end(Watcher watcher, Ending why) {
+    void end(Watcher watcher, WatchTermination why) {
         if (watcher.isLive()) {
             leave(watcher);
-            watcher.stage = Stage.ENDING;
+            watcher.stage = WatcherStage.ENDING;
             watcher.ending = why;
             queue(watcher);
         }
@@ -157,15 +151,15 @@ final class Deliveries {
      * Ends a watch that is to go on elsewhere. The last bookmark of a quiet one is up to 15 seconds old, which a busy
      * node's history does not reach, so it gets a new one.
      */
-    void sendAway(Watcher watcher, Ending why) {
+    void sendAway(Watcher watcher, WatchTermination why) {
         Long bookmark = null;
-        boolean upToDate = watcher.stage == Stage.FOLLOWING && watcher.content == null && !watcher.isBehind();
+        boolean upToDate = watcher.stage == WatcherStage.FOLLOWING && watcher.content == null && !watcher.isBehind();
         // One that is owed has to cover its round, which what was handed out may not do yet.
         if (upToDate && !watcher.owedBookmark) {
             watcher.passQuietly(handedOut);
             bookmark = watcher.position;
         }
-        end(watcher, new Ending(why.code(), why.message(), null, bookmark));
+        end(watcher, new WatchTermination(why.code(), why.message(), null, bookmark));
     }
 
     void close(Watcher watcher) {
@@ -173,7 +167,7 @@ final class Deliveries {
         contents.release(watcher);
         heldBytes -= watcher.writingBytes;
         watcher.writingBytes = 0;
-        watcher.stage = Stage.CLOSED;
+        watcher.stage = WatcherStage.CLOSED;
     }
 
     private void leave(Watcher watcher) {
@@ -216,7 +210,7 @@ final class Deliveries {
             return;
         }
         // Anything may have changed. Each watcher finds out by itself whether the history still reaches it.
-        for (Topic topic : topics.all()) {
+        for (WatchTopic topic : topics.all()) {
             for (Watcher watcher : topic.watchers) {
                 watcher.passQuietly(before);
                 queue(watcher);
@@ -225,7 +219,7 @@ final class Deliveries {
         }
     }
 
-    private void handOut(Topic topic, Fresh fresh) {
+    private void handOut(WatchTopic topic, Fresh fresh) {
         List<Watcher> watchers = List.copyOf(topic.watchers);
         watchers.forEach(watcher -> watcher.passQuietly(fresh.justBefore));
         topic.lastChange = fresh.last;
@@ -251,11 +245,11 @@ final class Deliveries {
     private void serve(Watcher watcher, List<Change> atHand) {
         if (watcher.writing) {
             watcher.awaited = true;
-        } else if (watcher.stage == Stage.ENDING) {
-            watcher.stage = Stage.ENDED;
+        } else if (watcher.stage == WatcherStage.ENDING) {
+            watcher.stage = WatcherStage.ENDED;
             beginWrite(watcher, 0, false);
             watcher.receiver.end(watcher.ending, watcher.subscription);
-        } else if (watcher.stage == Stage.FOLLOWING) {
+        } else if (watcher.stage == WatcherStage.FOLLOWING) {
             try {
                 follow(watcher, atHand);
             } catch (ApiException tooLarge) {
@@ -270,16 +264,17 @@ final class Deliveries {
         } else if (watcher.content != null) {
             byte[] part = watcher.content.parts.get(watcher.nextPart++);
             beginWrite(watcher, 0, true);
-            watcher.receiver.send(new Delivery(part, 0, 0), watcher.subscription);
+            watcher.receiver.send(new WatchDelivery(part, 0, 0), watcher.subscription);
         } else if (watcher.isBehind()) {
             sendChanges(watcher, atHand);
         } else if (watcher.owedBookmark) {
             watcher.owedBookmark = false;
             watcher.passQuietly(handedOut);
-            byte[] bookmark =
-                    watcher.request.subject().encode(new News(false, List.of(), Optional.of(watcher.position)));
+            byte[] bookmark = watcher.request
+                    .subject()
+                    .encode(new WatchResponse(false, List.of(), Optional.of(watcher.position)));
             beginWrite(watcher, 0, false);
-            watcher.receiver.send(new Delivery(bookmark, 0, 0), watcher.subscription);
+            watcher.receiver.send(new WatchDelivery(bookmark, 0, 0), watcher.subscription);
         }
     }
 
@@ -299,11 +294,11 @@ final class Deliveries {
         long committed = changes.get(0).committedNanos();
         long dueNanos = committed - watcher.openedNanos > 0 ? committed : watcher.openedNanos;
         beginWrite(watcher, next.bytes().length, watcher.isBehind() || watcher.owedBookmark);
-        watcher.receiver.send(new Delivery(next.bytes(), changes.size(), dueNanos), watcher.subscription);
+        watcher.receiver.send(new WatchDelivery(next.bytes(), changes.size(), dueNanos), watcher.subscription);
     }
 
     /** @return {@code null} if the history has moved past that place */
-    private Prepared prepare(Place place, Topic topic, List<Change> atHand) {
+    private Prepared prepare(Place place, WatchTopic topic, List<Change> atHand) {
         Portion portion = new Portion(place.subject());
         for (Change change : atHand) {
             if (!portion.add(change)) {
@@ -314,7 +309,7 @@ final class Deliveries {
                 && !history.read(place.position(), topic.lastChange, topic.range::contains, portion::add)) {
             return null;
         }
-        News news = portion.news(handedOut);
+        WatchResponse news = portion.news(handedOut);
         return new Prepared(news, place.subject().encode(news), portion.reaches(handedOut));
     }
 
@@ -331,14 +326,14 @@ final class Deliveries {
     /** The history cannot tell this watcher what happened after its position. */
     private void lost(Watcher watcher) {
         if (watcher.request.initial()) {
-            watcher.stage = Stage.LOADING;
+            watcher.stage = WatcherStage.LOADING;
             watcher.loadingSinceNanos = nanoClock.getAsLong();
             contents.ask(watcher);
             return;
         }
         end(
                 watcher,
-                new Ending(
+                new WatchTermination(
                         ErrorCode.COMPACTED,
                         "this node cannot determine what changed after revision " + watcher.position
                                 + ": read the keys again, or watch with initial=true",
@@ -348,19 +343,20 @@ final class Deliveries {
 
     private void loaded(Watcher watcher, Throwable failure) {
         if (failure == null) {
-            watcher.stage = Stage.FOLLOWING;
+            watcher.stage = WatcherStage.FOLLOWING;
             queue(watcher);
         } else {
             end(watcher, endingOf(failure));
         }
     }
 
-    static Ending endingOf(Throwable failure) {
+    static WatchTermination endingOf(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (cause instanceof ApiException known) {
-            return new Ending(known.code(), known.getMessage());
+            return new WatchTermination(known.code(), known.getMessage());
         }
         LOG.error("watch failed", cause);
-        return new Ending(ErrorCode.INTERNAL, "the watch failed on this node; see the agent's log for the cause");
+        return new WatchTermination(
+                ErrorCode.INTERNAL, "the watch failed on this node; see the agent's log for the cause");
     }
 }

@@ -1,7 +1,5 @@
 package io.raftkv.node.watch;
 
-import io.raftkv.node.watch.WatchRequest.News;
-import io.raftkv.node.watch.WatchRequest.Subject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -11,13 +9,13 @@ final class Portion {
     /** It takes changes until it has about so many bytes. */
     static final int BYTES = 64 << 10;
 
-    private final Subject subject;
+    private final WatchSpec subject;
     private final List<Change> changes = new ArrayList<>();
     private long bytes;
     /** The first that it did not take. */
     private Change refused;
 
-    Portion(Subject subject) {
+    Portion(WatchSpec subject) {
         this.subject = subject;
     }
 
@@ -44,9 +42,9 @@ final class Portion {
         return continues(refused) ? last().revision() : last().bookmark();
     }
 
-    News news(long offered) {
+    WatchResponse news(long offered) {
         boolean torn = refused != null && continues(refused);
-        return new News(false, changes, torn ? Optional.empty() : Optional.of(reaches(offered)));
+        return new WatchResponse(false, changes, torn ? Optional.empty() : Optional.of(reaches(offered)));
     }
 
     private boolean continues(Change next) {

@@ -6,10 +6,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -18,30 +16,17 @@ import java.util.TreeMap;
  * filed under a prefix that all its keys have, so a change costs one look for each length of prefix in use.
  */
 final class Topics {
-    private final Map<KeyRange, Topic> all = new HashMap<>();
-    private final Map<Bytes, Topic> byKey = new HashMap<>();
-    private final Map<Bytes, List<Topic>> byPrefix = new HashMap<>();
+    private final Map<KeyRange, WatchTopic> all = new HashMap<>();
+    private final Map<Bytes, WatchTopic> byKey = new HashMap<>();
+    private final Map<Bytes, List<WatchTopic>> byPrefix = new HashMap<>();
     /** How many topics have a prefix of each length. */
     private final SortedMap<Integer, Integer> lengths = new TreeMap<>();
 
-    /** One range and its watchers. */
-    static final class Topic {
-        final KeyRange range;
-        final Set<Watcher> watchers = new LinkedHashSet<>();
-        /** No key of the range has changed after this revision, as far as changes were handed out. */
-        long lastChange;
-
-        private Topic(KeyRange range, long lastChange) {
-            this.range = range;
-            this.lastChange = lastChange;
-        }
-    }
-
     /** @param revision up to which changes were handed out */
-    Topic join(KeyRange range, Watcher watcher, long revision) {
-        Topic topic = all.get(range);
+    WatchTopic join(KeyRange range, Watcher watcher, long revision) {
+        WatchTopic topic = all.get(range);
         if (topic == null) {
-            topic = new Topic(range, revision);
+            topic = new WatchTopic(range, revision);
             all.put(range, topic);
             if (isOneKey(range)) {
                 byKey.put(range.start(), topic);
@@ -55,7 +40,7 @@ final class Topics {
         return topic;
     }
 
-    void leave(Topic topic, Watcher watcher) {
+    void leave(WatchTopic topic, Watcher watcher) {
         topic.watchers.remove(watcher);
         if (!topic.watchers.isEmpty()) {
             return;
@@ -71,13 +56,13 @@ final class Topics {
         lengths.compute(prefix.length(), (length, count) -> count == 1 ? null : count - 1);
     }
 
-    Collection<Topic> all() {
+    Collection<WatchTopic> all() {
         return all.values();
     }
 
     /** Adds those that hold this key. */
-    void find(Bytes key, List<Topic> found) {
-        Topic exact = byKey.get(key);
+    void find(Bytes key, List<WatchTopic> found) {
+        WatchTopic exact = byKey.get(key);
         if (exact != null) {
             found.add(exact);
         }
@@ -85,7 +70,7 @@ final class Topics {
             if (length > key.length()) {
                 break;
             }
-            for (Topic topic : byPrefix.getOrDefault(first(key, length), List.of())) {
+            for (WatchTopic topic : byPrefix.getOrDefault(first(key, length), List.of())) {
                 if (topic.range.contains(key)) {
                     found.add(topic);
                 }

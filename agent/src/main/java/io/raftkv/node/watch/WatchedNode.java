@@ -2,7 +2,6 @@ package io.raftkv.node.watch;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.store.KeyRange;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -24,11 +23,5 @@ public interface WatchedNode {
     CompletableFuture<Long> promptLeader();
 
     /** The keys of a range as this node has them now; it stops after so many keys or bytes. */
-    CompletableFuture<Content> content(KeyRange range, boolean values, int keysMax, long bytesMax);
-
-    /**
-     * @param revision of the state that was read
-     * @param whole false if a limit was reached
-     */
-    record Content(long revision, List<Change> keys, boolean whole) {}
+    CompletableFuture<RangeContents> content(KeyRange range, boolean values, int keysMax, long bytesMax);
 }

@@ -1,32 +1,16 @@
 package io.raftkv.node.watch;
 
-import io.raftkv.node.watch.Receiver.Ending;
-import io.raftkv.node.watch.Receiver.Subscription;
-import io.raftkv.node.watch.Topics.Topic;
-
 /** Where one watch stands. Only the thread of {@link Watches} touches it, unless a field says otherwise. */
 final class Watcher {
-    enum Stage {
-        /** Waits for its first round. */
-        STARTING,
-        /** Waits for the content of its range. */
-        LOADING,
-        FOLLOWING,
-        /** Is to be told why it ends, as soon as no write is under way. */
-        ENDING,
-        /** Is being told. */
-        ENDED,
-        CLOSED
-    }
 
     final WatchRequest request;
     final Receiver receiver;
-    final Subscription subscription;
+    final WatchSubscription subscription;
     final long openedNanos;
 
-    Stage stage = Stage.STARTING;
+    WatcherStage stage = WatcherStage.STARTING;
     /** From its first round until it ends. */
-    Topic topic;
+    WatchTopic topic;
     /** It has all of its changes up to this revision; and all there are, unless its topic has a later one. */
     long position;
 
@@ -39,10 +23,10 @@ final class Watcher {
     long loadingSinceNanos;
 
     /** What it is being sent after a reset, and the part that comes next. */
-    Contents.Encoded content;
+    EncodedInitialState content;
 
     int nextPart;
-    Ending ending;
+    WatchTermination ending;
 
     boolean writing;
     long writingSinceNanos;
@@ -51,7 +35,7 @@ final class Watcher {
     /** Whether something waits for the end of the write under way. Read by the thread that ends it. */
     volatile boolean awaited;
 
-    Watcher(WatchRequest request, Receiver receiver, Subscription subscription, long nowNanos) {
+    Watcher(WatchRequest request, Receiver receiver, WatchSubscription subscription, long nowNanos) {
         this.request = request;
         this.receiver = receiver;
         this.subscription = subscription;
@@ -60,7 +44,7 @@ final class Watcher {
 
     /** Whether nobody has decided yet that it ends. */
     boolean isLive() {
-        return stage == Stage.STARTING || stage == Stage.LOADING || stage == Stage.FOLLOWING;
+        return stage == WatcherStage.STARTING || stage == WatcherStage.LOADING || stage == WatcherStage.FOLLOWING;
     }
 
     boolean isBehind() {

@@ -2,9 +2,6 @@ package io.raftkv.node.watch;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.node.watch.Receiver.Ending;
-import io.raftkv.node.watch.Watcher.Stage;
-import io.raftkv.node.watch.Watches.Limits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -24,20 +21,20 @@ final class Watchers {
     private static final long PULSE_NANOS = Duration.ofSeconds(1).toNanos();
     /** The watchers of a node that is drained end in so many looks, so that not all clients return at once. */
     private static final int DRAIN_LOOKS = 20;
-    /** In place of {@link Limits#write}, while others wait for the memory that slow clients hold. */
+    /** In place of {@link WatchLimits#write}, while others wait for the memory that slow clients hold. */
     private static final long HARD_PRESSED_WRITE_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private static final Ending CUT_OFF = new Ending(
+    private static final WatchTermination CUT_OFF = new WatchTermination(
             ErrorCode.NO_LEADER,
             "this node cannot confirm that it has every acknowledged write: it lags behind, or cannot"
                     + " reach the leader. Use another node");
-    private static final Ending CROWDED =
-            new Ending(ErrorCode.OVERLOADED, "too many watchers are waiting for their initial content");
+    private static final WatchTermination CROWDED =
+            new WatchTermination(ErrorCode.OVERLOADED, "too many watchers are waiting for their initial content");
 
     private final WatchedNode node;
     private final Executor thread;
     private final LongSupplier nanoClock;
-    private final Limits limits;
+    private final WatchLimits limits;
     private final Deliveries deliveries;
     private final Set<Watcher> all = new LinkedHashSet<>();
     private List<Watcher> forNextRound = new ArrayList<>();
@@ -50,7 +47,7 @@ final class Watchers {
 
     private int drainedPerLook;
 
-    Watchers(ChangeHistory history, WatchedNode node, Executor thread, LongSupplier nanoClock, Limits limits) {
+    Watchers(ChangeHistory history, WatchedNode node, Executor thread, LongSupplier nanoClock, WatchLimits limits) {
         this.node = node;
         this.thread = thread;
         this.nanoClock = nanoClock;
@@ -76,7 +73,7 @@ final class Watchers {
     }
 
     void sent(Watcher watcher) {
-        if (watcher.stage != Stage.CLOSED) {
+        if (watcher.stage != WatcherStage.CLOSED) {
             watcher.bookmarkDueNanos =
                     watcher.writingSinceNanos + limits.bookmark().toNanos();
             deliveries.sent(watcher);
@@ -92,7 +89,7 @@ final class Watchers {
         deliveries.close(watcher);
     }
 
-    void endAll(Ending why) {
+    void endAll(WatchTermination why) {
         all.forEach(watcher -> deliveries.end(watcher, why));
     }
 
@@ -143,7 +140,7 @@ final class Watchers {
     private void look(Watcher watcher, long now) {
         if (!watcher.receiver.isAllowed()) {
             deliveries.end(watcher, Deliveries.REVOKED);
-        } else if (watcher.stage == Stage.LOADING) {
+        } else if (watcher.stage == WatcherStage.LOADING) {
             if (now - watcher.loadingSinceNanos >= limits.doubt().toNanos()) {
                 deliveries.end(watcher, CROWDED);
             }
@@ -161,7 +158,7 @@ final class Watchers {
             drainedPerLook = 0;
             return;
         }
-        Ending why = Deliveries.endingOf(refusal.get());
+        WatchTermination why = Deliveries.endingOf(refusal.get());
         if (why.code() != ErrorCode.DRAINING) {
             endAll(why);
             return;
@@ -199,11 +196,11 @@ final class Watchers {
         for (Watcher watcher : askers) {
             // Who follows already asks again with the next look: an election is no reason to end.
             watcher.awaitsRound = false;
-            if (watcher.stage == Stage.STARTING && failure == null) {
+            if (watcher.stage == WatcherStage.STARTING && failure == null) {
                 deliveries.begin(watcher);
-            } else if (watcher.stage == Stage.STARTING) {
+            } else if (watcher.stage == WatcherStage.STARTING) {
                 deliveries.end(watcher, Deliveries.endingOf(failure));
-            } else if (watcher.stage == Stage.FOLLOWING && failure == null) {
+            } else if (watcher.stage == WatcherStage.FOLLOWING && failure == null) {
                 deliveries.oweBookmark(watcher);
             }
         }

@@ -1,7 +1,6 @@
 package io.raftkv.node.watch;
 
 import io.raftkv.check.Daemon;
-import io.raftkv.node.watch.Receiver.Subscription;
 import io.raftkv.store.ChangeTrail;
 import io.raftkv.store.StateHeader;
 import java.time.Duration;
@@ -35,35 +34,13 @@ public final class Watches implements AutoCloseable {
     /** Of the thread alone: completed when no watcher is left. */
     private CompletableFuture<Boolean> farewell;
 
-    /**
-     * @param historyBytes is raised to what the largest change needs
-     * @param heldBytes for writes under way to all watchers together, and as much again for contents after a reset
-     * @param bookmark a stream that was sent nothing for this long gets a bookmark
-     * @param doubt watches end when no round was confirmed for this long
-     * @param write a client that has not taken a write in this time is disconnected
-     */
-    public record Limits(int historyBytes, long heldBytes, Duration bookmark, Duration doubt, Duration write) {
-        private static final int HEAP_SHARES = 32;
-
-        /** @param historyBytes {@code watch.history} */
-        public static Limits of(long historyBytes, long heapBytes) {
-            long share = heapBytes / HEAP_SHARES;
-            return new Limits(
-                    Math.toIntExact(Math.min(historyBytes, share)),
-                    share,
-                    Duration.ofSeconds(15),
-                    Duration.ofSeconds(10),
-                    Duration.ofSeconds(20));
-        }
-    }
-
     /** @param revision of the state now; the node is not asked anything before the first watcher comes */
-    public Watches(WatchedNode node, long revision, Limits limits) {
+    public Watches(WatchedNode node, long revision, WatchLimits limits) {
         this(node, revision, limits, System::nanoTime);
     }
 
     /** With a clock of its own, for who calls {@link #enter} and {@link #turn} in place of the thread. */
-    Watches(WatchedNode node, long revision, Limits limits, LongSupplier nanoClock) {
+    Watches(WatchedNode node, long revision, WatchLimits limits, LongSupplier nanoClock) {
         this.history = new ChangeHistory(Math.max(ChangeHistory.BYTES_MIN, limits.historyBytes()), revision);
         this.node = node;
         this.nanoClock = nanoClock;
@@ -108,12 +85,12 @@ public final class Watches implements AutoCloseable {
     }
 
     /** Begins a watch. The receiver hears of it in any case, perhaps before this returns. */
-    public Subscription open(WatchRequest request, Receiver receiver) {
+    public WatchSubscription open(WatchRequest request, Receiver receiver) {
         start();
         return enter(request, receiver);
     }
 
-    Subscription enter(WatchRequest request, Receiver receiver) {
+    WatchSubscription enter(WatchRequest request, Receiver receiver) {
         Handle handle = new Handle(request, receiver);
         tell(() -> {
             // Before the watcher looks at the history, or a change in between would wake nobody.
@@ -187,7 +164,7 @@ public final class Watches implements AutoCloseable {
         }
     }
 
-    private final class Handle implements Subscription {
+    private final class Handle implements WatchSubscription {
         private final Watcher watcher;
 
         Handle(WatchRequest request, Receiver receiver) {

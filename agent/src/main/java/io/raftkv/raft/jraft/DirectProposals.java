@@ -3,7 +3,7 @@ package io.raftkv.raft.jraft;
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.LogEntry;
-import io.raftkv.raft.RaftEngine.OutcomeUnknownException;
+import io.raftkv.raft.OutcomeUnknownException;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;

@@ -1,20 +1,14 @@
 package io.raftkv.raft.jraft;
 
-import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
-import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
-import com.alipay.sofa.jraft.storage.LogStorage;
-import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.snapshot.ThroughputSnapshotThrottle;
 import io.raftkv.raft.EngineOptions;
-import io.raftkv.raft.PeerAddress;
 import io.raftkv.wal.Wal;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.ToLongFunction;
 
 /** The engine's settings, and a check that its files fit together before it reads them. */
 final class EngineAssembly {
@@ -92,7 +86,7 @@ final class EngineAssembly {
         node.setSharedVoteTimer(true);
         node.setSharedStepDownTimer(true);
         node.setSharedSnapshotTimer(true);
-        node.setServiceFactory(new OwnServices(log, term, options.reached(), tls));
+        node.setServiceFactory(new RaftkvServiceFactory(log, term, options.reached(), tls));
         tune(node.getRaftOptions(), electionTimeoutMillis);
         node.getRaftOptions()
                 .setMaxReplicatorInflightMsgs(unansweredMessages(
@@ -138,43 +132,5 @@ final class EngineAssembly {
         raft.setMaxElectionDelayMs(Math.max(1, electionTimeoutMillis / 2));
         raft.setElectionHeartbeatFactor(HEARTBEATS_PER_ELECTION_TIMEOUT);
         raft.setOpenStatistics(false);
-    }
-
-    /** What the engine asks us for: storages for log and term, what we know of its voters, and how to call them. */
-    static final class OwnServices extends DefaultJRaftServiceFactory {
-        private final JraftLogStorage log;
-        private final JraftTermStorage term;
-        private final ToLongFunction<PeerAddress> reached;
-        private final Optional<MemberTls> tls;
-
-        OwnServices(
-                JraftLogStorage log,
-                JraftTermStorage term,
-                ToLongFunction<PeerAddress> reached,
-                Optional<MemberTls> tls) {
-            this.log = log;
-            this.term = term;
-            this.reached = reached;
-            this.tls = tls;
-        }
-
-        Optional<MemberTls> tls() {
-            return tls;
-        }
-
-        /** See {@link EngineOptions}. */
-        long reachedBy(PeerId voter) {
-            return reached.applyAsLong(Peers.fromEngine(voter));
-        }
-
-        @Override
-        public LogStorage createLogStorage(String uri, RaftOptions options) {
-            return log;
-        }
-
-        @Override
-        public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions options) {
-            return term;
-        }
     }
 }

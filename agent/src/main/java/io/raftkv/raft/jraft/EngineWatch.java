@@ -10,9 +10,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -23,7 +21,7 @@ import java.util.stream.Collectors;
 
 /**
  * Notices that this process hangs, so that it ends and its service starts it again. It hangs if threads wait for each
- * other's locks, or if a {@link Sign} of life does not come.
+ * other's locks, or if a {@link LivenessProbe} of life does not come.
  *
  * <p>What counts is how often this has looked, not how much time has passed. So a machine that stood still, or has far
  * more to do than it can, does not look like a process that hangs. Nor does a node that has much to apply: its queue may
@@ -36,7 +34,7 @@ final class EngineWatch implements AutoCloseable {
     static final int SILENT_LOOKS_MAX = 15;
 
     private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-    private final List<Sign> signs;
+    private final List<LivenessProbe> signs;
     private final LongSupplier applied;
     private final BooleanSupplier diskStalled;
     private final Consumer<Throwable> fatal;
@@ -49,7 +47,8 @@ final class EngineWatch implements AutoCloseable {
      * @param applied index of the last entry
      * @param fatal gets an {@link EngineHangsException}
      */
-    EngineWatch(List<Sign> signs, LongSupplier applied, BooleanSupplier diskStalled, Consumer<Throwable> fatal) {
+    EngineWatch(
+            List<LivenessProbe> signs, LongSupplier applied, BooleanSupplier diskStalled, Consumer<Throwable> fatal) {
         this.signs = signs;
         this.applied = applied;
         this.diskStalled = diskStalled;
@@ -100,53 +99,6 @@ final class EngineWatch implements AutoCloseable {
                         || frame.getClassName().startsWith("jdk"))
                 .toArray(StackTraceElement[]::new);
         return new EngineHangsException(what + ": " + names, where);
-    }
-
-    /** Something that an engine which is alive does soon after it was asked. */
-    static final class Sign {
-        private final String meaning;
-        private final String thread;
-        private final Executor executor;
-        private final Runnable question;
-        private volatile boolean answered = true;
-        private boolean asked;
-        private int silentLooks;
-
-        /**
-         * @param meaning of its absence
-         * @param thread name of the only thread of {@code executor}
-         * @param question returns once there is an answer
-         */
-        Sign(String meaning, String thread, Executor executor, Runnable question) {
-            this.meaning = meaning;
-            this.thread = thread;
-            this.executor = executor;
-            this.question = question;
-        }
-
-        private boolean isMissing(boolean idle) {
-            if (answered) {
-                answered = false;
-                asked = false;
-                silentLooks = 0;
-            } else if (idle) {
-                silentLooks++;
-            }
-            asked = asked || ask();
-            return silentLooks > SILENT_LOOKS_MAX;
-        }
-
-        private boolean ask() {
-            try {
-                executor.execute(() -> {
-                    question.run();
-                    answered = true;
-                });
-                return true;
-            } catch (RejectedExecutionException full) {
-                return false;
-            }
-        }
     }
 
     @Override

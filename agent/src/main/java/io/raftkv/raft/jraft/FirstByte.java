@@ -72,7 +72,7 @@ final class FirstByte extends ByteToMessageDecoder {
         });
         context.pipeline()
                 .addAfter(context.name(), "tls", handler)
-                .addAfter("tls", "refusal", new MemberTls.Refusal(refusals))
+                .addAfter("tls", "refusal", new TlsFailureHandler(refusals))
                 .remove(this);
     }
 

@@ -22,19 +22,19 @@ import io.raftkv.pem.PlainConnections;
 import io.raftkv.pem.WatchedFiles;
 import io.raftkv.raft.DiskStall;
 import io.raftkv.raft.EngineOptions;
+import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.Membership;
+import io.raftkv.raft.OutcomeUnknownException;
 import io.raftkv.raft.PeerAddress;
+import io.raftkv.raft.PeerProgress;
+import io.raftkv.raft.PeerTraffic;
+import io.raftkv.raft.ProposalRejectedException;
+import io.raftkv.raft.ProposalRejectionReason;
+import io.raftkv.raft.ProposalResult;
 import io.raftkv.raft.RaftEngine;
-import io.raftkv.raft.RaftEngine.EngineRole;
-import io.raftkv.raft.RaftEngine.EngineStatus;
-import io.raftkv.raft.RaftEngine.OutcomeUnknownException;
-import io.raftkv.raft.RaftEngine.PeerProgress;
-import io.raftkv.raft.RaftEngine.PeerTraffic;
-import io.raftkv.raft.RaftEngine.ProposalRejectedException;
-import io.raftkv.raft.RaftEngine.ProposalRejectedException.Reason;
 import io.raftkv.raft.SharedRounds;
 import io.raftkv.raft.TermAndVoteFile;
-import io.raftkv.raft.jraft.EngineWatch.Sign;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
 import java.io.IOException;
@@ -217,14 +217,14 @@ public final class JraftEngine implements RaftEngine {
                 node.getCurrentConf());
     }
 
-    List<Sign> signsOfLife() {
+    List<LivenessProbe> signsOfLife() {
         return List.of(
-                new Sign(
+                new LivenessProbe(
                         "the Raft engine's lock cannot be acquired",
                         EngineThreads.LOCK,
                         threads.lock(),
                         node::getLeaderId),
-                new Sign(
+                new LivenessProbe(
                         "requests from the leader are no longer being processed",
                         EngineThreads.ENTRIES,
                         threads.entries(),
@@ -242,14 +242,14 @@ public final class JraftEngine implements RaftEngine {
     }
 
     @Override
-    public CompletableFuture<Applied> propose(CommandGroup group) {
+    public CompletableFuture<ProposalResult> propose(CommandGroup group) {
         if (stopping.get()) {
-            return rejected(Reason.STOPPED, "the engine is closed");
+            return rejected(ProposalRejectionReason.STOPPED, "the engine is closed");
         }
         byte[] encoded = CommandCodec.encode(group);
         Proposal proposal = new Proposal(group, inFlight::ended);
         if (!inFlight.admit(proposal)) {
-            return rejected(Reason.NOT_LEADER, "this node is transferring leadership");
+            return rejected(ProposalRejectionReason.NOT_LEADER, "this node is transferring leadership");
         }
         try {
             proposals.append(ByteBuffer.wrap(encoded), proposal);
@@ -276,17 +276,17 @@ public final class JraftEngine implements RaftEngine {
     private CompletableFuture<Long> readRound() {
         CompletableFuture<Long> result = new CompletableFuture<>();
         if (stopping.get()) {
-            return rejected(Reason.STOPPED, "the engine is closed");
+            return rejected(ProposalRejectionReason.STOPPED, "the engine is closed");
         }
         if (!leads() && diskOperations.isStalled()) {
-            return rejected(Reason.OVERLOADED, "this node's disk is stalled: try another node");
+            return rejected(ProposalRejectionReason.OVERLOADED, "this node's disk is stalled: try another node");
         }
         node.readIndex(NO_CONTEXT, new ReadIndexClosure(NO_ENGINE_TIMEOUT) {
             @Override
             public void run(Status status, long index, byte[] context) {
                 if (failed) {
                     result.completeExceptionally(
-                            new ProposalRejectedException(Reason.STOPPED, "the engine has failed"));
+                            new ProposalRejectedException(ProposalRejectionReason.STOPPED, "the engine has failed"));
                 } else if (status.isOk()) {
                     result.complete(index);
                 } else {
@@ -417,7 +417,7 @@ public final class JraftEngine implements RaftEngine {
 
     private CompletableFuture<SnapshotManifest> snapshotRound() {
         if (stopping.get()) {
-            return rejected(Reason.STOPPED, "the engine is closed");
+            return rejected(ProposalRejectionReason.STOPPED, "the engine is closed");
         }
         Optional<SnapshotManifest> newest = newestSnapshot();
         // If asked again without new entries, the engine would cut its log at the snapshot and keep no margin.
@@ -432,7 +432,7 @@ public final class JraftEngine implements RaftEngine {
                 result.completeExceptionally(saver.failure());
             } else {
                 result.completeExceptionally(
-                        new ProposalRejectedException(Reason.OVERLOADED, Outcomes.describe(status)));
+                        new ProposalRejectedException(ProposalRejectionReason.OVERLOADED, Outcomes.describe(status)));
             }
         });
         return result;
@@ -445,7 +445,7 @@ public final class JraftEngine implements RaftEngine {
     }
 
     private CompletableFuture<SnapshotManifest> publicationRound() {
-        return stopping.get() ? rejected(Reason.STOPPED, "the engine is closed") : saver.publishOnly();
+        return stopping.get() ? rejected(ProposalRejectionReason.STOPPED, "the engine is closed") : saver.publishOnly();
     }
 
     @Override
@@ -558,7 +558,7 @@ public final class JraftEngine implements RaftEngine {
         return new OutcomeUnknownException("the engine was closed before the outcome was known");
     }
 
-    private static <T> CompletableFuture<T> rejected(Reason reason, String message) {
+    private static <T> CompletableFuture<T> rejected(ProposalRejectionReason reason, String message) {
         return CompletableFuture.failedFuture(new ProposalRejectedException(reason, message));
     }
 }

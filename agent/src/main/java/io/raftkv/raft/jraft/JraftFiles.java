@@ -4,14 +4,15 @@ import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import io.raftkv.command.LogPosition;
 import io.raftkv.disk.Disk;
 import io.raftkv.raft.EngineFiles;
-import io.raftkv.raft.EngineFiles.TermAndVote;
-import io.raftkv.raft.EngineFiles.TermReading;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
+import io.raftkv.raft.TermAndVote;
 import io.raftkv.raft.TermAndVoteFile;
+import io.raftkv.raft.TermReadResult;
 import io.raftkv.snapshot.ManifestFile;
+import io.raftkv.snapshot.SnapshotFileEntry;
 import io.raftkv.snapshot.SnapshotManifest;
-import io.raftkv.snapshot.SnapshotManifest.Member;
+import io.raftkv.snapshot.SnapshotMember;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ public final class JraftFiles implements EngineFiles {
     }
 
     @Override
-    public TermReading readTermAndVote() throws IOException {
+    public TermReadResult readTermAndVote() throws IOException {
         return termAndVote.read();
     }
 
@@ -57,7 +58,7 @@ public final class JraftFiles implements EngineFiles {
         Path target = snapshots.resolve(SnapshotLayout.directoryName(asPlaced.index()));
         disk.createDirectories(target);
         List<String> names = new ArrayList<>();
-        for (SnapshotManifest.FileEntry file : asPlaced.files()) {
+        for (SnapshotFileEntry file : asPlaced.files()) {
             disk.link(directory.resolve(file.name()), target.resolve(file.name()));
             names.add(file.name());
         }
@@ -93,7 +94,7 @@ public final class JraftFiles implements EngineFiles {
     private static Membership membership(SnapshotManifest manifest) {
         List<PeerAddress> voters = new ArrayList<>();
         List<PeerAddress> nonvoters = new ArrayList<>();
-        for (Member member : manifest.members()) {
+        for (SnapshotMember member : manifest.members()) {
             (member.suffrage().equals("Voter") ? voters : nonvoters).add(PeerAddress.parse(member.address()));
         }
         return new Membership(voters, nonvoters);

@@ -7,14 +7,14 @@ import com.alipay.sofa.jraft.entity.EnumOutter;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
-import io.raftkv.raft.EngineOptions.Compaction;
 import io.raftkv.raft.GroupConfiguration;
+import io.raftkv.raft.LogCompactionPolicy;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
+import io.raftkv.wal.RecoveredWal;
 import io.raftkv.wal.Wal;
 import io.raftkv.wal.WalEntry;
-import io.raftkv.wal.WalEntry.EntryType;
-import io.raftkv.wal.WalRecovery.RecoveredWal;
+import io.raftkv.wal.WalEntryType;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,7 @@ final class JraftLogStorage implements LogStorage {
     private final Wal wal;
     private final long foundingIndex;
     private final GroupConfiguration founderAlone;
-    private final Compaction compaction;
+    private final LogCompactionPolicy compaction;
     private final LongSupplier newestSnapshotIndex;
     private final ConfigurationHistory history;
     private final ForceTimes forceTimes;
@@ -50,7 +50,7 @@ final class JraftLogStorage implements LogStorage {
             RecoveredWal recovered,
             long foundingIndex,
             PeerAddress self,
-            Compaction compaction,
+            LogCompactionPolicy compaction,
             LongSupplier newestSnapshotIndex,
             ConfigurationHistory history,
             ForceTimes forceTimes,
@@ -193,7 +193,7 @@ final class JraftLogStorage implements LogStorage {
     }
 
     private LogEntry toEngine(WalEntry entry) {
-        if (entry.type() == EntryType.CONFIGURATION && entry.index() <= foundingIndex) {
+        if (entry.type() == WalEntryType.CONFIGURATION && entry.index() <= foundingIndex) {
             return LogEntries.configurationEntry(entry.term(), entry.index(), founderAlone);
         }
         return LogEntries.toEngine(entry);

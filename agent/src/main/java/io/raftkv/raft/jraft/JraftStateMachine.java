@@ -13,12 +13,13 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.LogPosition;
-import io.raftkv.raft.EngineOptions.EngineListener;
+import io.raftkv.raft.EngineListener;
 import io.raftkv.raft.GroupConfiguration;
-import io.raftkv.raft.RaftEngine.Applied;
+import io.raftkv.raft.ProposalResult;
 import io.raftkv.raft.ReplicatedState;
 import io.raftkv.snapshot.SnapshotManifest;
-import io.raftkv.store.KvStateMachine;
+import io.raftkv.store.ApplyResult;
+import io.raftkv.store.CommittedEntry;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +91,7 @@ final class JraftStateMachine extends StateMachineAdapter {
     private void applyRun(Iterator entries) {
         long applyBegunNanos = System.nanoTime();
         noteMembershipBefore(entries.getIndex());
-        List<KvStateMachine.Entry> run = new ArrayList<>();
+        List<CommittedEntry> run = new ArrayList<>();
         List<Proposal> proposals = new ArrayList<>();
         long bytes = 0;
         while (entries.hasNext() && run.size() < RUN_ENTRIES_MAX && bytes < RUN_BYTES_MAX) {
@@ -99,11 +100,11 @@ final class JraftStateMachine extends StateMachineAdapter {
             CommandGroup group =
                     proposal != null ? proposal.group() : CommandCodec.decode(LogEntries.array(entries.getData()));
             bytes += entries.getData().remaining();
-            run.add(new KvStateMachine.Entry(new LogPosition(entries.getTerm(), entries.getIndex()), group));
+            run.add(new CommittedEntry(new LogPosition(entries.getTerm(), entries.getIndex()), group));
             proposals.add(proposal);
             entries.next();
         }
-        KvStateMachine.AppliedRun applied;
+        ApplyResult applied;
         try (var tracked = diskOperations.begin("a database write")) {
             applied = state.apply(run);
         }
@@ -120,15 +121,12 @@ final class JraftStateMachine extends StateMachineAdapter {
     }
 
     private void complete(
-            List<KvStateMachine.Entry> run,
-            List<Proposal> proposals,
-            KvStateMachine.AppliedRun applied,
-            long applyBegunNanos) {
+            List<CommittedEntry> run, List<Proposal> proposals, ApplyResult applied, long applyBegunNanos) {
         for (int i = 0; i < proposals.size(); i++) {
             if (proposals.get(i) != null) {
                 proposals
                         .get(i)
-                        .succeed(new Applied(
+                        .succeed(new ProposalResult(
                                 run.get(i).position(),
                                 applied.results().get(i),
                                 applyBegunNanos,

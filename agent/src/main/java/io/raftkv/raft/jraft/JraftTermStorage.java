@@ -3,10 +3,10 @@ package io.raftkv.raft.jraft;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
-import io.raftkv.raft.EngineFiles.TermAndVote;
-import io.raftkv.raft.EngineFiles.TermReading;
 import io.raftkv.raft.PeerAddress;
+import io.raftkv.raft.TermAndVote;
 import io.raftkv.raft.TermAndVoteFile;
+import io.raftkv.raft.TermReadResult;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.Optional;
@@ -39,10 +39,10 @@ final class JraftTermStorage implements RaftMetaStorage {
 
     /** @throws IOException if the file is damaged, because a node that has lost its vote must not vote again */
     void load() throws IOException {
-        TermReading reading = file.read();
-        if (reading instanceof TermReading.Whole whole) {
+        TermReadResult reading = file.read();
+        if (reading instanceof TermReadResult.Whole whole) {
             current = whole.value();
-        } else if (reading instanceof TermReading.Damaged damaged) {
+        } else if (reading instanceof TermReadResult.Damaged damaged) {
             throw new IOException(damaged.reason());
         }
     }

@@ -3,10 +3,11 @@ package io.raftkv.raft.jraft;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
-import io.raftkv.check.Check.InvariantViolation;
+import io.raftkv.check.InvariantViolation;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.raft.GroupConfiguration;
 import io.raftkv.wal.WalEntry;
+import io.raftkv.wal.WalEntryType;
 import java.nio.ByteBuffer;
 
 /** Log entries as the engine holds them and as our log stores them. */
@@ -21,17 +22,16 @@ final class LogEntries {
         switch (entry.getType()) {
             case ENTRY_TYPE_DATA:
                 byte[] payload = array(entry.getData());
-                return new WalEntry(
-                        term, index, io.raftkv.wal.WalEntry.EntryType.DATA, CommandCodec.stampMillis(payload), payload);
+                return new WalEntry(term, index, WalEntryType.DATA, CommandCodec.stampMillis(payload), payload);
             case ENTRY_TYPE_CONFIGURATION:
                 return new WalEntry(
                         term,
                         index,
-                        io.raftkv.wal.WalEntry.EntryType.CONFIGURATION,
+                        WalEntryType.CONFIGURATION,
                         0,
                         configuration(entry).encode());
             case ENTRY_TYPE_NO_OP:
-                return new WalEntry(term, index, io.raftkv.wal.WalEntry.EntryType.NO_OP, 0, NOTHING);
+                return new WalEntry(term, index, WalEntryType.NO_OP, 0, NOTHING);
             default:
                 throw new InvariantViolation("the engine wrote an entry of type " + entry.getType());
         }

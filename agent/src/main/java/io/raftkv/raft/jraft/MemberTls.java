@@ -3,11 +3,9 @@ package io.raftkv.raft.jraft;
 import com.alipay.remoting.ExtendedNettyChannelHandler;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.raftkv.pem.Credentials;
 import io.raftkv.pem.PlainConnections;
@@ -17,7 +15,6 @@ import java.net.SocketAddress;
 import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,7 +66,7 @@ final class MemberTls {
 
     /** For a connection that this member is about to make. */
     List<ChannelHandler> calling() {
-        return plain == PlainConnections.USED ? List.of() : List.of(new Call(), new Refusal(failedCalls));
+        return plain == PlainConnections.USED ? List.of() : List.of(new Call(), new TlsFailureHandler(failedCalls));
     }
 
     /**
@@ -131,32 +128,6 @@ final class MemberTls {
                 ChannelHandlerContext context, SocketAddress remote, SocketAddress local, ChannelPromise connected) {
             context.pipeline().replace(this, "tls", new SslHandler(clientOf((InetSocketAddress) remote)));
             context.connect(remote, local, connected);
-        }
-    }
-
-    /** Ends a connection on which TLS failed, and says why. With TLS 1.3, a caller learns it only after its handshake. */
-    static final class Refusal extends ChannelInboundHandlerAdapter {
-        private final RefusalLog log;
-
-        Refusal(RefusalLog log) {
-            this.log = log;
-        }
-
-        @Override
-        public void exceptionCaught(ChannelHandlerContext context, Throwable problem) {
-            if (!(problem.getCause() instanceof SSLException failure)) {
-                context.fireExceptionCaught(problem);
-                return;
-            }
-            log.warn(context.channel(), reason(failure));
-            context.close();
-        }
-
-        /** A library's words may have what the other side sent. */
-        private static String reason(SSLException failure) {
-            return failure instanceof NotSslRecordException
-                    ? NO_TLS
-                    : String.valueOf(failure.getMessage()).replaceAll("[\\p{Cntrl}\"]", "?");
         }
     }
 }

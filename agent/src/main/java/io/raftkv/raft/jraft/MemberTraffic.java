@@ -5,7 +5,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.MessageLite;
 import io.raftkv.raft.PeerAddress;
-import io.raftkv.raft.RaftEngine.PeerTraffic;
+import io.raftkv.raft.PeerTraffic;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -8,10 +8,10 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.util.ThreadId;
 import io.raftkv.raft.Membership;
+import io.raftkv.raft.MembershipChangeException;
 import io.raftkv.raft.PeerAddress;
-import io.raftkv.raft.RaftEngine.MembershipChangeException;
-import io.raftkv.raft.RaftEngine.ProposalRejectedException;
-import io.raftkv.raft.RaftEngine.ProposalRejectedException.Reason;
+import io.raftkv.raft.ProposalRejectedException;
+import io.raftkv.raft.ProposalRejectionReason;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -99,8 +99,8 @@ final class MembershipChanges {
 
     private CompletableFuture<Void> onLeader(Supplier<CompletableFuture<Void>> change) {
         if (!node.isLeader(false)) {
-            return CompletableFuture.failedFuture(
-                    new ProposalRejectedException(Reason.NOT_LEADER, "only the leader can change the configuration"));
+            return CompletableFuture.failedFuture(new ProposalRejectedException(
+                    ProposalRejectionReason.NOT_LEADER, "only the leader can change the configuration"));
         }
         return change.get();
     }

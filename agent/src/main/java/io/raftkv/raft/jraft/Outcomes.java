@@ -2,10 +2,10 @@ package io.raftkv.raft.jraft;
 
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
-import io.raftkv.raft.RaftEngine.MembershipChangeException;
-import io.raftkv.raft.RaftEngine.OutcomeUnknownException;
-import io.raftkv.raft.RaftEngine.ProposalRejectedException;
-import io.raftkv.raft.RaftEngine.ProposalRejectedException.Reason;
+import io.raftkv.raft.MembershipChangeException;
+import io.raftkv.raft.OutcomeUnknownException;
+import io.raftkv.raft.ProposalRejectedException;
+import io.raftkv.raft.ProposalRejectionReason;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -24,12 +24,15 @@ final class Outcomes {
             // While it hands over, nobody leads: the request can wait for the next leader.
             case EBUSY ->
                 new ProposalRejectedException(
-                        says(status, TRANSFERRING) ? Reason.NOT_LEADER : Reason.OVERLOADED, status.getErrorMsg());
-            case ENODESHUTDOWN -> new ProposalRejectedException(Reason.STOPPED, status.getErrorMsg());
+                        says(status, TRANSFERRING)
+                                ? ProposalRejectionReason.NOT_LEADER
+                                : ProposalRejectionReason.OVERLOADED,
+                        status.getErrorMsg());
+            case ENODESHUTDOWN -> new ProposalRejectedException(ProposalRejectionReason.STOPPED, status.getErrorMsg());
             case EPERM ->
                 says(status, STEPPED_DOWN)
                         ? unknown(status)
-                        : new ProposalRejectedException(Reason.NOT_LEADER, status.getErrorMsg());
+                        : new ProposalRejectedException(ProposalRejectionReason.NOT_LEADER, status.getErrorMsg());
             default -> unknown(status);
         };
     }
@@ -45,20 +48,21 @@ final class Outcomes {
             case EBUSY ->
                 says(status, TRANSFERRING)
                         ? new TimeoutException(describe(status))
-                        : new ProposalRejectedException(Reason.OVERLOADED, status.getErrorMsg());
-            case ENODESHUTDOWN, EHOSTDOWN, ESTOP -> new ProposalRejectedException(Reason.STOPPED, status.getErrorMsg());
-            default -> new ProposalRejectedException(Reason.NOT_LEADER, status.getErrorMsg());
+                        : new ProposalRejectedException(ProposalRejectionReason.OVERLOADED, status.getErrorMsg());
+            case ENODESHUTDOWN, EHOSTDOWN, ESTOP ->
+                new ProposalRejectedException(ProposalRejectionReason.STOPPED, status.getErrorMsg());
+            default -> new ProposalRejectedException(ProposalRejectionReason.NOT_LEADER, status.getErrorMsg());
         };
     }
 
     static RuntimeException ofMembershipChange(Status status) {
         return switch (status.getRaftError()) {
-            case EBUSY -> new ProposalRejectedException(Reason.OVERLOADED, status.getErrorMsg());
-            case ENODESHUTDOWN -> new ProposalRejectedException(Reason.STOPPED, status.getErrorMsg());
+            case EBUSY -> new ProposalRejectedException(ProposalRejectionReason.OVERLOADED, status.getErrorMsg());
+            case ENODESHUTDOWN -> new ProposalRejectedException(ProposalRejectionReason.STOPPED, status.getErrorMsg());
             case EPERM ->
                 says(status, STEPPED_DOWN)
                         ? unknown(status)
-                        : new ProposalRejectedException(Reason.NOT_LEADER, status.getErrorMsg());
+                        : new ProposalRejectedException(ProposalRejectionReason.NOT_LEADER, status.getErrorMsg());
             default -> new MembershipChangeException(describe(status));
         };
     }

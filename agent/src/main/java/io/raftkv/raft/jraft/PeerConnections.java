@@ -10,7 +10,6 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerAdapter;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.epoll.EpollChannelOption;
-import io.raftkv.raft.jraft.EngineAssembly.OwnServices;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -45,7 +44,7 @@ public final class PeerConnections extends BoltRaftRpcFactory {
     @Override
     public ConfigHelper<com.alipay.sofa.jraft.rpc.RpcClient> defaultJRaftClientConfigHelper(RpcOptions options) {
         Optional<MemberTls> tls = options instanceof NodeOptions member
-                ? ((OwnServices) member.getServiceFactory()).tls()
+                ? ((RaftkvServiceFactory) member.getServiceFactory()).tls()
                 : Optional.empty();
         return client -> tls.ifPresent(members -> ((DialingClient) client)
                 .getRpcClient()

@@ -3,7 +3,7 @@ package io.raftkv.raft.jraft;
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Status;
 import io.raftkv.command.CommandGroup;
-import io.raftkv.raft.RaftEngine.Applied;
+import io.raftkv.raft.ProposalResult;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 final class Proposal implements Closure {
     private final CommandGroup group;
     private final Consumer<Proposal> ended;
-    private final CompletableFuture<Applied> future = new CompletableFuture<>();
+    private final CompletableFuture<ProposalResult> future = new CompletableFuture<>();
 
     /** @param ended hears when its outcome is known */
     Proposal(CommandGroup group, Consumer<Proposal> ended) {
@@ -26,12 +26,12 @@ final class Proposal implements Closure {
         return group;
     }
 
-    CompletableFuture<Applied> future() {
+    CompletableFuture<ProposalResult> future() {
         return future;
     }
 
     /** Applied here. */
-    void succeed(Applied applied) {
+    void succeed(ProposalResult applied) {
         ended.accept(this);
         future.complete(applied);
     }

@@ -10,7 +10,7 @@ import com.alipay.sofa.jraft.rpc.impl.core.GetFileRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.ReadIndexRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
-import io.raftkv.raft.EngineOptions.BindAddress;
+import io.raftkv.raft.BindAddress;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -6,7 +6,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.raftkv.raft.PeerAddress;
-import io.raftkv.raft.RaftEngine.PeerProgress;
+import io.raftkv.raft.PeerProgress;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -5,9 +5,9 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.raftkv.disk.Disk;
-import io.raftkv.disk.Disk.ForceFailedException;
-import io.raftkv.raft.RaftEngine.ProposalRejectedException;
-import io.raftkv.raft.RaftEngine.ProposalRejectedException.Reason;
+import io.raftkv.disk.FsyncFailedException;
+import io.raftkv.raft.ProposalRejectedException;
+import io.raftkv.raft.ProposalRejectionReason;
 import io.raftkv.raft.ReplicatedState;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
@@ -62,7 +62,8 @@ final class SnapshotSaver {
                 }
             });
         } catch (RejectedExecutionException e) {
-            result.completeExceptionally(new ProposalRejectedException(Reason.STOPPED, "the engine is closing"));
+            result.completeExceptionally(
+                    new ProposalRejectedException(ProposalRejectionReason.STOPPED, "the engine is closing"));
         }
         return result;
     }
@@ -104,7 +105,7 @@ final class SnapshotSaver {
 
     /** A full disk is different: there will be space again, and no data is in doubt in the meantime. */
     private static boolean isOfTheDisk(Exception failure) {
-        return ForceFailedException.isBehind(failure)
+        return FsyncFailedException.isBehind(failure)
                 || failure instanceof KeySpaceFailure stateFailure && !stateFailure.isOutOfSpace();
     }
 }

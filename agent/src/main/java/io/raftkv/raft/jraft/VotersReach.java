@@ -7,7 +7,6 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnknownFieldSet.Field;
-import io.raftkv.raft.jraft.EngineAssembly.OwnServices;
 
 /**
  * What a candidate adds to its request for a vote: how far the voter's own log had once reached. A voter with a shorter
@@ -23,9 +22,10 @@ final class VotersReach {
 
     static RequestVoteRequest tell(RequestVoteRequest request) {
         Node candidate = NodeManager.getInstance().get(request.getGroupId(), PeerId.parsePeer(request.getServerId()));
-        long reached = candidate instanceof NodeImpl node && node.getServiceFactory() instanceof OwnServices services
-                ? services.reachedBy(PeerId.parsePeer(request.getPeerId()))
-                : 0;
+        long reached =
+                candidate instanceof NodeImpl node && node.getServiceFactory() instanceof RaftkvServiceFactory services
+                        ? services.reachedBy(PeerId.parsePeer(request.getPeerId()))
+                        : 0;
         return reached == 0 ? request : with(reached, request);
     }
 

@@ -4,7 +4,7 @@
  * <p>The engine decides who leads and what is committed, and nothing else. It stores its log in our
  * {@link io.raftkv.wal.Wal}, its term and vote in our {@link io.raftkv.raft.TermAndVoteFile}, its state in ours; its
  * own snapshot directory is a disposable copy of hard links, rebuilt before every start. Any failure of log, vote,
- * state or snapshot goes to {@link io.raftkv.raft.EngineOptions.EngineListener#fatal}, because the engine by itself would only enter
+ * state or snapshot goes to {@link io.raftkv.raft.EngineListener#fatal}, because the engine by itself would only enter
  * an error state and go on answering.
  *
  * <p>Members reach each other over connections of the engine's library, made by {@link

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.ErrorCode.Effect;
 import io.raftkv.api.Json;
+import io.raftkv.api.RequestEffect;
 import io.raftkv.history.History;
 import io.raftkv.history.Outcome;
 import io.raftkv.history.Request;
@@ -84,7 +84,7 @@ public final class KvClient {
             return Optional.of(outcome);
         }
         ErrorCode code = ErrorCode.valueOf(answer.code());
-        if (code.effect() == Effect.UNKNOWN) {
+        if (code.effect() == RequestEffect.UNKNOWN) {
             pending.unknown();
         }
         if (answer.status() < 500 || code == ErrorCode.INTERNAL) {

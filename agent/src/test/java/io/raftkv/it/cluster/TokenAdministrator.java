@@ -2,10 +2,10 @@ package io.raftkv.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.api.CreateTokenRequest;
+import io.raftkv.api.Grant;
 import io.raftkv.api.Json;
-import io.raftkv.api.TokenApi.CreateRequest;
-import io.raftkv.api.TokenApi.Grant;
-import io.raftkv.api.TokenApi.RotateRequest;
+import io.raftkv.api.RotateTokenRequest;
 import io.raftkv.api.TokenSecret;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -40,14 +40,16 @@ public final class TokenAdministrator {
     /** @return its secret */
     public String create(String name, Grant grant, Long expiresMillis) {
         String secret = TokenSecret.random();
-        change("POST /admin/tokens", new CreateRequest(name, TokenSecret.hash(secret), List.of(grant), expiresMillis));
+        change(
+                "POST /admin/tokens",
+                new CreateTokenRequest(name, TokenSecret.hash(secret), List.of(grant), expiresMillis));
         return secret;
     }
 
     /** @return its new secret */
     public String rotate(String name, long overlapMillis) {
         String secret = TokenSecret.random();
-        change("PUT /admin/tokens", new RotateRequest(name, TokenSecret.hash(secret), overlapMillis, null));
+        change("PUT /admin/tokens", new RotateTokenRequest(name, TokenSecret.hash(secret), overlapMillis, null));
         return secret;
     }
 

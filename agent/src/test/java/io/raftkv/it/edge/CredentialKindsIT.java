@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.Grant;
 import io.raftkv.api.Role;
-import io.raftkv.api.TokenApi.Grant;
 import io.raftkv.api.TokenSecret;
 import io.raftkv.auth.Tokens;
 import io.raftkv.http.RawClient;
@@ -16,7 +16,7 @@ import io.raftkv.it.cluster.HttpAnswer;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
 import io.raftkv.it.cluster.TokenAdministrator;
-import io.raftkv.pem.CertificateMaker.Issued;
+import io.raftkv.pem.IssuedCertificate;
 import io.raftkv.pem.PemFiles;
 import io.raftkv.pem.TestAuthority;
 import java.io.ByteArrayInputStream;
@@ -136,7 +136,7 @@ final class CredentialKindsIT {
 
     private void startClosed() throws IOException {
         TestAuthority authority = TestAuthority.named("prod");
-        Issued member = authority.member();
+        IssuedCertificate member = authority.member();
         Path home = cluster.home().toAbsolutePath();
         Path ca = Files.writeString(home.resolve("ca.pem"), authority.pem());
         Path own = Files.writeString(home.resolve("node.pem"), member.pem());

@@ -2,21 +2,16 @@ package io.raftkv.node.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.api.ClusterApi.NodesResponse;
-import io.raftkv.command.Command.Mutation;
-import io.raftkv.node.member.ClusterService.PeerFigures;
+import io.raftkv.api.NodesResponse;
+import io.raftkv.command.Mutation;
 import io.raftkv.node.member.LogReach.MemberReach;
-import io.raftkv.node.member.LogReach.ReachRecord;
 import io.raftkv.node.member.LogReach.Reached;
-import io.raftkv.node.member.MemberDirectory.MemberRecord;
-import io.raftkv.node.member.MemberDirectory.MemberRecord.Intent;
-import io.raftkv.node.member.PeerExchange.PeerTable;
+import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
-import io.raftkv.raft.RaftEngine.EngineRole;
-import io.raftkv.raft.RaftEngine.EngineStatus;
-import io.raftkv.raft.RaftEngine.PeerProgress;
-import io.raftkv.raft.RaftEngine.PeerTraffic;
+import io.raftkv.raft.PeerProgress;
+import io.raftkv.raft.PeerTraffic;
 import io.raftkv.raft.RaftEngineStub;
 import io.raftkv.store.StoredValue;
 import java.time.Duration;
@@ -39,7 +34,9 @@ final class ClusterViewTest {
         ABSENT
     }
 
-    private static final Intent[] RECORDS = {null, Intent.NONVOTER, Intent.VOTER, Intent.PROMOTING, Intent.LEAVING};
+    private static final MemberIntent[] RECORDS = {
+        null, MemberIntent.NONVOTER, MemberIntent.VOTER, MemberIntent.PROMOTING, MemberIntent.LEAVING
+    };
 
     @Test
     void shouldListExactlyTheConfigurationAndWhoIsBetweenTheTwoStepsOfAPromotion() {
@@ -53,7 +50,7 @@ final class ClusterViewTest {
             for (int i = 0; i < OTHERS; i++) {
                 Place place = Place.values()[rest % Place.values().length];
                 rest /= Place.values().length;
-                Intent intent = RECORDS[rest % RECORDS.length];
+                MemberIntent intent = RECORDS[rest % RECORDS.length];
                 rest /= RECORDS.length;
                 PeerAddress address = new PeerAddress("host" + i, 7000);
                 if (intent != null) {
@@ -66,7 +63,7 @@ final class ClusterViewTest {
                 }
                 if (place == Place.VOTER) {
                     expected.add(address + "=Voter");
-                } else if (place == Place.NONVOTER || intent == Intent.PROMOTING) {
+                } else if (place == Place.NONVOTER || intent == MemberIntent.PROMOTING) {
                     expected.add(address + "=Nonvoter");
                 }
             }
@@ -83,7 +80,7 @@ final class ClusterViewTest {
     /** Whoever goes on with the next node before this one votes may leave a cluster that cannot decide anything. */
     @ParameterizedTest
     @CsvSource({"VOTER,true", "PROMOTING,true", "NONVOTER,false", ",true"})
-    void shouldAwaitAVoteUntilItHasIt(Intent intent, boolean awaits) {
+    void shouldAwaitAVoteUntilItHasIt(MemberIntent intent, boolean awaits) {
         PeerAddress own = IntroducedNode.SELF.address();
         PeerAddress founder = new PeerAddress("host1", 7000);
         MemberDirectory directory = new MemberDirectory();
@@ -104,10 +101,10 @@ final class ClusterViewTest {
         PeerAddress away = new PeerAddress("host1", 7000);
         PeerAddress replaced = new PeerAddress("host2", 7000);
         MemberDirectory directory = new MemberDirectory();
-        record(directory, "id1", away, Intent.VOTER);
-        record(directory, "id2", replaced, Intent.VOTER);
-        ReachRecord reach = new ReachRecord();
-        Mutation.Put put = (Mutation.Put) ReachRecord.put(new Reached(
+        record(directory, "id1", away, MemberIntent.VOTER);
+        record(directory, "id2", replaced, MemberIntent.VOTER);
+        MatchIndexStore reach = new MatchIndexStore();
+        Mutation.Put put = (Mutation.Put) MatchIndexStore.put(new Reached(
                 900,
                 List.of(
                         new MemberReach(away.toString(), null, "i", 880),
@@ -122,10 +119,10 @@ final class ClusterViewTest {
                 directory,
                 reach);
 
-        assertThat(view.peers()).extracting(PeerFigures::lag).containsExactly(120L, null);
+        assertThat(view.peers()).extracting(PeerStats::lag).containsExactly(120L, null);
     }
 
-    private static void record(MemberDirectory directory, String id, PeerAddress address, Intent intent) {
+    private static void record(MemberDirectory directory, String id, PeerAddress address, MemberIntent intent) {
         Mutation.Put put = (Mutation.Put)
                 MemberDirectory.put(new MemberRecord(DescribedNode.at(id, address.toString(), null), intent));
         directory.applied(put.key(), new StoredValue(1, put.value()));
@@ -136,14 +133,14 @@ final class ClusterViewTest {
                 new EngineStatus(EngineRole.FOLLOWER, Optional.empty(), 1, 1, 1, 1, membership),
                 Map.of(),
                 directory,
-                new ReachRecord());
+                new MatchIndexStore());
     }
 
     private static ClusterView view(
             EngineStatus status,
             Map<PeerAddress, PeerProgress> progress,
             MemberDirectory directory,
-            ReachRecord reach) {
+            MatchIndexStore reach) {
         RaftEngineStub engine = new RaftEngineStub() {
             @Override
             public EngineStatus status() {
@@ -161,6 +158,6 @@ final class ClusterViewTest {
             }
         };
         return new ClusterView(
-                IntroducedNode.SELF, engine, directory, new PeerTable(() -> 0), reach, Duration.ofSeconds(2));
+                IntroducedNode.SELF, engine, directory, new PeerHelloCache(() -> 0), reach, Duration.ofSeconds(2));
     }
 }

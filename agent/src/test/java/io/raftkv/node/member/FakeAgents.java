@@ -1,12 +1,12 @@
 package io.raftkv.node.member;
 
-import io.raftkv.api.NodeApi.VersionResponse;
 import io.raftkv.api.PeerHello;
+import io.raftkv.api.VersionResponse;
 import io.raftkv.raft.PeerAddress;
 import java.util.Optional;
 
 /** Wherever a join asks, it finds this. */
-public record FakeAgents(Optional<PeerHello> hello, boolean raftPortOpen) implements JoinProcedure.OtherAgents {
+public record FakeAgents(Optional<PeerHello> hello, boolean raftPortOpen) implements PeerProbe {
     @Override
     public Optional<VersionResponse> versionAt(String url) {
         return Optional.empty();

@@ -4,15 +4,13 @@ import static io.raftkv.node.member.IntroducedNode.from;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.node.member.MemberDirectory.MemberRecord;
-import io.raftkv.node.member.NodeIdentity.BootId;
-import io.raftkv.node.member.ServingGate.Reason;
 import io.raftkv.node.start.FenceMemory;
-import io.raftkv.node.start.Identity.Ahead;
-import io.raftkv.node.start.Identity.Fenced;
-import io.raftkv.node.start.Identity.Fencing;
+import io.raftkv.node.start.FenceReason;
+import io.raftkv.node.start.FenceRecord;
+import io.raftkv.node.start.HigherEpochMember;
 import io.raftkv.node.start.StartRefusedException;
 import io.raftkv.raft.Await;
+import io.raftkv.raft.RaftEngineStub;
 import io.raftkv.store.StateHeader;
 import java.io.IOException;
 import java.time.Duration;
@@ -49,22 +47,22 @@ final class FenceTest {
 
         node.service.hello(from("node2").epoch(7).hello(), true);
 
-        assertThat(node.gate.isClosed(Reason.SUPERSEDED)).isTrue();
+        assertThat(node.gate.isClosed(NotServingReason.SUPERSEDED)).isTrue();
         assertThat(node.gate.isFenced()).isTrue();
-        assertThat(node.remembered).containsExactly(Fencing.SUPERSEDED);
+        assertThat(node.remembered).containsExactly(FenceReason.SUPERSEDED);
         Await.until("the engine stops", node.engineStopped::get);
     }
 
     @Test
     void shouldServeNobodyWhileAHigherEpochHasNoLeaderAndComeBackWithTheMember() {
         node.introductions.answered(from("node2").epoch(7).hello());
-        assertThat(node.gate.isClosed(Reason.SUSPENDED)).isTrue();
+        assertThat(node.gate.isClosed(NotServingReason.SUSPENDED)).isTrue();
         assertThat(node.gate.isFenced()).as("it votes all the same").isFalse();
         assertThat(node.remembered).isEmpty();
         assertThat(node.engineStopped).isFalse();
 
         node.introductions.answered(from("node3").hello());
-        assertThat(node.gate.isClosed(Reason.SUSPENDED)).isTrue();
+        assertThat(node.gate.isClosed(NotServingReason.SUSPENDED)).isTrue();
 
         node.introductions.answered(from("node2").hello());
         assertThat(node.gate.refusal()).isEmpty();
@@ -81,7 +79,7 @@ final class FenceTest {
 
         node.remove("node3");
         node.fence.look(node.directory.contents());
-        assertThat(node.gate.isClosed(Reason.SUSPENDED)).isTrue();
+        assertThat(node.gate.isClosed(NotServingReason.SUSPENDED)).isTrue();
         node.remove("node2");
         node.fence.look(node.directory.contents());
         assertThat(node.gate.refusal()).isEmpty();
@@ -91,14 +89,16 @@ final class FenceTest {
     void shouldRememberAHigherEpochWithoutALeaderUntilThatMemberIsBackOrRemoved() {
         node.introductions.answered(from("node2").epoch(7).hello());
         node.introductions.answered(from("node3").epoch(8).hello());
-        assertThat(node.memory.ahead).containsExactly(new Ahead("node2", 7), new Ahead("node3", 8));
+        assertThat(node.memory.ahead)
+                .containsExactly(new HigherEpochMember("node2", 7), new HigherEpochMember("node3", 8));
 
         node.introductions.answered(from("node3").epoch(9).hello());
-        assertThat(node.memory.ahead).containsExactly(new Ahead("node2", 7), new Ahead("node3", 9));
+        assertThat(node.memory.ahead)
+                .containsExactly(new HigherEpochMember("node2", 7), new HigherEpochMember("node3", 9));
         assertThat(node.gate.problems(true).get(0).text()).contains("node3 in epoch 9");
 
         node.introductions.answered(from("node2").hello());
-        assertThat(node.memory.ahead).containsExactly(new Ahead("node3", 9));
+        assertThat(node.memory.ahead).containsExactly(new HigherEpochMember("node3", 9));
         assertThat(node.gate.problems(true).get(0).text()).doesNotContain("node2");
 
         node.remove("node3");
@@ -109,13 +109,13 @@ final class FenceTest {
 
     @Test
     void shouldServeNobodyAfterARestartBeforeItIsClearWhatBecameOfTheHigherEpoch() {
-        node.fence.recall(List.of(new Ahead("node2", 7)));
-        assertThat(node.gate.isClosed(Reason.SUSPENDED)).isTrue();
+        node.fence.recall(List.of(new HigherEpochMember("node2", 7)));
+        assertThat(node.gate.isClosed(NotServingReason.SUSPENDED)).isTrue();
         assertThat(node.gate.removalRefusal()).isEmpty();
         assertThat(node.engineStopped).isFalse();
 
         node.introductions.answered(from("node3").leads().hello());
-        assertThat(node.gate.isClosed(Reason.SUSPENDED)).isTrue();
+        assertThat(node.gate.isClosed(NotServingReason.SUSPENDED)).isTrue();
 
         node.remove("node2");
         node.fence.look(node.directory.contents());
@@ -135,9 +135,9 @@ final class FenceTest {
                     () -> knowsOwnJoin,
                     new IntroducedNode.Remembered(),
                     failure -> {});
-            fence.recall(List.of(new Ahead("configured", 7)));
+            fence.recall(List.of(new HigherEpochMember("configured", 7)));
             fence.look(node.directory.contents());
-            suspended.put(knowsOwnJoin, gate.isClosed(Reason.SUSPENDED));
+            suspended.put(knowsOwnJoin, gate.isClosed(NotServingReason.SUSPENDED));
         }
         assertThat(suspended).containsEntry(false, true).containsEntry(true, false);
     }
@@ -148,15 +148,15 @@ final class FenceTest {
         List<Throwable> fatal = new ArrayList<>();
         FenceMemory broken = new IntroducedNode.Remembered() {
             @Override
-            public void ahead(List<Ahead> members) throws IOException {
+            public void ahead(List<HigherEpochMember> members) throws IOException {
                 throw new IOException("Input/output error");
             }
         };
         Fence fence = new Fence(IntroducedNode.SELF, new StoppedEngine(0, 0), gate, () -> true, broken, failure -> {
-            assertThat(gate.isClosed(Reason.SUSPENDED)).isTrue();
+            assertThat(gate.isClosed(NotServingReason.SUSPENDED)).isTrue();
             fatal.add(failure);
         });
-        fence.recall(List.of(new Ahead("node2", 7)));
+        fence.recall(List.of(new HigherEpochMember("node2", 7)));
 
         node.remove("node2");
         fence.look(node.directory.contents());
@@ -168,14 +168,14 @@ final class FenceTest {
     void shouldRememberThatThisDirectoryIsAnOldCopyAndNotStartOnItAgain() {
         node.introductions.answered(
                 from("node2").recorded("i1", BootId.of(9, 1), false).hello());
-        assertThat(node.gate.isClosed(Reason.DISOWNED)).isTrue();
-        assertThat(node.remembered).containsExactly(Fencing.OLD_COPY);
+        assertThat(node.gate.isClosed(NotServingReason.DISOWNED)).isTrue();
+        assertThat(node.remembered).containsExactly(FenceReason.OLD_COPY);
 
         IntroducedNode next = new IntroducedNode();
         StartInquiry inquiry = new StartInquiry(IntroducedNode.SELF, StateHeader.EMPTY, null);
-        for (Fencing kind : List.of(Fencing.OLD_COPY, Fencing.OTHER_INSTANCE)) {
+        for (FenceReason kind : List.of(FenceReason.OLD_COPY, FenceReason.OTHER_INSTANCE)) {
             assertThatThrownBy(() -> inquiry.mayTakePart(
-                            Optional.of(new Fenced(kind, 1, "node2")),
+                            Optional.of(new FenceRecord(kind, 1, "node2")),
                             Set.of("http://node2:8080"),
                             Duration.ZERO,
                             next.fence,
@@ -202,7 +202,7 @@ final class FenceTest {
         node.service.hello(from("node2").http("https://node2:8443").hello(), true);
         assertThat(node.asked).containsExactly("https://node2:8443");
 
-        node.record("node3", "https://node3:8443", MemberRecord.Intent.VOTER);
+        node.record("node3", "https://node3:8443", MemberIntent.VOTER);
         node.service.hello(from("node3").http("http://node3:8080").hello(), true);
         assertThat(node.asked).containsExactly("https://node2:8443", "https://node3:8443");
     }
@@ -211,7 +211,7 @@ final class FenceTest {
     void shouldFollowAMemberBackFromTlsIfItTakesPlainItselfButNotAStranger() {
         IntroducedNode opening = new IntroducedNode(true);
         for (String id : List.of("node2", "node3")) {
-            opening.record(id, "https://" + id + ":8080", MemberRecord.Intent.VOTER);
+            opening.record(id, "https://" + id + ":8080", MemberIntent.VOTER);
             opening.service.hello(from(id).http("http://" + id + ":8080").hello(), id.equals("node2"));
         }
 
@@ -258,7 +258,7 @@ final class FenceTest {
         assertThat(fence.isSilenced()).isTrue();
 
         java.util.concurrent.atomic.AtomicBoolean closed = new java.util.concurrent.atomic.AtomicBoolean();
-        fence.watch(new io.raftkv.raft.RaftEngineStub() {
+        fence.watch(new RaftEngineStub() {
             @Override
             public void close() {
                 closed.set(true);

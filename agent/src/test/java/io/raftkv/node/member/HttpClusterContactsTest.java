@@ -3,11 +3,11 @@ package io.raftkv.node.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.raftkv.api.ClusterApi.JoinRequest;
+import io.raftkv.api.JoinRequest;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ConfigLoader;
-import io.raftkv.config.ConfigLoader.ConfigSources;
-import io.raftkv.node.start.ClusterContacts.JoinAnswer;
+import io.raftkv.config.ConfigSources;
+import io.raftkv.node.start.JoinOutcome;
 import io.raftkv.raft.Await;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -69,13 +69,13 @@ final class HttpClusterContactsTest {
     void shouldEndWithTheReasonWhereItWillNot(int answer) {
         status = answer;
         body = "{\"error\":\"never, because\",\"code\":\"X\"}";
-        assertThat(Await.result(join())).isEqualTo(new JoinAnswer.Refused(answer + ": never, because"));
+        assertThat(Await.result(join())).isEqualTo(new JoinOutcome.Refused(answer + ": never, because"));
         body = "<html>a proxy</html>";
         assertThat(Await.result(join()))
-                .isEqualTo(new JoinAnswer.Refused(answer + ": this is not a response from a RaftKV agent"));
+                .isEqualTo(new JoinOutcome.Refused(answer + ": this is not a response from a RaftKV agent"));
     }
 
-    private java.util.concurrent.CompletableFuture<JoinAnswer> join() {
+    private java.util.concurrent.CompletableFuture<JoinOutcome> join() {
         String url = "http://127.0.0.1:" + member.getAddress().getPort();
         return new HttpClusterContacts(client, Optional.empty(), new MemberCalls(config, () -> true))
                 .join(url, REQUEST);

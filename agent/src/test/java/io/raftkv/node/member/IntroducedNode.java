@@ -1,22 +1,21 @@
 package io.raftkv.node.member;
 
+import io.raftkv.api.JoinRequest;
 import io.raftkv.api.NodeDescription;
 import io.raftkv.api.PeerHello;
-import io.raftkv.command.Command.Mutation;
-import io.raftkv.node.member.LogReach.ReachRecord;
-import io.raftkv.node.member.MemberDirectory.MemberRecord;
-import io.raftkv.node.member.MemberDirectory.Tombstone;
-import io.raftkv.node.member.NodeIdentity.BootId;
-import io.raftkv.node.member.PeerExchange.PeerTable;
+import io.raftkv.api.RecordedMatchIndex;
+import io.raftkv.api.RecordedPeerState;
+import io.raftkv.command.Mutation;
 import io.raftkv.node.start.ClusterContacts;
-import io.raftkv.node.start.ClusterContacts.JoinAnswer;
 import io.raftkv.node.start.FenceMemory;
-import io.raftkv.node.start.Identity.Ahead;
-import io.raftkv.node.start.Identity.Fencing;
+import io.raftkv.node.start.FenceReason;
+import io.raftkv.node.start.HigherEpochMember;
+import io.raftkv.node.start.JoinOutcome;
+import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
-import io.raftkv.raft.RaftEngine.EngineRole;
-import io.raftkv.raft.RaftEngine.EngineStatus;
+import io.raftkv.raft.RaftEngineStub;
 import io.raftkv.store.StoredValue;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -39,11 +38,11 @@ public final class IntroducedNode {
     final ServingGate gate = new ServingGate();
     final MemberDirectory directory = new MemberDirectory();
     final Remembered memory = new Remembered();
-    final List<Fencing> remembered = memory.fences;
+    final List<FenceReason> remembered = memory.fences;
     final AtomicBoolean engineStopped = new AtomicBoolean();
     final Map<String, PeerHello> world = new HashMap<>();
     final List<String> asked = new ArrayList<>();
-    final PeerTable peers = new PeerTable(() -> 0);
+    final PeerHelloCache peers = new PeerHelloCache(() -> 0);
     final AtomicLong clockNanos = new AtomicLong();
     final Fence fence;
     final MembershipService service;
@@ -56,7 +55,7 @@ public final class IntroducedNode {
 
     IntroducedNode(boolean takesPlain) {
         for (int i = 1; i <= 3; i++) {
-            record("node" + i, "http://node" + i + ":8080", MemberRecord.Intent.VOTER);
+            record("node" + i, "http://node" + i + ":8080", MemberIntent.VOTER);
         }
         StoppedEngine none = new StoppedEngine(10, 10);
         fence = new Fence(SELF, none, gate, () -> true, memory, failure -> {
@@ -69,7 +68,7 @@ public final class IntroducedNode {
                 directory,
                 gate,
                 new StateHashHistory("node1", Set::of, text -> {}, raised -> {}),
-                new ReachRecord(),
+                new MatchIndexStore(),
                 peers,
                 fence,
                 new MembershipIntents(SELF, directory, null, null, null, null, () -> false),
@@ -88,21 +87,21 @@ public final class IntroducedNode {
 
     /** What outlives the process. */
     static class Remembered implements FenceMemory {
-        final List<Fencing> fences = new ArrayList<>();
-        List<Ahead> ahead = List.of();
+        final List<FenceReason> fences = new ArrayList<>();
+        List<HigherEpochMember> ahead = List.of();
 
         @Override
-        public void fence(Fencing kind, long byEpoch, String toldBy) {
+        public void fence(FenceReason kind, long byEpoch, String toldBy) {
             fences.add(kind);
         }
 
         @Override
-        public void ahead(List<Ahead> members) throws IOException {
+        public void ahead(List<HigherEpochMember> members) throws IOException {
             ahead = members;
         }
     }
 
-    void record(String id, String http, MemberRecord.Intent intent) {
+    void record(String id, String http, MemberIntent intent) {
         MemberRecord record = new MemberRecord(
                 new NodeDescription(id, id + ":7000", http, "i-" + id, BootId.of(1, 0), "test", null), intent);
         Mutation.Put put = (Mutation.Put) MemberDirectory.put(record);
@@ -112,7 +111,8 @@ public final class IntroducedNode {
     /** As the cluster records that a member was removed. */
     void remove(String id) {
         directory.applied(MemberDirectory.memberKey(id), null);
-        Mutation.Put put = (Mutation.Put) MemberDirectory.put(new Tombstone(id, id + ":7000", null, "i-" + id, 0));
+        Mutation.Put put =
+                (Mutation.Put) MemberDirectory.put(new MemberTombstone(id, id + ":7000", null, "i-" + id, 0));
         directory.applied(put.key(), new StoredValue(2, put.value()));
     }
 
@@ -137,7 +137,7 @@ public final class IntroducedNode {
         private long applied = 10;
         private String hash;
         private Long hashIndex;
-        private PeerHello.Recorded you;
+        private RecordedPeerState you;
 
         private Greeting(String id) {
             this.id = id;
@@ -193,13 +193,13 @@ public final class IntroducedNode {
         }
 
         Greeting recorded(String instanceId, Long boot, boolean removed) {
-            you = new PeerHello.Recorded(instanceId, boot, removed, null);
+            you = new RecordedPeerState(instanceId, boot, removed, null);
             return this;
         }
 
         /** The log of the asking node's directory has held this entry. */
         Greeting reached(String instanceId, long index) {
-            you = new PeerHello.Recorded(null, null, false, new PeerHello.Reached(instanceId, index));
+            you = new RecordedPeerState(null, null, false, new RecordedMatchIndex(instanceId, index));
             return this;
         }
 
@@ -222,7 +222,7 @@ public final class IntroducedNode {
         }
     }
 
-    private final class RunningEngine extends io.raftkv.raft.RaftEngineStub {
+    private final class RunningEngine extends RaftEngineStub {
         @Override
         public EngineStatus status() {
             return status;
@@ -245,7 +245,7 @@ public final class IntroducedNode {
         }
 
         @Override
-        public CompletableFuture<JoinAnswer> join(String baseUrl, io.raftkv.api.ClusterApi.JoinRequest request) {
+        public CompletableFuture<JoinOutcome> join(String baseUrl, JoinRequest request) {
             throw new AssertionError("not expected");
         }
     }

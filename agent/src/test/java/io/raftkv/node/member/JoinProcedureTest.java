@@ -4,14 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ApiException;
-import io.raftkv.api.ClusterApi.JoinRequest;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Formats;
+import io.raftkv.api.JoinRequest;
 import io.raftkv.api.NodeDescription;
 import io.raftkv.api.PeerHello;
-import io.raftkv.node.member.MemberDirectory.Contents;
-import io.raftkv.node.member.MemberDirectory.MemberRecord;
-import io.raftkv.node.member.SystemRecords.Versioned;
 import io.raftkv.node.start.OwnFormats;
 import io.raftkv.raft.PeerAddress;
 import java.util.List;
@@ -85,8 +82,8 @@ class JoinProcedureTest {
     void shouldTellACopiedConfigurationFromAnEmptiedDisk() {
         MemberRecord member = new MemberRecord(
                 new NodeDescription("node1", "node1:7000", "http://node1:8080", "its own", 1, "test", null),
-                MemberRecord.Intent.VOTER);
-        Contents contents = new Contents(Map.of("node1", new Versioned<>(member, 1)), Map.of());
+                MemberIntent.VOTER);
+        MemberRecords contents = new MemberRecords(Map.of("node1", new VersionedRecord<>(member, 1)), Map.of());
         PeerHello itself = PeerHello.question(member.node(), "c", 1, 1);
         JoinRequest another = new JoinRequest("node1", "node1:7000", null, true, "other", null, null, null, null);
 

@@ -3,17 +3,15 @@ package io.raftkv.node.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.api.ClusterApi.TransferRequest;
 import io.raftkv.api.NodeDescription;
 import io.raftkv.api.PeerHello;
-import io.raftkv.node.member.LogReach.ReachRecord;
-import io.raftkv.node.member.PeerExchange.PeerTable;
+import io.raftkv.api.TransferRequest;
+import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
+import io.raftkv.raft.PeerProgress;
 import io.raftkv.raft.RaftEngine;
-import io.raftkv.raft.RaftEngine.EngineRole;
-import io.raftkv.raft.RaftEngine.EngineStatus;
-import io.raftkv.raft.RaftEngine.PeerProgress;
 import io.raftkv.raft.RaftEngineStub;
 import java.time.Duration;
 import java.util.HashMap;
@@ -34,7 +32,7 @@ final class LeadershipTransferTest {
     private static final PeerAddress NODE3 = new PeerAddress("node3", 7000);
 
     private final AtomicLong nanos = new AtomicLong();
-    private final PeerTable peers = new PeerTable(nanos::get);
+    private final PeerHelloCache peers = new PeerHelloCache(nanos::get);
     private final Map<PeerAddress, PeerProgress> progress = new HashMap<>();
 
     @Test
@@ -174,7 +172,8 @@ final class LeadershipTransferTest {
 
     private LeadershipTransfer transfer(RaftEngine engine, Duration timeout) {
         MemberDirectory directory = new MemberDirectory();
-        ClusterView view = new ClusterView(IntroducedNode.SELF, engine, directory, peers, new ReachRecord(), WINDOW);
+        ClusterView view =
+                new ClusterView(IntroducedNode.SELF, engine, directory, peers, new MatchIndexStore(), WINDOW);
         return new LeadershipTransfer(engine, view, new Leadership(engine, directory), WINDOW, timeout);
     }
 

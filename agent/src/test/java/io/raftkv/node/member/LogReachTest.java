@@ -4,24 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
-import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.LogPosition;
+import io.raftkv.command.Mutation;
 import io.raftkv.command.Space;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.node.member.LogReach.MemberReach;
-import io.raftkv.node.member.LogReach.ReachRecord;
 import io.raftkv.node.member.LogReach.Reached;
-import io.raftkv.node.member.MemberDirectory.MemberRecord;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.store.StateHeader;
 import io.raftkv.store.StoredValue;
 import io.raftkv.wal.Wal;
-import io.raftkv.wal.Wal.WalListener;
-import io.raftkv.wal.Wal.WalOptions;
 import io.raftkv.wal.WalEntry;
-import io.raftkv.wal.WalEntry.EntryType;
+import io.raftkv.wal.WalEntryType;
+import io.raftkv.wal.WalListener;
+import io.raftkv.wal.WalOptions;
 import io.raftkv.wal.WalRecovery;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -61,13 +59,13 @@ final class LogReachTest {
     void shouldBeFoundInTheLogBeforeAnythingIsApplied() throws IOException {
         try (Wal log = open()) {
             log.append(List.of(
-                    entry(1, LogReach.ReachRecord.put(reached(10, 7))),
-                    entry(2, LogReach.ReachRecord.put(reached(12, 12))),
+                    entry(1, MatchIndexStore.put(reached(10, 7))),
+                    entry(2, MatchIndexStore.put(reached(12, 12))),
                     entry(3, new Mutation.Put(Bytes.utf8("lease"), Bytes.utf8("{}")))));
 
-            ReachRecord record = new ReachRecord();
+            MatchIndexStore record = new MatchIndexStore();
             record.search(log, 0);
-            Mutation.Put replayed = (Mutation.Put) ReachRecord.put(reached(10, 7));
+            Mutation.Put replayed = (Mutation.Put) MatchIndexStore.put(reached(10, 7));
             record.applied(replayed.key(), new StoredValue(1, replayed.value()));
 
             assertThat(record.of(NODE2)).isEqualTo(12);
@@ -79,10 +77,12 @@ final class LogReachTest {
     /** Without a leader nothing is applied, and the only member that knows this node's log as longer may be a new one. */
     @Test
     void shouldAskTheMembersThatOnlyTheLogNamesUntilItIsApplied() throws IOException {
-        ReachRecord record = new ReachRecord();
+        MatchIndexStore record = new MatchIndexStore();
         try (Wal log = open()) {
             log.append(List.of(
-                    entry(1, ReachRecord.put(reached(10, 7))), entry(2, member("node3")), entry(3, member("node1"))));
+                    entry(1, MatchIndexStore.put(reached(10, 7))),
+                    entry(2, member("node3")),
+                    entry(3, member("node1"))));
             record.search(log, 0);
         }
         AtomicReference<StateHeader> state = new AtomicReference<>(StateHeader.EMPTY);
@@ -103,8 +103,8 @@ final class LogReachTest {
     }
 
     private static Mutation member(String id) {
-        return MemberDirectory.put(new MemberRecord(
-                DescribedNode.at(id, id + ":7000", "http://" + id + ":8080"), MemberRecord.Intent.VOTER));
+        return MemberDirectory.put(
+                new MemberRecord(DescribedNode.at(id, id + ":7000", "http://" + id + ":8080"), MemberIntent.VOTER));
     }
 
     private static Reached reached(long committed, long index) {
@@ -113,6 +113,6 @@ final class LogReachTest {
 
     private static WalEntry entry(long index, Mutation mutation) {
         Command write = new Command.Write(Space.SYSTEM, List.of(), List.of(mutation));
-        return new WalEntry(1, index, EntryType.DATA, 5, CommandCodec.encode(new CommandGroup(5, List.of(write))));
+        return new WalEntry(1, index, WalEntryType.DATA, 5, CommandCodec.encode(new CommandGroup(5, List.of(write))));
     }
 }

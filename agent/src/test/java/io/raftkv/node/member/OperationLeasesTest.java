@@ -5,24 +5,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.LeaseApi.LeaseRequest;
-import io.raftkv.api.LeaseApi.LeaseResponse;
+import io.raftkv.api.LeaseRequest;
+import io.raftkv.api.LeaseResponse;
 import io.raftkv.command.ClockReading;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.Space;
-import io.raftkv.node.member.Leadership.NotLeaderException;
-import io.raftkv.node.member.OperationLeases.LeaseRecord;
 import io.raftkv.node.member.OperationLeases.OperationLease;
 import io.raftkv.node.write.CommandWriter;
+import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
+import io.raftkv.raft.ProposalResult;
 import io.raftkv.raft.Proposer;
-import io.raftkv.raft.Proposer.ProposerListener;
-import io.raftkv.raft.Proposer.ProposerOptions;
-import io.raftkv.raft.RaftEngine.EngineRole;
-import io.raftkv.raft.RaftEngine.EngineStatus;
+import io.raftkv.raft.ProposerListener;
+import io.raftkv.raft.ProposerOptions;
 import io.raftkv.raft.RaftEngineStub;
 import io.raftkv.store.KvStateMachine;
 import io.raftkv.store.MemoryKeySpace;
@@ -295,14 +294,15 @@ class OperationLeasesTest {
         }
 
         @Override
-        public CompletableFuture<Applied> propose(CommandGroup group) {
+        public CompletableFuture<ProposalResult> propose(CommandGroup group) {
             LogPosition position = new LogPosition(1, ++lastIndex);
             KvStateMachine.Applied applied = machine.apply(position, group);
             applied.changes().forEach((key, value) -> {
                 assertThat(key.space()).isEqualTo(Space.SYSTEM);
                 record.applied(key.key(), value);
             });
-            return CompletableFuture.completedFuture(new Applied(position, applied.results(), System.nanoTime(), 0));
+            return CompletableFuture.completedFuture(
+                    new ProposalResult(position, applied.results(), System.nanoTime(), 0));
         }
     }
 }

@@ -7,10 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.node.member.Fence.PeerJudgement;
 import io.raftkv.node.member.Fence.PeerJudgement.Verdict;
 import io.raftkv.node.member.IntroducedNode.Greeting;
-import io.raftkv.node.member.NodeIdentity.BootId;
+import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.PeerAddress;
-import io.raftkv.raft.RaftEngine.EngineRole;
-import io.raftkv.raft.RaftEngine.EngineStatus;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

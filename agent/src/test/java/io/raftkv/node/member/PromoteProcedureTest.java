@@ -2,7 +2,7 @@ package io.raftkv.node.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.raft.RaftEngine.PeerProgress;
+import io.raftkv.raft.PeerProgress;
 import org.junit.jupiter.api.Test;
 
 /** When a member is near enough for a vote. */

@@ -2,7 +2,6 @@ package io.raftkv.node.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.node.member.QuorumGuard.Voter;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,7 +14,7 @@ final class QuorumGuardTest {
     void shouldAllowExactlyTheRemovalsAfterWhichTheRestCanDecide() {
         for (int size = 1; size <= VOTERS_MAX; size++) {
             for (int alive = 0; alive < 1 << size; alive++) {
-                List<Voter> voters = voters(size, alive);
+                List<VoterLiveness> voters = voters(size, alive);
                 for (int target = 0; target < size; target++) {
                     int left = size - 1;
                     int answering = Integer.bitCount(alive & ~(1 << target));
@@ -31,11 +30,11 @@ final class QuorumGuardTest {
 
     @Test
     void shouldSpellOutTheArithmeticAndWhoIsSilent() {
-        List<Voter> voters = List.of(
-                new Voter("n0", true, 0),
-                new Voter("n1", true, 10),
-                new Voter("n2", false, 65_000),
-                new Voter("n3", false, -1));
+        List<VoterLiveness> voters = List.of(
+                new VoterLiveness("n0", true, 0),
+                new VoterLiveness("n1", true, 10),
+                new VoterLiveness("n2", false, 65_000),
+                new VoterLiveness("n3", false, -1));
         assertThat(QuorumGuard.refusal("n1", voters))
                 .hasValueSatisfying(text -> assertThat(text)
                         .contains(
@@ -44,10 +43,10 @@ final class QuorumGuardTest {
                         .contains("n3 has never responded to this leader"));
     }
 
-    private static List<Voter> voters(int size, int alive) {
-        List<Voter> voters = new ArrayList<>();
+    private static List<VoterLiveness> voters(int size, int alive) {
+        List<VoterLiveness> voters = new ArrayList<>();
         for (int i = 0; i < size; i++) {
-            voters.add(new Voter("n" + i, (alive >> i & 1) == 1, 1000L * i));
+            voters.add(new VoterLiveness("n" + i, (alive >> i & 1) == 1, 1000L * i));
         }
         return voters;
     }

@@ -4,15 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ApiException;
-import io.raftkv.node.member.LogReach.ReachRecord;
-import io.raftkv.node.member.MemberDirectory.MemberRecord;
-import io.raftkv.node.member.PeerExchange.PeerTable;
+import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
-import io.raftkv.raft.RaftEngine.EngineRole;
-import io.raftkv.raft.RaftEngine.EngineStatus;
-import io.raftkv.raft.RaftEngine.PeerProgress;
-import io.raftkv.raft.RaftEngine.PeerTraffic;
+import io.raftkv.raft.PeerProgress;
+import io.raftkv.raft.PeerTraffic;
 import io.raftkv.raft.RaftEngineStub;
 import io.raftkv.store.StoredValue;
 import java.time.Duration;
@@ -70,11 +67,11 @@ class RemoveProcedureTest {
     private void carryOn() {
         MemberDirectory directory = new MemberDirectory();
         MemberRecord member =
-                new MemberRecord(DescribedNode.at("node3", LEAVING.toString(), null), MemberRecord.Intent.LEAVING);
+                new MemberRecord(DescribedNode.at("node3", LEAVING.toString(), null), MemberIntent.LEAVING);
         directory.applied(MemberDirectory.memberKey("node3"), new StoredValue(1, SystemRecords.encode(member)));
         Leadership leadership = new Leadership(engine, directory);
         ClusterView view = new ClusterView(
-                IntroducedNode.SELF, engine, directory, new PeerTable(() -> 0), new ReachRecord(), WINDOW);
+                IntroducedNode.SELF, engine, directory, new PeerHelloCache(() -> 0), new MatchIndexStore(), WINDOW);
         LeadershipTransfer transfer = new LeadershipTransfer(engine, view, leadership, WINDOW, WINDOW);
         ConfigurationChanges changes = new ConfigurationChanges(engine, null, leadership, () -> true, WINDOW);
         new RemoveProcedure(IntroducedNode.SELF, directory, changes, transfer).carryOn(member);

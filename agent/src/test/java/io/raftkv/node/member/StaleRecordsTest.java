@@ -6,18 +6,14 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkv.api.Json;
 import io.raftkv.api.NodeDescription;
 import io.raftkv.api.PeerHello;
-import io.raftkv.command.Command.Mutation;
+import io.raftkv.command.Mutation;
 import io.raftkv.node.member.Fence.PeerJudgement;
 import io.raftkv.node.member.Fence.PeerJudgement.Verdict;
-import io.raftkv.node.member.LogReach.ReachRecord;
-import io.raftkv.node.member.MemberDirectory.MemberRecord;
-import io.raftkv.node.member.NodeIdentity.BootId;
-import io.raftkv.node.member.PeerExchange.PeerTable;
+import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.RaftEngine;
-import io.raftkv.raft.RaftEngine.EngineRole;
-import io.raftkv.raft.RaftEngine.EngineStatus;
 import io.raftkv.raft.RaftEngineStub;
 import io.raftkv.store.StoredValue;
 import java.util.List;
@@ -72,7 +68,7 @@ class StaleRecordsTest {
         return new MemberRecord(
                 new NodeDescription(
                         nodeId, nodeId + ":7000", "http://" + nodeId + ":8080", instanceId, 1, "test", null),
-                MemberRecord.Intent.VOTER);
+                MemberIntent.VOTER);
     }
 
     private static MemberDirectory directoryOf(MemberRecord... members) {
@@ -92,8 +88,8 @@ class StaleRecordsTest {
                 directory,
                 gate,
                 new StateHashHistory("node1", Set::of, text -> {}, raised -> {}),
-                new ReachRecord(),
-                new PeerTable(() -> 0),
+                new MatchIndexStore(),
+                new PeerHelloCache(() -> 0),
                 new Fence(
                         SELF,
                         new StoppedEngine(0, 0),

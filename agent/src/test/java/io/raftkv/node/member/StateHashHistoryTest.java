@@ -142,8 +142,8 @@ final class StateHashHistoryTest {
         assertThat(hashes.comparable(INDEX)).isNull();
         hashes.own(INDEX, "aa");
         hashes.own(2 * INDEX, "bb");
-        assertThat(hashes.latest()).isEqualTo(new StateHashHistory.Sample(2 * INDEX, "bb"));
-        assertThat(hashes.comparable(INDEX)).isEqualTo(new StateHashHistory.Sample(INDEX, "aa"));
+        assertThat(hashes.latest()).isEqualTo(new StateHashSample(2 * INDEX, "bb"));
+        assertThat(hashes.comparable(INDEX)).isEqualTo(new StateHashSample(INDEX, "aa"));
         assertThat(hashes.comparable(3 * INDEX)).isEqualTo(hashes.latest());
         assertThat(hashes.comparable(null)).isEqualTo(hashes.latest());
     }

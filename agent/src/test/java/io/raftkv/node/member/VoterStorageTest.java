@@ -5,14 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.PeerHello;
-import io.raftkv.api.PeerHello.Storage;
-import io.raftkv.node.member.LogReach.ReachRecord;
-import io.raftkv.node.member.PeerExchange.PeerTable;
+import io.raftkv.api.PeerStorageStatus;
+import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
-import io.raftkv.raft.RaftEngine.EngineRole;
-import io.raftkv.raft.RaftEngine.EngineStatus;
-import io.raftkv.raft.RaftEngine.PeerProgress;
+import io.raftkv.raft.PeerProgress;
 import io.raftkv.raft.RaftEngineStub;
 import java.time.Duration;
 import java.util.List;
@@ -24,28 +22,29 @@ import org.junit.jupiter.api.Test;
 
 /** Three voters, and {@code node1} leads: who should lead instead, and when nobody may write. */
 final class VoterStorageTest {
-    private static final Storage PLENTY = new Storage(300, 100, false, false, false);
-    private static final Storage ENOUGH = new Storage(150, 100, false, false, false);
-    private static final Storage FULL = new Storage(99, 100, false, false, false);
-    private static final Storage DELETED = new Storage(300, 100, true, false, false);
+    private static final PeerStorageStatus PLENTY = new PeerStorageStatus(300, 100, false, false, false);
+    private static final PeerStorageStatus ENOUGH = new PeerStorageStatus(150, 100, false, false, false);
+    private static final PeerStorageStatus FULL = new PeerStorageStatus(99, 100, false, false, false);
+    private static final PeerStorageStatus DELETED = new PeerStorageStatus(300, 100, true, false, false);
     private static final Duration WINDOW = Duration.ofMillis(100);
     private static final PeerAddress NODE1 = IntroducedNode.SELF.address();
 
     private final AtomicLong nanos = new AtomicLong();
-    private final PeerTable peers = new PeerTable(nanos::get);
+    private final PeerHelloCache peers = new PeerHelloCache(nanos::get);
     private final Engine engine = new Engine();
-    private Storage mine = PLENTY;
+    private PeerStorageStatus mine = PLENTY;
     private final VoterStorage voters = voters();
 
     private VoterStorage voters() {
         MemberDirectory directory = new MemberDirectory();
-        ClusterView view = new ClusterView(IntroducedNode.SELF, engine, directory, peers, new ReachRecord(), WINDOW);
+        ClusterView view =
+                new ClusterView(IntroducedNode.SELF, engine, directory, peers, new MatchIndexStore(), WINDOW);
         LeadershipTransfer transfer =
                 new LeadershipTransfer(engine, view, new Leadership(engine, directory), WINDOW, Duration.ofSeconds(5));
         return new VoterStorage(IntroducedNode.SELF, () -> mine, engine, view, transfer, nanos::get);
     }
 
-    private void says(String node, Storage storage) {
+    private void says(String node, PeerStorageStatus storage) {
         peers.heard(new PeerHello(
                 DescribedNode.called(node),
                 "c",

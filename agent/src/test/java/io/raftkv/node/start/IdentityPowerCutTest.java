@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.disk.SimulatedDisk;
 import io.raftkv.disk.SimulatedDisk.Survival;
-import io.raftkv.node.start.Identity.Fenced;
-import io.raftkv.node.start.Identity.Fencing;
 import io.raftkv.wal.Wal.WalClosedException;
 import io.raftkv.wal.WalEntry;
-import io.raftkv.wal.WalEntry.EntryType;
+import io.raftkv.wal.WalEntryType;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,7 +41,7 @@ class IdentityPowerCutTest {
         private final SimulatedDisk disk;
         private final StartingNode node;
         private Optional<Identity> told = Optional.empty();
-        private Optional<Fenced> fence = Optional.empty();
+        private Optional<FenceRecord> fence = Optional.empty();
         private long entriesKept;
 
         Lives(long seed, Path data) throws IOException {
@@ -104,16 +102,20 @@ class IdentityPowerCutTest {
 
         private void act(PreparedNode prepared) throws IOException {
             if (fence.isEmpty() && random.nextInt(40) == 0) {
-                Fencing kind = Fencing.values()[random.nextInt(Fencing.values().length)];
+                FenceReason kind = FenceReason.values()[random.nextInt(FenceReason.values().length)];
                 prepared.identityFile().fence(kind, prepared.identity().epoch() + 1, "node2");
-                fence = Optional.of(new Fenced(kind, prepared.identity().epoch() + 1, "node2"));
+                fence = Optional.of(new FenceRecord(kind, prepared.identity().epoch() + 1, "node2"));
                 return;
             }
             long next = entriesKept + 1;
             prepared.wal()
                     .wal()
                     .append(List.of(new WalEntry(
-                            Math.max(1, prepared.wal().wal().lastTerm()), next, EntryType.DATA, next, new byte[20])));
+                            Math.max(1, prepared.wal().wal().lastTerm()),
+                            next,
+                            WalEntryType.DATA,
+                            next,
+                            new byte[20])));
             entriesKept = next;
         }
     }

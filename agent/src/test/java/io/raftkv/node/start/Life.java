@@ -2,10 +2,10 @@ package io.raftkv.node.start;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
-import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.LogPosition;
+import io.raftkv.command.Mutation;
 import io.raftkv.command.Space;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.raft.GroupConfiguration;
@@ -14,14 +14,14 @@ import io.raftkv.raft.PeerAddress;
 import io.raftkv.rocks.DisposableState;
 import io.raftkv.rocks.RocksOptions;
 import io.raftkv.snapshot.PublishedSnapshot;
-import io.raftkv.snapshot.SnapshotManifest.Member;
+import io.raftkv.snapshot.SnapshotMember;
 import io.raftkv.snapshot.SnapshotOrigin;
 import io.raftkv.snapshot.SnapshotPublisher;
 import io.raftkv.store.KeyRange;
 import io.raftkv.store.KvStateMachine;
 import io.raftkv.store.StateHeader;
 import io.raftkv.wal.WalEntry;
-import io.raftkv.wal.WalEntry.EntryType;
+import io.raftkv.wal.WalEntryType;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,7 @@ public final class Life implements AutoCloseable {
     private final DisposableState state;
     private final KvStateMachine machine;
     private long term;
-    private List<Member> members;
+    private List<SnapshotMember> members;
 
     /** Begins with the state that the start prepared: the snapshot, and the log after it. */
     public Life(PreparedNode prepared, long term) throws StartRefusedException, IOException {
@@ -69,7 +69,7 @@ public final class Life implements AutoCloseable {
     /** The same, of commands that arrived at the same time. */
     public Life commitTogether(List<Command> commands) throws IOException {
         CommandGroup group = new CommandGroup(1_700_000_000_000L + next(), commands);
-        append(EntryType.DATA, group.stampMillis(), CommandCodec.encode(group));
+        append(WalEntryType.DATA, group.stampMillis(), CommandCodec.encode(group));
         return this;
     }
 
@@ -88,14 +88,14 @@ public final class Life implements AutoCloseable {
                 .map(member -> PeerAddress.parse(member.address()))
                 .toList();
         append(
-                EntryType.CONFIGURATION,
+                WalEntryType.CONFIGURATION,
                 0,
                 GroupConfiguration.stable(new Membership(addresses, List.of())).encode());
         return this;
     }
 
-    private static Member member(String id, String address) {
-        return new Member(id, address, "http://" + address.replace(":70", ":80"), "Voter");
+    private static SnapshotMember member(String id, String address) {
+        return new SnapshotMember(id, address, "http://" + address.replace(":70", ":80"), "Voter");
     }
 
     public PublishedSnapshot snapshot() throws IOException {
@@ -141,7 +141,7 @@ public final class Life implements AutoCloseable {
         return prepared.wal().wal().lastIndex() + 1;
     }
 
-    private void append(EntryType type, long stampMillis, byte[] payload) throws IOException {
+    private void append(WalEntryType type, long stampMillis, byte[] payload) throws IOException {
         WalEntry entry = new WalEntry(term, next(), type, stampMillis, payload);
         prepared.wal().wal().append(List.of(entry));
         apply(entry);
@@ -149,7 +149,7 @@ public final class Life implements AutoCloseable {
 
     private void apply(WalEntry entry) {
         LogPosition position = new LogPosition(entry.term(), entry.index());
-        if (entry.type() == EntryType.DATA) {
+        if (entry.type() == WalEntryType.DATA) {
             machine.apply(position, CommandCodec.decode(entry.payload()));
         } else {
             machine.skip(position);

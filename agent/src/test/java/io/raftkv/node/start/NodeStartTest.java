@@ -3,9 +3,6 @@ package io.raftkv.node.start;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.node.start.ClusterContacts.JoinAnswer;
-import io.raftkv.node.start.Identity.Ahead;
-import io.raftkv.node.start.Identity.Fencing;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -153,7 +150,7 @@ class NodeStartTest {
     @Test
     void shouldTellARemovedNodeWhyItDoesNotComeBack() throws Exception {
         node.with("raft.bootstrap", "false").with("raft.join_addr", "node2:8080");
-        node.joinAnswer = new JoinAnswer.Refused("node1 was removed from this cluster: raftkvctl join node1");
+        node.joinAnswer = new JoinOutcome.Refused("node1 was removed from this cluster: raftkvctl join node1");
         assertRefused(node::start, "node1 was removed from this cluster: raftkvctl join node1");
     }
 
@@ -320,15 +317,15 @@ class NodeStartTest {
         try (PreparedNode prepared = node.start()) {
             Path file = node.data.resolve("raft/identity");
             String before = Files.readString(file);
-            prepared.identityFile().ahead(List.of(new Ahead("node2", future)));
+            prepared.identityFile().ahead(List.of(new HigherEpochMember("node2", future)));
             prepared.identityFile().ahead(List.of());
             assertThat(Files.readString(file))
                     .as("nothing new while nobody is ahead")
                     .isEqualTo(before);
-            prepared.identityFile().ahead(List.of(new Ahead("node2", future)));
+            prepared.identityFile().ahead(List.of(new HigherEpochMember("node2", future)));
         }
         try (PreparedNode prepared = node.start()) {
-            assertThat(prepared.identity().ahead()).containsExactly(new Ahead("node2", future));
+            assertThat(prepared.identity().ahead()).containsExactly(new HigherEpochMember("node2", future));
         }
         try (PreparedNode prepared =
                 node.with("raft.advertise_addr", "elsewhere:7000").start()) {
@@ -340,7 +337,7 @@ class NodeStartTest {
     @Test
     void shouldStaySilentOverRestartsOnceTheClusterWentOnWithoutIt() throws Exception {
         try (PreparedNode prepared = node.start()) {
-            prepared.identityFile().fence(Fencing.SUPERSEDED, 9, "node2");
+            prepared.identityFile().fence(FenceReason.SUPERSEDED, 9, "node2");
         }
         try (PreparedNode prepared =
                 node.with("raft.advertise_addr", "elsewhere:7000").start()) {

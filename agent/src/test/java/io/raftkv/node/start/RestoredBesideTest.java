@@ -3,13 +3,13 @@ package io.raftkv.node.start;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkv.backup.ArchivedState;
 import io.raftkv.backup.BackupExtractor;
-import io.raftkv.backup.BackupManifest.ArchivedState;
 import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupSource;
 import io.raftkv.backup.BackupStart;
 import io.raftkv.backup.BackupVerifier;
 import io.raftkv.backup.BackupWriter;
-import io.raftkv.backup.PreparedBackup.BackupSource;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Command.Mutation;
-import io.raftkv.disk.Disk.DiskFile;
+import io.raftkv.command.Mutation;
+import io.raftkv.disk.DiskFile;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.disk.SimulatedDisk;
-import io.raftkv.raft.EngineFiles.TermReading;
+import io.raftkv.raft.TermReadResult;
 import io.raftkv.raft.jraft.JraftFiles;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotVerification;
@@ -195,8 +195,8 @@ class RunbookRestoreTest {
             assertThat(prepared.identity().epoch()).isGreaterThan(1);
         }
         // ENGINE trap 13: at term 0 a peer with the old snapshot alone would count as newer than the founder.
-        TermReading term = new JraftFiles(new LocalDisk(), node.data.resolve("raft")).readTermAndVote();
-        assertThat(term).isInstanceOfSatisfying(TermReading.Whole.class, whole -> {
+        TermReadResult term = new JraftFiles(new LocalDisk(), node.data.resolve("raft")).readTermAndVote();
+        assertThat(term).isInstanceOfSatisfying(TermReadResult.Whole.class, whole -> {
             assertThat(whole.value().term()).isEqualTo(40);
             assertThat(whole.value().vote()).isEmpty();
         });

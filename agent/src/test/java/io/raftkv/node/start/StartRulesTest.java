@@ -3,13 +3,7 @@ package io.raftkv.node.start;
 import static io.raftkv.node.start.StartRulesTest.Kind.*;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.node.start.FilesFound.RaftFound;
-import io.raftkv.node.start.FilesFound.Situation;
-import io.raftkv.node.start.FilesFound.SnapshotsFound;
-import io.raftkv.node.start.FilesFound.WalFound;
-import io.raftkv.node.start.FoundingProbe.PeerAnswers;
-import io.raftkv.node.start.FoundingProbe.PeerAnswers.Finding;
-import io.raftkv.node.start.StartRules.StartSettings;
+import io.raftkv.node.start.BootstrapCheckResult.Finding;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -38,21 +32,21 @@ class StartRulesTest {
     }
 
     record Combination(
-            RaftFound raft,
-            WalFound wal,
-            SnapshotsFound snapshots,
-            Situation situation,
+            RaftDirStatus raft,
+            WalFilesStatus wal,
+            SnapshotDirStatus snapshots,
+            IdentityChange situation,
             boolean enabled,
             boolean bootstrap,
             boolean joinAddr,
             Finding heard,
             boolean movedAway) {
         boolean newcomer() {
-            return raft == RaftFound.ABSENT;
+            return raft == RaftDirStatus.ABSENT;
         }
 
         boolean member() {
-            return raft == RaftFound.WHOLE;
+            return raft == RaftDirStatus.WHOLE;
         }
 
         boolean wantsToFound() {
@@ -60,19 +54,19 @@ class StartRulesTest {
         }
 
         boolean logUnusable() {
-            return wal != WalFound.ABSENT && wal != WalFound.CONTIGUOUS;
+            return wal != WalFilesStatus.ABSENT && wal != WalFilesStatus.CONTIGUOUS;
         }
 
         boolean noSnapshots() {
-            return snapshots == SnapshotsFound.ABSENT;
+            return snapshots == SnapshotDirStatus.ABSENT;
         }
 
         boolean usableSnapshot() {
-            return snapshots == SnapshotsFound.VALID || snapshots == SnapshotsFound.BROUGHT_IN;
+            return snapshots == SnapshotDirStatus.VALID || snapshots == SnapshotDirStatus.BROUGHT_IN;
         }
 
         boolean emptyBesideData() {
-            return movedAway && noSnapshots() && wal == WalFound.ABSENT;
+            return movedAway && noSnapshots() && wal == WalFilesStatus.ABSENT;
         }
 
         boolean aliveElsewhere() {
@@ -95,24 +89,24 @@ class StartRulesTest {
                     Set.of(RESUME, REFOUND, REFUSE)),
             new Rule(
                     "1: a member starts with its log, without waiting for anybody",
-                    c -> c.member() && c.wal == WalFound.CONTIGUOUS && c.situation == Situation.UNCHANGED,
+                    c -> c.member() && c.wal == WalFilesStatus.CONTIGUOUS && c.situation == IdentityChange.UNCHANGED,
                     Set.of(RESUME, REFUSE)),
             new Rule(
                     "1: only damage, loss or a changed identity keeps a member from starting",
                     c -> c.member()
-                            && c.wal == WalFound.CONTIGUOUS
-                            && c.snapshots != SnapshotsFound.INVALID
-                            && c.situation != Situation.CHANGED_AMONG_OTHERS,
+                            && c.wal == WalFilesStatus.CONTIGUOUS
+                            && c.snapshots != SnapshotDirStatus.INVALID
+                            && c.situation != IdentityChange.CHANGED_AMONG_OTHERS,
                     Set.of(RESUME, REFOUND)),
             new Rule(
                     "1: a member whose log is gone or unusable must not vote with what is left",
-                    c -> c.member() && c.wal != WalFound.CONTIGUOUS,
+                    c -> c.member() && c.wal != WalFilesStatus.CONTIGUOUS,
                     Set.of(REFUSE)),
             new Rule(
                     "1: a member that others know by another address is replaced",
-                    c -> c.member() && c.situation == Situation.CHANGED_AMONG_OTHERS,
+                    c -> c.member() && c.situation == IdentityChange.CHANGED_AMONG_OTHERS,
                     Set.of(REFUSE)),
-            new Rule("2: who forgot its vote must not vote", c -> c.raft == RaftFound.DAMAGED, Set.of(REFUSE)),
+            new Rule("2: who forgot its vote must not vote", c -> c.raft == RaftDirStatus.DAMAGED, Set.of(REFUSE)),
             new Rule(
                     "3: never a second cluster beside one that counts on this node",
                     c -> c.wantsToFound() && (c.heard == Finding.MEMBER || c.heard == Finding.ADDRESSED),
@@ -127,7 +121,10 @@ class StartRulesTest {
                     Set.of(JOIN, REFUSE)),
             new Rule(
                     "3: and joined it is, if the snapshots can be read",
-                    c -> c.wantsToFound() && c.enabled && c.aliveElsewhere() && c.snapshots != SnapshotsFound.INVALID,
+                    c -> c.wantsToFound()
+                            && c.enabled
+                            && c.aliveElsewhere()
+                            && c.snapshots != SnapshotDirStatus.INVALID,
                     Set.of(JOIN)),
             new Rule(
                     "3: bootstrap, or no raft at all: founding from the snapshot if there is one",
@@ -155,7 +152,7 @@ class StartRulesTest {
                             && c.enabled
                             && !c.bootstrap
                             && c.joinAddr
-                            && c.snapshots != SnapshotsFound.INVALID,
+                            && c.snapshots != SnapshotDirStatus.INVALID,
                     Set.of(JOIN)),
             new Rule(
                     "5: a newcomer without bootstrap and join_addr does not know what to do",
@@ -163,7 +160,7 @@ class StartRulesTest {
                     Set.of(REFUSE)),
             new Rule(
                     "6: unreadable snapshots stop every start",
-                    c -> c.snapshots == SnapshotsFound.INVALID,
+                    c -> c.snapshots == SnapshotDirStatus.INVALID,
                     Set.of(REFUSE)),
             new Rule(
                     "6: an empty cluster is never founded beside a log that cannot be read",
@@ -175,7 +172,7 @@ class StartRulesTest {
                     EnumSet.complementOf(EnumSet.copyOf(FOUNDING))),
             new Rule(
                     "7: a log that continues the snapshot is replayed",
-                    c -> c.wal == WalFound.CONTIGUOUS,
+                    c -> c.wal == WalFilesStatus.CONTIGUOUS,
                     Set.of(RESUME, REFOUND, JOIN, REFUSE, FOUND_FROM_LOG, FOUND_FROM_SNAPSHOT_AND_LOG)),
             new Rule(
                     "7: a log that does not is set aside",
@@ -183,18 +180,18 @@ class StartRulesTest {
                     Set.of(JOIN, REFUSE, FOUND_FROM_SNAPSHOT_LOG_SET_ASIDE)),
             new Rule(
                     "7: what is not there is neither replayed nor set aside",
-                    c -> c.wal == WalFound.ABSENT,
+                    c -> c.wal == WalFilesStatus.ABSENT,
                     Set.of(JOIN, REFUSE, FOUND_EMPTY, FOUND_FROM_SNAPSHOT)),
             new Rule(
                     "9: a lone voter that changes opens a new epoch",
                     c -> c.member()
-                            && c.situation == Situation.CHANGED_ALONE
-                            && c.wal == WalFound.CONTIGUOUS
-                            && c.snapshots != SnapshotsFound.INVALID,
+                            && c.situation == IdentityChange.CHANGED_ALONE
+                            && c.wal == WalFilesStatus.CONTIGUOUS
+                            && c.snapshots != SnapshotDirStatus.INVALID,
                     Set.of(REFOUND)),
             new Rule(
                     "9: nobody else does",
-                    c -> !(c.member() && c.situation == Situation.CHANGED_ALONE),
+                    c -> !(c.member() && c.situation == IdentityChange.CHANGED_ALONE),
                     EnumSet.complementOf(EnumSet.of(REFOUND))),
             new Rule("only a member resumes", c -> !c.member(), EnumSet.complementOf(EnumSet.of(RESUME))));
 
@@ -234,7 +231,7 @@ class StartRulesTest {
             StartDecision decision = StartRules.decide(
                     files,
                     new StartSettings(c.enabled, c.bootstrap, c.joinAddr),
-                    new PeerAnswers(c.heard, "heard"),
+                    new BootstrapCheckResult(c.heard, "heard"),
                     "node1");
             assertThat(decision.text()).as("%s", c).contains("set-aside/moving/", "raftkvctl op list --unfinished");
             assertThat(kind(decision)).as("%s", c).isEqualTo(REFUSE);
@@ -252,10 +249,10 @@ class StartRulesTest {
             StartDecision decision = StartRules.decide(
                     files,
                     new StartSettings(c.enabled, c.bootstrap, c.joinAddr),
-                    new PeerAnswers(c.heard, "heard"),
+                    new BootstrapCheckResult(c.heard, "heard"),
                     "node1");
             assertThat(kind(decision)).as("%s", c).isIn(JOIN, REFUSE);
-            if (c.wantsToFound() && c.snapshots != SnapshotsFound.INVALID) {
+            if (c.wantsToFound() && c.snapshots != SnapshotDirStatus.INVALID) {
                 boolean answered = c.heard == Finding.MEMBER || c.aliveElsewhere();
                 boolean joins = c.enabled && (answered || c.heard == Finding.ADDRESSED && c.joinAddr);
                 assertThat(kind(decision)).as("%s", c).isEqualTo(joins ? JOIN : REFUSE);
@@ -269,9 +266,14 @@ class StartRulesTest {
     @Test
     void shouldNameTheCommandThatReplacesAFounderThatLostItsDisk() {
         StartDecision decision = StartRules.decide(
-                files(RaftFound.ABSENT, WalFound.ABSENT, SnapshotsFound.ABSENT, Situation.UNCHANGED, false),
+                files(
+                        RaftDirStatus.ABSENT,
+                        WalFilesStatus.ABSENT,
+                        SnapshotDirStatus.ABSENT,
+                        IdentityChange.UNCHANGED,
+                        false),
                 new StartSettings(true, true, true),
-                new PeerAnswers(Finding.MEMBER, "node2 still counts this node as a member of 7f3a"),
+                new BootstrapCheckResult(Finding.MEMBER, "node2 still counts this node as a member of 7f3a"),
                 "node1");
         assertThat(decision.text())
                 .contains("node2 still counts this node as a member of 7f3a")
@@ -283,20 +285,24 @@ class StartRulesTest {
         return StartRules.decide(
                 files(c.raft, c.wal, c.snapshots, c.situation, c.movedAway),
                 new StartSettings(c.enabled, c.bootstrap, c.joinAddr),
-                new PeerAnswers(c.heard, "heard"),
+                new BootstrapCheckResult(c.heard, "heard"),
                 "node1");
     }
 
     private static FilesFound files(
-            RaftFound raft, WalFound wal, SnapshotsFound snapshots, Situation situation, boolean movedAway) {
+            RaftDirStatus raft,
+            WalFilesStatus wal,
+            SnapshotDirStatus snapshots,
+            IdentityChange situation,
+            boolean movedAway) {
         return files(raft, wal, snapshots, situation, movedAway, false, false);
     }
 
     private static FilesFound files(
-            RaftFound raft,
-            WalFound wal,
-            SnapshotsFound snapshots,
-            Situation situation,
+            RaftDirStatus raft,
+            WalFilesStatus wal,
+            SnapshotDirStatus snapshots,
+            IdentityChange situation,
             boolean movedAway,
             boolean halfMoved,
             boolean halfJoined) {
@@ -327,10 +333,10 @@ class StartRulesTest {
 
     private static List<Combination> combinations() {
         List<Combination> all = new ArrayList<>();
-        for (RaftFound raft : RaftFound.values()) {
-            for (WalFound wal : WalFound.values()) {
-                for (SnapshotsFound snapshots : SnapshotsFound.values()) {
-                    for (Situation situation : Situation.values()) {
+        for (RaftDirStatus raft : RaftDirStatus.values()) {
+            for (WalFilesStatus wal : WalFilesStatus.values()) {
+                for (SnapshotDirStatus snapshots : SnapshotDirStatus.values()) {
+                    for (IdentityChange situation : IdentityChange.values()) {
                         for (Finding heard : Finding.values()) {
                             for (int bits = 0; bits < 16; bits++) {
                                 all.add(new Combination(

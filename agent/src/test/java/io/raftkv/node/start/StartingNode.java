@@ -1,19 +1,18 @@
 package io.raftkv.node.start;
 
-import io.raftkv.api.ClusterApi.JoinRequest;
-import io.raftkv.api.ClusterApi.JoinResponse;
+import io.raftkv.api.JoinRequest;
+import io.raftkv.api.JoinResponse;
 import io.raftkv.api.PeerHello;
+import io.raftkv.api.RecordedPeerState;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ConfigLoader;
-import io.raftkv.config.ConfigLoader.ConfigSources;
+import io.raftkv.config.ConfigSources;
 import io.raftkv.config.InvalidConfigException;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.it.cluster.FreePorts;
 import io.raftkv.node.member.DescribedNode;
-import io.raftkv.node.start.ClusterContacts.JoinAnswer;
-import io.raftkv.node.start.StartEnvironment.Waiting;
-import io.raftkv.wal.Wal.WalListener;
+import io.raftkv.wal.WalListener;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +34,7 @@ public final class StartingNode {
     final List<PeerHello> asked = new ArrayList<>();
     final List<JoinRequest> joins = new ArrayList<>();
     private Disk disk = new LocalDisk();
-    JoinAnswer joinAnswer = new JoinAnswer.Refused("nobody said that this node may join");
+    JoinOutcome joinAnswer = new JoinOutcome.Refused("nobody said that this node may join");
 
     public StartingNode(Path data, String id, String... more) throws IOException {
         this.data = data;
@@ -63,7 +62,7 @@ public final class StartingNode {
     }
 
     public PreparedNode start() throws StartRefusedException, IOException, InterruptedException {
-        return NodeStart.prepare(config(), disk, new World(), "test", WalListener.NONE, Waiting.UNHEARD);
+        return NodeStart.prepare(config(), disk, new World(), "test", WalListener.NONE, StartupWaitListener.UNHEARD);
     }
 
     /** Starts it and lets it live. */
@@ -95,14 +94,14 @@ public final class StartingNode {
                         knowsYou,
                         false,
                         false,
-                        new PeerHello.Recorded(null, null, false, null),
+                        new RecordedPeerState(null, null, false, null),
                         null,
                         null,
                         null));
     }
 
     void admits(String clusterId, long epoch) {
-        joinAnswer = new JoinAnswer.Accepted(
+        joinAnswer = new JoinOutcome.Accepted(
                 new JoinResponse(clusterId, epoch, settings.get("raft.node_id"), "Nonvoter", false));
     }
 
@@ -170,7 +169,7 @@ public final class StartingNode {
         }
 
         @Override
-        public synchronized CompletableFuture<JoinAnswer> join(String baseUrl, JoinRequest request) {
+        public synchronized CompletableFuture<JoinOutcome> join(String baseUrl, JoinRequest request) {
             joins.add(request);
             return CompletableFuture.completedFuture(joinAnswer);
         }

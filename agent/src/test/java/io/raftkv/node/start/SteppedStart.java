@@ -3,15 +3,14 @@ package io.raftkv.node.start;
 import io.raftkv.api.PeerHello;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ConfigLoader;
-import io.raftkv.config.ConfigLoader.ConfigSources;
+import io.raftkv.config.ConfigSources;
 import io.raftkv.config.InvalidConfigException;
+import io.raftkv.config.WalConfig;
 import io.raftkv.disk.Disk;
-import io.raftkv.node.start.FoundingProbe.PeerAnswers;
-import io.raftkv.node.start.StartEnvironment.Waiting;
-import io.raftkv.wal.Wal.WalListener;
-import io.raftkv.wal.Wal.WalOptions;
+import io.raftkv.wal.RecoveredWal;
+import io.raftkv.wal.WalListener;
+import io.raftkv.wal.WalOptions;
 import io.raftkv.wal.WalRecovery;
-import io.raftkv.wal.WalRecovery.RecoveredWal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -51,11 +50,11 @@ public final class SteppedStart {
         try {
             AgentConfig loaded = ConfigLoader.load(new ConfigSources(settings, Map.of(), Optional.empty()))
                     .config();
-            AgentConfig.Wal wal = loaded.wal();
+            WalConfig wal = loaded.wal();
             return new AgentConfig(
                     loaded.server(),
                     loaded.storage(),
-                    new AgentConfig.Wal(
+                    new WalConfig(
                             wal.batchEnabled(),
                             wal.batchSize(),
                             wal.batchWaitTime(),
@@ -79,8 +78,14 @@ public final class SteppedStart {
     /** As {@link NodeStart#prepare}. */
     public static PreparedNode prepare(AgentConfig config, Disk disk, ClusterContacts contacts, World world)
             throws StartRefusedException, IOException, InterruptedException {
-        return NodeStart.prepare(new NodeStart.Circumstances(
-                config, new Environment(world), disk, contacts, "simulated", WalListener.NONE, Waiting.UNHEARD));
+        return NodeStart.prepare(new StartupContext(
+                config,
+                new Environment(world),
+                disk,
+                contacts,
+                "simulated",
+                WalListener.NONE,
+                StartupWaitListener.UNHEARD));
     }
 
     private record Environment(World world) implements StartEnvironment {
@@ -90,7 +95,7 @@ public final class SteppedStart {
         }
 
         @Override
-        public PeerAnswers askBeforeFounding(
+        public BootstrapCheckResult askBeforeFounding(
                 AgentConfig config, ClusterContacts contacts, String version, Inspection found) {
             List<PeerHello> answers = new ArrayList<>();
             PeerHello mine = FoundingProbe.hello(config, version, found);

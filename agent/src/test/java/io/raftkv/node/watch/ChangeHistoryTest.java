@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.campaign.Campaign;
 import io.raftkv.command.Bytes;
+import io.raftkv.store.AppliedKeyChange;
 import io.raftkv.store.ChangeTrail;
-import io.raftkv.store.ChangeTrail.Step;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -62,7 +62,7 @@ final class ChangeHistoryTest {
 
     /** A few commands, with revisions of the system space between them. */
     private static void append(ChangeHistory history, List<Change> list, Random random, long nanos) {
-        List<Step> steps = new ArrayList<>();
+        List<AppliedKeyChange> steps = new ArrayList<>();
         long revision = history.newest();
         for (int commands = random.nextInt(3); commands > 0; commands--) {
             int size = 1 + random.nextInt(4);
@@ -71,12 +71,19 @@ final class ChangeHistoryTest {
                 Bytes key = bytes(random, 1 + random.nextInt(random.nextInt(500) == 0 ? 64 << 10 : 30));
                 int length = random.nextInt(300) == 0 ? (64 << 10) - 1 + random.nextInt(3) : random.nextInt(300);
                 Bytes value = random.nextInt(5) == 0 ? null : bytes(random, length);
-                Change.Kind kind =
-                        value == null ? Change.Kind.DELETE : length > 64 << 10 ? Change.Kind.OMITTED : Change.Kind.PUT;
+                KeyChangeKind kind = value == null
+                        ? KeyChangeKind.DELETE
+                        : length > 64 << 10 ? KeyChangeKind.OMITTED : KeyChangeKind.PUT;
                 long previous = random.nextInt(1000);
-                steps.add(new Step(++revision, previous, i == 0, key, value, null));
+                steps.add(new AppliedKeyChange(++revision, previous, i == 0, key, value, null));
                 list.add(new Change(
-                        revision, previous, bookmark, nanos, kind, key, kind == Change.Kind.PUT ? value : Bytes.EMPTY));
+                        revision,
+                        previous,
+                        bookmark,
+                        nanos,
+                        kind,
+                        key,
+                        kind == KeyChangeKind.PUT ? value : Bytes.EMPTY));
             }
             revision += random.nextInt(2);
         }
@@ -138,7 +145,8 @@ final class ChangeHistoryTest {
 
     private static void put(ChangeHistory history, int valueBytes) {
         long revision = history.newest() + 1;
-        Step step = new Step(revision, 0, true, Bytes.utf8("k"), filled(revision, valueBytes), null);
+        AppliedKeyChange step =
+                new AppliedKeyChange(revision, 0, true, Bytes.utf8("k"), filled(revision, valueBytes), null);
         history.append(new ChangeTrail(revision - 1, List.of(step)), revision, 0);
     }
 

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.ApiException;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
-import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.LogPosition;
+import io.raftkv.command.Mutation;
 import io.raftkv.command.Space;
-import io.raftkv.node.watch.WatchRequest.Format;
-import io.raftkv.node.watch.WatchRequest.News;
-import io.raftkv.node.watch.WatchRequest.Subject;
+import io.raftkv.store.ApplyResult;
+import io.raftkv.store.CommittedEntry;
+import io.raftkv.store.KeyChange;
 import io.raftkv.store.KeyRange;
 import io.raftkv.store.KvStateMachine;
 import io.raftkv.store.MemoryKeySpace;
@@ -27,7 +27,7 @@ final class SteppedWatches implements WatchedNode {
     static final long HELD_BYTES = 1 << 20;
 
     /** Every change of the data space, as the state machine's own listener tells it. */
-    final List<KvStateMachine.KeyChange> log = new ArrayList<>();
+    final List<KeyChange> log = new ArrayList<>();
 
     final MemoryKeySpace state = new MemoryKeySpace();
     final List<CompletableFuture<Long>> rounds = new ArrayList<>();
@@ -46,16 +46,16 @@ final class SteppedWatches implements WatchedNode {
             log.add(change);
         }
     });
-    private final List<News> encoded = new ArrayList<>();
-    private final Format lines = new Numbering(true);
-    private final Format object = new Numbering(false);
+    private final List<WatchResponse> encoded = new ArrayList<>();
+    private final WatchEncoder lines = new Numbering(true);
+    private final WatchEncoder object = new Numbering(false);
 
     SteppedWatches() {
-        watches = new Watches(this, 0, Watches.Limits.of(ChangeHistory.BYTES_MIN, 32 * HELD_BYTES), () -> nanos);
+        watches = new Watches(this, 0, WatchLimits.of(ChangeHistory.BYTES_MIN, 32 * HELD_BYTES), () -> nanos);
     }
 
     /** Encodes news as their number, with the size that they would have. */
-    private final class Numbering implements Format {
+    private final class Numbering implements WatchEncoder {
         private final boolean divisible;
 
         Numbering(boolean divisible) {
@@ -63,7 +63,7 @@ final class SteppedWatches implements WatchedNode {
         }
 
         @Override
-        public byte[] encode(News news, boolean values) {
+        public byte[] encode(WatchResponse news, boolean values) {
             encoded.add(news);
             int bytes = news.changes().stream()
                     .mapToInt(change -> change.weight(values))
@@ -81,9 +81,9 @@ final class SteppedWatches implements WatchedNode {
 
     /** A client that takes each write at once, unless it is {@link #stalled}. */
     final class Client implements Receiver {
-        final List<News> got = new ArrayList<>();
-        Subscription subscription;
-        Ending ending;
+        final List<WatchResponse> got = new ArrayList<>();
+        WatchSubscription subscription;
+        WatchTermination ending;
         boolean allowed = true;
         boolean stalled;
         boolean disconnected;
@@ -95,7 +95,7 @@ final class SteppedWatches implements WatchedNode {
         }
 
         @Override
-        public void send(Delivery delivery, Subscription own) {
+        public void send(WatchDelivery delivery, WatchSubscription own) {
             assertThat(writing).as("a second write under way").isFalse();
             assertThat(ending).as("a write after the end").isNull();
             got.add(encoded.get(ByteBuffer.wrap(delivery.bytes()).getInt()));
@@ -114,7 +114,7 @@ final class SteppedWatches implements WatchedNode {
         }
 
         @Override
-        public void end(Ending why, Subscription own) {
+        public void end(WatchTermination why, WatchSubscription own) {
             assertThat(writing).as("an end while a write is under way").isFalse();
             ending = why;
             own.close();
@@ -141,7 +141,7 @@ final class SteppedWatches implements WatchedNode {
 
     Client open(KeyRange range, Optional<Long> after, boolean initial, Optional<Duration> patience) {
         Client client = new Client();
-        Subject subject = new Subject(range, true, patience.isPresent() ? object : lines);
+        WatchSpec subject = new WatchSpec(range, true, patience.isPresent() ? object : lines);
         client.subscription = watches.enter(new WatchRequest(subject, after, initial, patience), client);
         return client;
     }
@@ -161,7 +161,7 @@ final class SteppedWatches implements WatchedNode {
     }
 
     void apply(Command... commands) {
-        KvStateMachine.AppliedRun run = run(commands);
+        ApplyResult run = run(commands);
         watches.applied(run.trail(), run.header());
     }
 
@@ -170,9 +170,9 @@ final class SteppedWatches implements WatchedNode {
         watches.replaced(run(commands).header());
     }
 
-    private KvStateMachine.AppliedRun run(Command... commands) {
+    private ApplyResult run(Command... commands) {
         LogPosition next = new LogPosition(1, state.header().applied().index() + 1);
-        return machine.apply(List.of(new KvStateMachine.Entry(next, new CommandGroup(0, List.of(commands)))));
+        return machine.apply(List.of(new CommittedEntry(next, new CommandGroup(0, List.of(commands)))));
     }
 
     /** Enough turns for all that can be done without time passing, such as a content in many parts. */
@@ -215,7 +215,7 @@ final class SteppedWatches implements WatchedNode {
     }
 
     @Override
-    public CompletableFuture<Content> content(KeyRange range, boolean values, int keysMax, long bytesMax) {
+    public CompletableFuture<RangeContents> content(KeyRange range, boolean values, int keysMax, long bytesMax) {
         readings++;
         List<Change> keys = new ArrayList<>();
         state.scan(
@@ -223,6 +223,6 @@ final class SteppedWatches implements WatchedNode {
                 range,
                 false,
                 (key, value) -> keys.add(Change.present(key, value.revision(), value.value())));
-        return CompletableFuture.completedFuture(new Content(revision(), keys, keys.size() <= keysMax));
+        return CompletableFuture.completedFuture(new RangeContents(revision(), keys, keys.size() <= keysMax));
     }
 }

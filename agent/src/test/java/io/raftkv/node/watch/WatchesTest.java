@@ -9,13 +9,12 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
-import io.raftkv.command.Command.Condition;
-import io.raftkv.command.Command.Mutation;
+import io.raftkv.command.Condition;
+import io.raftkv.command.Mutation;
 import io.raftkv.command.Space;
 import io.raftkv.node.watch.SteppedWatches.Client;
-import io.raftkv.node.watch.WatchRequest.News;
+import io.raftkv.store.KeyChange;
 import io.raftkv.store.KeyRange;
-import io.raftkv.store.KvStateMachine.KeyChange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -64,7 +63,7 @@ final class WatchesTest {
             assertThat(all).anyMatch(watched -> watched.client().ending != null);
             assertThat(all.stream()
                             .flatMap(watched -> watched.client().got.stream().skip(1)))
-                    .anyMatch(News::reset);
+                    .anyMatch(WatchResponse::reset);
         }
 
         private void step() {
@@ -135,7 +134,7 @@ final class WatchesTest {
             long bookmark = watched.after();
             boolean reset = false;
             List<String> pending = new ArrayList<>();
-            for (News news : client.got) {
+            for (WatchResponse news : client.got) {
                 if (news.reset()) {
                     assertThat(watched.initial()).isTrue();
                     reset = true;
@@ -192,7 +191,7 @@ final class WatchesTest {
 
         private static String words(Change change) {
             int length =
-                    change.kind() == Change.Kind.DELETE ? -1 : change.value().length();
+                    change.kind() == KeyChangeKind.DELETE ? -1 : change.value().length();
             return Arrays.toString(change.key().unsafeArray()) + change.revision() + "<" + change.previous() + "="
                     + length;
         }
@@ -239,7 +238,7 @@ final class WatchesTest {
         node.rounds.get(0).complete(1L);
         node.settle();
 
-        assertThat(client.got).containsExactly(new News(false, List.of(), Optional.of(1L)));
+        assertThat(client.got).containsExactly(new WatchResponse(false, List.of(), Optional.of(1L)));
     }
 
     @Test
@@ -254,7 +253,7 @@ final class WatchesTest {
         node.confirming = true;
         node.rounds.forEach(round -> round.complete(1L));
         node.settle();
-        assertThat(client.got).hasSize(2).last().isEqualTo(new News(false, List.of(), Optional.of(1L)));
+        assertThat(client.got).hasSize(2).last().isEqualTo(new WatchResponse(false, List.of(), Optional.of(1L)));
 
         node.pass(ofSeconds(31));
         assertThat(client.got).hasSize(4);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ConfigLoader;
-import io.raftkv.config.ConfigLoader.ConfigSources;
+import io.raftkv.config.ConfigSources;
 import io.raftkv.config.InvalidConfigException;
 import java.util.Map;
 import java.util.Optional;

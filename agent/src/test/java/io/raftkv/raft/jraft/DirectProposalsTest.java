@@ -3,7 +3,7 @@ package io.raftkv.raft.jraft;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.alipay.sofa.jraft.core.NodeImpl;
-import io.raftkv.raft.RaftEngine.OutcomeUnknownException;
+import io.raftkv.raft.OutcomeUnknownException;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 

@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import io.raftkv.raft.Await;
 import io.raftkv.raft.EngineHangsException;
-import io.raftkv.raft.RaftEngine.EngineRole;
-import io.raftkv.raft.jraft.EngineWatch.Sign;
+import io.raftkv.raft.EngineRole;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.nio.file.Path;
@@ -60,7 +59,7 @@ final class EngineWatchTest {
 
     @Test
     void shouldNotRestartANodeThatWaitsForItsDisk() {
-        Sign missing = new Sign("no response", "none", task -> {}, () -> {});
+        LivenessProbe missing = new LivenessProbe("no response", "none", task -> {}, () -> {});
         EngineWatch watch = new EngineWatch(List.of(missing), () -> 0, () -> true, fatal::add);
 
         for (int i = 0; i < 2 * EngineWatch.SILENT_LOOKS_MAX; i++) {
@@ -131,7 +130,7 @@ final class EngineWatchTest {
     @Test
     void shouldNotTakeASlowEngineForOneThatHangs() {
         List<Runnable> waiting = new ArrayList<>();
-        Sign slow = new Sign("nothing happens", "nobody", waiting::add, () -> {});
+        LivenessProbe slow = new LivenessProbe("nothing happens", "nobody", waiting::add, () -> {});
         AtomicLong applied = new AtomicLong();
         EngineWatch watch = new EngineWatch(List.of(slow), applied::get, () -> false, fatal::add);
 

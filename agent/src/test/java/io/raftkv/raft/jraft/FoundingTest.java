@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.raft.Await;
-import io.raftkv.raft.RaftEngine.EngineRole;
+import io.raftkv.raft.EngineRole;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -3,9 +3,10 @@ package io.raftkv.raft.jraft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.raft.Await;
-import io.raftkv.raft.RaftEngine.EngineRole;
-import io.raftkv.raft.RaftEngine.EngineStatus;
-import io.raftkv.raft.RaftEngine.ProposalRejectedException;
+import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.EngineStatus;
+import io.raftkv.raft.ProposalRejectedException;
+import io.raftkv.raft.ProposalRejectionReason;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -85,8 +86,7 @@ final class JraftEngineTest {
             Throwable failure = Await.failure(cluster.follower().put("key", "value"));
 
             assertThat(failure).isInstanceOf(ProposalRejectedException.class);
-            assertThat(((ProposalRejectedException) failure).reason())
-                    .isEqualTo(ProposalRejectedException.Reason.NOT_LEADER);
+            assertThat(((ProposalRejectedException) failure).reason()).isEqualTo(ProposalRejectionReason.NOT_LEADER);
         }
     }
 

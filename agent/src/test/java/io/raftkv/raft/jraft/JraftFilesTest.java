@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.raft.EngineFiles.TermAndVote;
-import io.raftkv.raft.EngineFiles.TermReading;
+import io.raftkv.raft.TermAndVote;
+import io.raftkv.raft.TermReadResult;
 import io.raftkv.snapshot.ManifestFile;
+import io.raftkv.snapshot.SnapshotFileEntry;
 import io.raftkv.snapshot.SnapshotManifest;
-import io.raftkv.snapshot.SnapshotManifest.FileEntry;
-import io.raftkv.snapshot.SnapshotManifest.Member;
+import io.raftkv.snapshot.SnapshotMember;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -81,11 +81,11 @@ final class JraftFilesTest {
 
     @Test
     void shouldKeepTermAndVote() throws Exception {
-        assertThat(files.readTermAndVote()).isInstanceOf(TermReading.Absent.class);
+        assertThat(files.readTermAndVote()).isInstanceOf(TermReadResult.Absent.class);
 
         files.writeTermAndVote(TermAndVote.withoutVote(40));
 
-        assertThat(files.readTermAndVote()).isEqualTo(new TermReading.Whole(TermAndVote.withoutVote(40)));
+        assertThat(files.readTermAndVote()).isEqualTo(new TermReadResult.Whole(TermAndVote.withoutVote(40)));
     }
 
     private static SnapshotManifest manifest(long index) {
@@ -101,9 +101,9 @@ final class JraftFilesTest {
                 8,
                 "0".repeat(32),
                 List.of(
-                        new Member("node1", "node1:7000", "", "Voter"),
-                        new Member("node2", "node2:7000", "", "Nonvoter")),
-                List.of(new FileEntry("000001.sst", 4, "0".repeat(64))),
+                        new SnapshotMember("node1", "node1:7000", "", "Voter"),
+                        new SnapshotMember("node2", "node2:7000", "", "Nonvoter")),
+                List.of(new SnapshotFileEntry("000001.sst", 4, "0".repeat(64))),
                 1000,
                 "test");
     }

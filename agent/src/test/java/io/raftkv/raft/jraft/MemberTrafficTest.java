@@ -3,8 +3,8 @@ package io.raftkv.raft.jraft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.raft.Await;
+import io.raftkv.raft.PeerTraffic;
 import io.raftkv.raft.RaftEngine;
-import io.raftkv.raft.RaftEngine.PeerTraffic;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

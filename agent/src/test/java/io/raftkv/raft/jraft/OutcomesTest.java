@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.error.RaftError;
-import io.raftkv.raft.RaftEngine.OutcomeUnknownException;
-import io.raftkv.raft.RaftEngine.ProposalRejectedException;
-import io.raftkv.raft.RaftEngine.ProposalRejectedException.Reason;
+import io.raftkv.raft.OutcomeUnknownException;
+import io.raftkv.raft.ProposalRejectedException;
+import io.raftkv.raft.ProposalRejectionReason;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -20,10 +20,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class OutcomesTest {
     @Test
     void shouldCallARefusalBeforeProposingHarmless() {
-        assertThat(reason(RaftError.EPERM, "Is not leader.")).isEqualTo(Reason.NOT_LEADER);
-        assertThat(reason(RaftError.EBUSY, "Is transferring leadership.")).isEqualTo(Reason.NOT_LEADER);
-        assertThat(reason(RaftError.EBUSY, "Node is busy, has too many tasks")).isEqualTo(Reason.OVERLOADED);
-        assertThat(reason(RaftError.ENODESHUTDOWN, "Node is shutting down.")).isEqualTo(Reason.STOPPED);
+        assertThat(reason(RaftError.EPERM, "Is not leader.")).isEqualTo(ProposalRejectionReason.NOT_LEADER);
+        assertThat(reason(RaftError.EBUSY, "Is transferring leadership."))
+                .isEqualTo(ProposalRejectionReason.NOT_LEADER);
+        assertThat(reason(RaftError.EBUSY, "Node is busy, has too many tasks"))
+                .isEqualTo(ProposalRejectionReason.OVERLOADED);
+        assertThat(reason(RaftError.ENODESHUTDOWN, "Node is shutting down."))
+                .isEqualTo(ProposalRejectionReason.STOPPED);
     }
 
     @Test
@@ -62,7 +65,7 @@ final class OutcomesTest {
                 .isInstanceOf(ProposalRejectedException.class);
     }
 
-    private static Reason reason(RaftError error, String text) {
+    private static ProposalRejectionReason reason(RaftError error, String text) {
         return ((ProposalRejectedException) Outcomes.ofProposal(new Status(error, text))).reason();
     }
 

@@ -13,7 +13,7 @@ import com.alipay.sofa.jraft.util.ThreadId;
 import com.google.protobuf.Message;
 import io.raftkv.raft.Await;
 import io.raftkv.snapshot.SnapshotManifest;
-import io.raftkv.snapshot.SnapshotManifest.Member;
+import io.raftkv.snapshot.SnapshotMember;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -44,11 +44,11 @@ final class SnapshotTest {
             assertThat(snapshot.index()).isGreaterThanOrEqualTo(applied);
             assertThat(snapshot.keyCount()).isEqualTo(1);
             assertThat(snapshot.members())
-                    .extracting(Member::address)
+                    .extracting(SnapshotMember::address)
                     .containsExactlyInAnyOrderElementsOf(cluster.members().stream()
                             .map(member -> member.address().toString())
                             .toList());
-            assertThat(snapshot.members()).extracting(Member::suffrage).containsOnly("Voter");
+            assertThat(snapshot.members()).extracting(SnapshotMember::suffrage).containsOnly("Voter");
             assertThat(leader.dataDirectory().resolve("snapshots/snapshot-" + snapshot.index()))
                     .isDirectory();
         }

@@ -2,7 +2,7 @@ package io.raftkv.raft.jraft;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
 import io.raftkv.node.start.PreparedNode;
-import io.raftkv.raft.EngineOptions.Compaction;
+import io.raftkv.raft.LogCompactionPolicy;
 import io.raftkv.wal.Wal;
 import io.raftkv.wal.WalEntry;
 import java.time.Duration;
@@ -17,7 +17,10 @@ public final class SteppedLog {
 
     /** @param fatal hears what would end the process */
     public SteppedLog(
-            PreparedNode prepared, Compaction compaction, LongSupplier newestSnapshotIndex, Consumer<Throwable> fatal) {
+            PreparedNode prepared,
+            LogCompactionPolicy compaction,
+            LongSupplier newestSnapshotIndex,
+            Consumer<Throwable> fatal) {
         wal = prepared.wal().wal();
         storage = new JraftLogStorage(
                 prepared.wal(),

@@ -2,9 +2,9 @@ package io.raftkv.raft.jraft;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
-import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.CommandResult;
+import io.raftkv.command.Mutation;
 import io.raftkv.command.Space;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
@@ -12,29 +12,31 @@ import io.raftkv.node.StoredState;
 import io.raftkv.pem.PlainConnections;
 import io.raftkv.pem.WatchedFiles;
 import io.raftkv.raft.Await;
+import io.raftkv.raft.BindAddress;
 import io.raftkv.raft.EngineFiles;
-import io.raftkv.raft.EngineFiles.TermAndVote;
+import io.raftkv.raft.EngineListener;
 import io.raftkv.raft.EngineOptions;
-import io.raftkv.raft.EngineOptions.BindAddress;
-import io.raftkv.raft.EngineOptions.EngineListener;
+import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.LogCompactionPolicy;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
+import io.raftkv.raft.ProposalResult;
 import io.raftkv.raft.RaftEngine;
-import io.raftkv.raft.RaftEngine.EngineRole;
+import io.raftkv.raft.TermAndVote;
 import io.raftkv.rocks.DisposableState;
 import io.raftkv.rocks.RocksOptions;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
-import io.raftkv.snapshot.SnapshotManifest.Member;
+import io.raftkv.snapshot.SnapshotMember;
 import io.raftkv.snapshot.SnapshotOrigin;
 import io.raftkv.snapshot.SnapshotPublisher;
 import io.raftkv.snapshot.SnapshotStore;
 import io.raftkv.store.KeySpaceReader;
 import io.raftkv.store.StoredValue;
-import io.raftkv.wal.Wal.WalListener;
-import io.raftkv.wal.Wal.WalOptions;
+import io.raftkv.wal.RecoveredWal;
+import io.raftkv.wal.WalListener;
+import io.raftkv.wal.WalOptions;
 import io.raftkv.wal.WalRecovery;
-import io.raftkv.wal.WalRecovery.RecoveredWal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -184,7 +186,7 @@ final class TestMember implements EngineListener {
                         1 << 20,
                         0,
                         wal,
-                        new EngineOptions.Compaction(true, MARGIN_ENTRIES),
+                        new LogCompactionPolicy(true, MARGIN_ENTRIES),
                         replicated,
                         peer -> 0,
                         this),
@@ -204,14 +206,14 @@ final class TestMember implements EngineListener {
                 from.keyCount(),
                 from.dataBytes(),
                 from.stateHash(),
-                List.of(new Member(address.toString(), address.toString(), "", "Voter")),
+                List.of(new SnapshotMember(address.toString(), address.toString(), "", "Voter")),
                 from.files(),
                 from.createdMillis(),
                 from.createdBy());
     }
 
-    static List<Member> members(KeySpaceReader state) {
-        List<Member> members = new ArrayList<>();
+    static List<SnapshotMember> members(KeySpaceReader state) {
+        List<SnapshotMember> members = new ArrayList<>();
         StoredState.membership(state).ifPresent(membership -> {
             membership.voters().forEach(voter -> members.add(member(voter, "Voter")));
             membership.nonvoters().forEach(nonvoter -> members.add(member(nonvoter, "Nonvoter")));
@@ -219,8 +221,8 @@ final class TestMember implements EngineListener {
         return members;
     }
 
-    private static Member member(PeerAddress peer, String suffrage) {
-        return new Member(peer.toString(), peer.toString(), "", suffrage);
+    private static SnapshotMember member(PeerAddress peer, String suffrage) {
+        return new SnapshotMember(peer.toString(), peer.toString(), "", suffrage);
     }
 
     void stop() {
@@ -243,14 +245,14 @@ final class TestMember implements EngineListener {
         return leadingTerm;
     }
 
-    CompletableFuture<RaftEngine.Applied> put(String key, String value) {
+    CompletableFuture<ProposalResult> put(String key, String value) {
         Command write =
                 new Command.Write(Space.DATA, List.of(), List.of(new Mutation.Put(Bytes.utf8(key), Bytes.utf8(value))));
         return engine.propose(new CommandGroup(System.currentTimeMillis(), List.of(write)));
     }
 
     long putNow(String key, String value) {
-        RaftEngine.Applied applied = Await.result(put(key, value));
+        ProposalResult applied = Await.result(put(key, value));
         return ((CommandResult.Written) applied.results().get(0)).revision();
     }
 

@@ -1,14 +1,13 @@
 package io.raftkv.ctl.access;
 
-import io.raftkv.api.AccessResponse.Unprotected;
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.InsecureRequestSummary;
 import io.raftkv.ctl.access.AccessCommand.AccessShowCommand;
-import io.raftkv.ctl.access.ClusterAccess.Member;
 import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
+import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Table;
+import io.raftkv.ctl.output.Table;
 import java.util.List;
 import picocli.CommandLine.Command;
 
@@ -31,7 +30,7 @@ public final class AccessCommand extends GroupCommand {
             String state,
             List<NodeAccess> nodes,
             List<String> silent,
-            List<Unprotected> unprotected,
+            List<InsecureRequestSummary> unprotected,
             long watchedMs) {}
 
     private record NodeAccess(String id, Stage http, Stage raft, Stage tokens) {}
@@ -53,7 +52,7 @@ public final class AccessCommand extends GroupCommand {
                         new Access(name, state, nodes, cluster.silent(), stragglers.clients(), stragglers.watchedMs()))
                 .name(state);
         Table table = Table.withHeadings("NODE", "HTTP PORT", "RAFT PORT", "TOKEN");
-        for (Member member : cluster.members()) {
+        for (MemberSecurity member : cluster.members()) {
             Protection node = member.protection();
             table.row(
                     member.id(),

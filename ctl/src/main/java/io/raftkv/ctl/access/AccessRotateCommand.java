@@ -4,8 +4,6 @@ import static io.raftkv.ctl.hosts.SecretsFile.SECOND_SECRET;
 import static io.raftkv.ctl.hosts.SecretsFile.SECRET;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.access.ClusterAccess.Member;
-import io.raftkv.ctl.access.SecretChange.Turn;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -56,16 +54,17 @@ final class AccessRotateCommand extends CtlCommand {
         List<String> files =
                 AtOnce.each(cluster.ids(), node -> kind.fileOf(node).text());
         int number = nextNumber(files);
-        List<Turn> turns = Stream.of(Turn.values())
-                .filter(turn -> finish || turn != Turn.FORGET)
+        List<SecretRotationPhase> turns = Stream.of(SecretRotationPhase.values())
+                .filter(turn -> finish || turn != SecretRotationPhase.FORGET)
                 .filter(turn -> !files.stream().allMatch(text -> turn.isMadeIn(text, number)))
                 .toList();
         if (!turns.isEmpty()
                 && !RestartPlan.isPermitted(invocation, change, cluster, plan(invocation, cluster, turns))) {
             return ExitCode.OK;
         }
-        for (Turn turn : turns) {
-            if (turn == Turn.FORGET && cluster.protections().stream().noneMatch(node -> node.tokens() == Stage.OPEN)) {
+        for (SecretRotationPhase turn : turns) {
+            if (turn == SecretRotationPhase.FORGET
+                    && cluster.protections().stream().noneMatch(node -> node.tokens() == Stage.OPEN)) {
                 Credentials.ensureAdministrator(invocation, cluster.ids().get(0));
             }
             kind.carryOut(ClusterAccess.toChange(invocation), turn, number);
@@ -88,7 +87,7 @@ final class AccessRotateCommand extends CtlCommand {
         return finish ? ExitCode.OK : ExitCode.PARTIAL;
     }
 
-    private static void requireSecretInFile(Invocation invocation, Member member) {
+    private static void requireSecretInFile(Invocation invocation, MemberSecurity member) {
         if (member.config().value(SecretChange.KEY).isEmpty()) {
             throw new CtlException(
                     ExitCode.REFUSED, member.id() + " has no JWT secret", "to create one: raftkvctl access enable");
@@ -104,7 +103,7 @@ final class AccessRotateCommand extends CtlCommand {
         }
     }
 
-    private static boolean hasOwnClusterToken(Member member) {
+    private static boolean hasOwnClusterToken(MemberSecurity member) {
         return member.setting("auth.cluster_token")
                 .filter(setting -> !setting.source().equals("default"))
                 .isPresent();
@@ -126,9 +125,9 @@ final class AccessRotateCommand extends CtlCommand {
         }
         boolean ours = highest > 0
                 && withTwo.stream()
-                        .allMatch(text -> Turn.USE.isMadeIn(text, highest)
+                        .allMatch(text -> SecretRotationPhase.USE.isMadeIn(text, highest)
                                 ? text.contains(SecretChange.SECOND_IS_OLD)
-                                : Turn.ACCEPT.isMadeIn(text, highest));
+                                : SecretRotationPhase.ACCEPT.isMadeIn(text, highest));
         if (!ours) {
             throw new CtlException(
                     ExitCode.REFUSED,
@@ -138,7 +137,7 @@ final class AccessRotateCommand extends CtlCommand {
         return highest;
     }
 
-    private Plan plan(Invocation invocation, ClusterAccess cluster, List<Turn> turns) {
+    private Plan plan(Invocation invocation, ClusterAccess cluster, List<SecretRotationPhase> turns) {
         return new Plan(
                 "Rotate the JWT secret of " + invocation.context().name(),
                 turns.stream()

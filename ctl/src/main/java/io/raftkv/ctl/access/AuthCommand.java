@@ -1,6 +1,6 @@
 package io.raftkv.ctl.access;
 
-import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
+import io.raftkv.ctl.cli.GroupCommand;
 import picocli.CommandLine.Command;
 
 /** Offers {@code access enable} and {@code access disable} under the names that etcdctl uses. */

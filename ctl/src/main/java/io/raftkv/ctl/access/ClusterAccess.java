@@ -1,8 +1,6 @@
 package io.raftkv.ctl.access;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.NodeApi.ConfigResponse;
-import io.raftkv.api.NodeApi.ConfigResponse.Setting;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.Operations;
@@ -23,23 +21,12 @@ import java.util.Optional;
  *
  * @param silent ids of the others
  */
-record ClusterAccess(ClusterStatus status, List<Member> members, List<String> silent) {
-    record Member(String id, AgentClient agent, ConfigResponse config) {
-        Protection protection() {
-            return Protection.of(config);
-        }
-
-        Optional<Setting> setting(String key) {
-            return config.settings().stream()
-                    .filter(each -> each.key().equals(key))
-                    .findFirst();
-        }
-    }
+record ClusterAccess(ClusterStatus status, List<MemberSecurity> members, List<String> silent) {
 
     static ClusterAccess look(Invocation invocation) {
         invocation.client().nodes(); // says why, if nobody answers
         ClusterStatus status = invocation.survey().takeTwice();
-        List<Member> members =
+        List<MemberSecurity> members =
                 AtOnce.each(status.members().stream().filter(NodeStatus::isUp).toList(), node -> {
                     AgentClient agent = invocation
                             .client()
@@ -48,7 +35,7 @@ record ClusterAccess(ClusterStatus status, List<Member> members, List<String> si
                                     .node(node.id())
                                     .map(NodeEntry::http)
                                     .orElse(node.http()));
-                    return new Member(node.id(), agent, agent.config());
+                    return new MemberSecurity(node.id(), agent, agent.config());
                 });
         return new ClusterAccess(
                 status,
@@ -75,7 +62,7 @@ record ClusterAccess(ClusterStatus status, List<Member> members, List<String> si
                     node + " is unreachable, and would be cut off if the other nodes were changed without it",
                     "raftkvctl node start " + node + "; if the node is permanently lost: raftkvctl remove " + node);
         }
-        for (Member member : cluster.members) {
+        for (MemberSecurity member : cluster.members) {
             if (member.config().value(Protection.ANONYMOUS).isEmpty()) {
                 throw new CtlException(
                         ExitCode.REFUSED,
@@ -124,7 +111,8 @@ record ClusterAccess(ClusterStatus status, List<Member> members, List<String> si
     /** Writes down the host of a single node, so that an operation can be resumed, and a token be stored. */
     static void storeContext(Invocation invocation) {
         Context context = invocation.context();
-        if (!isStored(invocation) || invocation.selectedContext().stored().nodes().isEmpty()) {
+        if (!isStored(invocation)
+                || invocation.selectedContext().stored().nodes().isEmpty()) {
             Context known = isStored(invocation) ? invocation.selectedContext().stored() : context;
             invocation
                     .contextStore()
@@ -141,10 +129,10 @@ record ClusterAccess(ClusterStatus status, List<Member> members, List<String> si
     }
 
     List<String> ids() {
-        return members.stream().map(Member::id).toList();
+        return members.stream().map(MemberSecurity::id).toList();
     }
 
     List<Protection> protections() {
-        return members.stream().map(Member::protection).toList();
+        return members.stream().map(MemberSecurity::protection).toList();
     }
 }

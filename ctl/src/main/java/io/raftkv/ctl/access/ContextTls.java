@@ -5,8 +5,8 @@ import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.Endpoint;
 import io.raftkv.ctl.client.Requests;
+import io.raftkv.ctl.context.ClientTlsFiles;
 import io.raftkv.ctl.context.Context;
-import io.raftkv.ctl.context.Context.TlsFiles;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.context.SecretFile;
 import io.raftkv.ctl.hosts.Host;
@@ -35,7 +35,7 @@ public final class ContextTls {
     private final Output output;
     private final Supplier<Duration> timeout;
 
-public     ContextTls(SelectedContext selected, Hosts hosts, Output output, Supplier<Duration> timeout) {
+    public ContextTls(SelectedContext selected, Hosts hosts, Output output, Supplier<Duration> timeout) {
         this.selected = selected;
         this.hosts = hosts;
         this.output = output;
@@ -61,8 +61,8 @@ public     ContextTls(SelectedContext selected, Hosts hosts, Output output, Supp
                 ? now.tls().ca()
                 : Optional.of(authorities(
                         new RemoteFile(host, home.resolve(trusted.get()).toString())));
-        Context trying =
-                now.withTls(new TlsFiles(ca, now.tls().certificate(), now.tls().key()).absolute());
+        Context trying = now.withTls(
+                new ClientTlsFiles(ca, now.tls().certificate(), now.tls().key()).absolute());
         Context stored = selected.stored();
         List<NodeEntry> nodes = stored.nodes().stream()
                 .map(each -> each.at(address(trying, each)))
@@ -83,7 +83,9 @@ public     ContextTls(SelectedContext selected, Hosts hosts, Output output, Supp
     /** The file of the context's own CA if the node trusts that one; otherwise a copy of the node's file. */
     private Path authorities(RemoteFile ofNode) throws IOException {
         List<X509Certificate> trusted = PemFiles.certificates(Path.of(ofNode.path()), ofNode.bytes());
-        Path own = new ClusterCertificates(selected::store, hosts, output, selected.current().name()).caFile();
+        Path own = new ClusterCertificates(
+                        selected::store, hosts, output, selected.current().name())
+                .caFile();
         if (Files.exists(own) && !Collections.disjoint(PemFiles.certificates(own), trusted)) {
             return own;
         }
@@ -131,8 +133,7 @@ public     ContextTls(SelectedContext selected, Hosts hosts, Output output, Supp
     }
 
     private Optional<CtlException> failure(Context context, String url) {
-        try (AgentClient agent =
-                AgentClient.of(context.withEndpoints(List.of(url)), Optional.empty(), timeout.get())) {
+        try (AgentClient agent = AgentClient.of(context.withEndpoints(List.of(url)), Optional.empty(), timeout.get())) {
             agent.health();
             return Optional.empty();
         } catch (CtlException e) {
@@ -150,7 +151,7 @@ public     ContextTls(SelectedContext selected, Hosts hosts, Output output, Supp
                 stored.clusterId(),
                 stored.endpoints().stream().map(plain).toList(),
                 Optional.empty(),
-                TlsFiles.NONE,
+                ClientTlsFiles.NONE,
                 stored.nodes().stream()
                         .map(node -> node.at(plain.apply(node.http())))
                         .toList(),

@@ -1,20 +1,15 @@
 package io.raftkv.ctl.access;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.TokenApi.WhoAmI;
+import io.raftkv.api.WhoAmIResponse;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.tls.ClusterCertificates;
 import java.io.IOException;
 
 /** Obtains an administrator token that remains valid during an access migration or a secret rotation. */
 final class Credentials {
     private Credentials() {}
-
-
-
-
 
     /** Logs in through that host, unless this command has an administrator's token that is not about to end. */
     static void ensureAdministrator(Invocation invocation, String node) throws IOException {
@@ -22,7 +17,7 @@ final class Credentials {
         if (isAdministrator(invocation)) {
             return;
         }
-        WhoAmI who = login.throughHostOf(NodeArgument.entry(invocation.context(), node));
+        WhoAmIResponse who = login.throughHostOf(NodeArgument.entry(invocation.context(), node));
         invocation.readContextAgain();
         if (!isAdministrator(invocation)) {
             throw new CtlException(
@@ -38,7 +33,7 @@ final class Credentials {
         if (!invocation.hasToken()) {
             return false;
         }
-        WhoAmI who = invocation.client().whoAmI();
+        WhoAmIResponse who = invocation.client().whoAmI();
         return !who.isAnybody() && who.isAdministrator() && !who.superseded();
     }
 }

@@ -1,13 +1,13 @@
 package io.raftkv.ctl.access;
 
+import io.raftkv.api.CreateTokenRequest;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Grant;
 import io.raftkv.api.Role;
-import io.raftkv.api.TokenApi.CreateRequest;
-import io.raftkv.api.TokenApi.Grant;
-import io.raftkv.api.TokenApi.RotateRequest;
-import io.raftkv.api.TokenApi.Token;
-import io.raftkv.api.TokenApi.WhoAmI;
+import io.raftkv.api.RotateTokenRequest;
+import io.raftkv.api.StoredToken;
 import io.raftkv.api.TokenSecret;
+import io.raftkv.api.WhoAmIResponse;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.AgentException;
 import io.raftkv.ctl.context.NodeEntry;
@@ -46,7 +46,12 @@ public final class Login {
     private final Map<String, String> environment;
 
     /** @throws CtlException if the context is in no file */
-    public Login(SelectedContext selected, Hosts hosts, Output output, Supplier<Duration> timeout, Map<String, String> environment) {
+    public Login(
+            SelectedContext selected,
+            Hosts hosts,
+            Output output,
+            Supplier<Duration> timeout,
+            Map<String, String> environment) {
         this.selected = selected;
         this.hosts = hosts;
         this.output = output;
@@ -66,7 +71,7 @@ public final class Login {
     }
 
     /** @return who the cluster takes its holder for; if that is anybody, nothing was stored */
-    WhoAmI with(String token) throws IOException {
+    WhoAmIResponse with(String token) throws IOException {
         return store(token, false);
     }
 
@@ -74,20 +79,20 @@ public final class Login {
      * The same with an administrator's token, which root on the host of that node vouches for. If that node has TLS, the context
      * learns of it first.
      */
-    public WhoAmI throughHostOf(NodeEntry node) throws IOException {
+    public WhoAmIResponse throughHostOf(NodeEntry node) throws IOException {
         new ContextTls(selected, hosts, output, timeout).follow(node);
         return store(signedOnHost(selected.current().node(node.id()).orElse(node)), true);
     }
 
-    private WhoAmI store(String token, boolean exchange) throws IOException {
+    private WhoAmIResponse store(String token, boolean exchange) throws IOException {
         try (AgentClient agents = AgentClient.of(selected.current(), Optional.of(token), timeout.get())) {
-            WhoAmI who = agents.whoAmI();
+            WhoAmIResponse who = agents.whoAmI();
             if (who.isAnybody()) {
                 return who;
             }
             Path file = file();
             Files.createDirectories(file.getParent());
-            Optional<WhoAmI> personal = exchange ? storePersonal(agents, who.name(), file) : Optional.empty();
+            Optional<WhoAmIResponse> personal = exchange ? storePersonal(agents, who.name(), file) : Optional.empty();
             if (personal.isEmpty()) {
                 try (SecretFile secret = SecretFile.prepare(file, token)) {
                     secret.putInPlace();
@@ -104,9 +109,7 @@ public final class Login {
     }
 
     private String signedOnHost(NodeEntry node) {
-        Software agent = hosts
-                .service(node)
-                .software();
+        Software agent = hosts.service(node).software();
         Operator self = Operator.of(environment);
         String name = ((self.sudoUser() == null ? self.user() : self.sudoUser()) + "@" + self.host())
                 .replaceAll("[^A-Za-z0-9._@-]", "_")
@@ -119,11 +122,11 @@ public final class Login {
      *
      * @return empty if the cluster cannot store tokens now
      */
-    private Optional<WhoAmI> storePersonal(AgentClient agents, String name, Path file) throws IOException {
+    private Optional<WhoAmIResponse> storePersonal(AgentClient agents, String name, Path file) throws IOException {
         String secret = TokenSecret.random();
         String hash = TokenSecret.hash(secret);
         long end = Instant.now().plus(PERSONAL).toEpochMilli();
-        List<Token> administrators = agents.tokens(false).tokens().stream()
+        List<StoredToken> administrators = agents.tokens(false).tokens().stream()
                 .filter(token -> token.grants().containsAll(ADMIN))
                 .toList();
         boolean known = administrators.stream().anyMatch(token -> token.name().equals(name));
@@ -132,8 +135,8 @@ public final class Login {
                     selected.current(),
                     agents,
                     () -> known
-                            ? agents.rotateToken(new RotateRequest(name, hash, 0L, end))
-                            : agents.createToken(new CreateRequest(name, hash, ADMIN, end)));
+                            ? agents.rotateToken(new RotateTokenRequest(name, hash, 0L, end))
+                            : agents.createToken(new CreateTokenRequest(name, hash, ADMIN, end)));
             next.putInPlace();
         } catch (AgentException e) {
             if (!NO_TOKENS_NOW.contains(e.errorCode())) {
@@ -144,13 +147,13 @@ public final class Login {
             return Optional.empty();
         }
         List<String> others = administrators.stream()
-                .map(Token::name)
+                .map(StoredToken::name)
                 .filter(other -> !other.equals(name))
                 .toList();
         if (!others.isEmpty()) {
             output.say("other administrators: " + String.join(", ", others)
                     + ". If one of these tokens is lost: raftkvctl token revoke NAME");
         }
-        return Optional.of(new WhoAmI(name, "token", ADMIN, end, false));
+        return Optional.of(new WhoAmIResponse(name, "token", ADMIN, end, false));
     }
 }

@@ -1,7 +1,7 @@
 package io.raftkv.ctl.access;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.TokenApi.WhoAmI;
+import io.raftkv.api.WhoAmIResponse;
 import io.raftkv.ctl.cli.BearerToken;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GlobalOptions;
@@ -39,7 +39,9 @@ public final class LoginCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         Login login = invocation.login();
-        WhoAmI who = node == null ? login.with(given(invocation)) : login.throughHostOf(NodeArgument.entry(invocation.context(), node));
+        WhoAmIResponse who = node == null
+                ? login.with(given(invocation))
+                : login.throughHostOf(NodeArgument.entry(invocation.context(), node));
         Report report = WhoAmICommand.report(invocation, who);
         invocation.print(
                 who.isAnybody()

@@ -1,13 +1,14 @@
 package io.raftkv.ctl.access;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.access.Protection.Certificates;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.client.Endpoint;
 import io.raftkv.ctl.cluster.AtOnce;
 import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.journal.ProgressListener;
 import io.raftkv.ctl.journal.Step;
+import io.raftkv.ctl.journal.UndoResult;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.tls.ClusterCertificates;
 import java.util.ArrayList;
@@ -78,10 +79,10 @@ record Outfit(List<String> certified, List<String> moreNames, String peerName, L
                 .toList();
     }
 
-    Certificates certificatesOf(Invocation invocation, String node) {
+    NodeTlsSettings certificatesOf(Invocation invocation, String node) {
         NodeEntry entry = NodeArgument.entry(invocation.context(), node);
         ClusterCertificates certificates = invocation.certificates();
-        return new Certificates(certificates.nodeFile(entry), certificates.caFile(entry), peerName);
+        return new NodeTlsSettings(certificates.nodeFile(entry), certificates.caFile(entry), peerName);
     }
 
     List<Step> steps(Invocation invocation) {

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.access;
 
-import io.raftkv.api.NodeApi.ConfigResponse;
+import io.raftkv.api.ConfigResponse;
 import io.raftkv.ctl.setup.ConfigEdit;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,14 +28,6 @@ public record Protection(Stage http, Stage raft, Stage tokens) {
     public Protection {
         tokens = tokens == Stage.ABLE ? Stage.CHANGING : tokens;
     }
-
-    /**
-     * The files on a node's host with which TLS is switched on.
-     *
-     * @param own certificate and key
-     * @param peerName that the certificate of every member has
-     */
-    public record Certificates(String own, String ca, String peerName) {}
 
     public static Protection of(ConfigResponse config) {
         Stage tokens = Stage.OPEN;
@@ -92,7 +84,7 @@ public record Protection(Stage http, Stage raft, Stage tokens) {
     }
 
     /** What makes that of this, except for URLs. @param files not looked at where no TLS is switched on */
-    public List<ConfigEdit> editsTo(Protection next, Certificates files) {
+    public List<ConfigEdit> editsTo(Protection next, NodeTlsSettings files) {
         List<ConfigEdit> edits = new ArrayList<>(portEdits(HTTP, http, next.http, files));
         if (raft != null) {
             edits.addAll(portEdits(RAFT, raft, next.raft, files));
@@ -106,7 +98,7 @@ public record Protection(Stage http, Stage raft, Stage tokens) {
         return edits;
     }
 
-    private static List<ConfigEdit> portEdits(String section, Stage now, Stage next, Certificates files) {
+    private static List<ConfigEdit> portEdits(String section, Stage now, Stage next, NodeTlsSettings files) {
         List<ConfigEdit> edits = new ArrayList<>();
         if (now == Stage.OPEN && next != Stage.OPEN) {
             edits.add(new ConfigEdit(section + "enabled", "true"));

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.access;
 
-import io.raftkv.ctl.access.ClusterAccess.Member;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.Invocation;
@@ -13,7 +12,7 @@ import io.raftkv.ctl.hosts.RemoteFile;
 import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.node.RollingChange;
 import io.raftkv.ctl.setup.ConfigEdit;
-import io.raftkv.ctl.setup.EditedFiles.NodeFile;
+import io.raftkv.ctl.setup.NodeFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,8 +26,12 @@ final class RestartPlan {
         if (rounds.isEmpty()) {
             return;
         }
-        for (Member member : cluster.members()) {
-            NodeFile file = NodeFile.ofConfiguration(invocation.hosts(), id -> NodeArgument.entry(invocation.context(), id), member.id(), member.config().file());
+        for (MemberSecurity member : cluster.members()) {
+            NodeFile file = NodeFile.ofConfiguration(
+                    invocation.hosts(),
+                    id -> NodeArgument.entry(invocation.context(), id),
+                    member.id(),
+                    member.config().file());
             Host host = invocation.hosts().host(NodeArgument.entry(invocation.context(), member.id()));
             String text = new RemoteFile(host, file.path()).text();
             Protection now = member.protection();
@@ -49,10 +52,17 @@ final class RestartPlan {
     /** @return false after a dry run */
     static boolean isPermitted(Invocation invocation, ChangeOptions change, ClusterAccess cluster, Plan plan)
             throws IOException {
-        RollingChange rolling = RollingChange.plan(invocation.context().name(), invocation.cluster(), invocation.client(), invocation::hasToken, cluster.status(), cluster.ids());
+        RollingChange rolling = RollingChange.plan(
+                invocation.context().name(),
+                invocation.cluster(),
+                invocation.client(),
+                invocation::hasToken,
+                cluster.status(),
+                cluster.ids());
         List<String> consequences = new ArrayList<>(plan.consequences());
         consequences.addAll(rolling.consequences(StageChange.TRIAL));
-        if (!new Confirmation(invocation, change).permitsRolling(new Plan(plan.title(), plan.steps(), consequences), rolling)) {
+        if (!new Confirmation(invocation, change)
+                .permitsRolling(new Plan(plan.title(), plan.steps(), consequences), rolling)) {
             return false;
         }
         ClusterAccess.storeContext(invocation);

@@ -1,9 +1,7 @@
 package io.raftkv.ctl.access;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.NodeApi.ConfigResponse.Setting;
-import io.raftkv.ctl.access.ClusterAccess.Member;
-import io.raftkv.ctl.access.Protection.Certificates;
+import io.raftkv.api.ReportedSetting;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.setup.ConfigEdit;
 import java.util.ArrayList;
@@ -71,14 +69,14 @@ record Round(boolean closing, boolean withTls, Stage stage) {
      * @param now of the member, perhaps after rounds that are still to come
      * @throws CtlException if one of the settings does not come from the member's file
      */
-    List<ConfigEdit> edits(Member member, Protection now, Certificates files) {
+    List<ConfigEdit> edits(MemberSecurity member, Protection now, NodeTlsSettings files) {
         Protection next = after(now);
         List<ConfigEdit> edits = new ArrayList<>(now.editsTo(next, files));
         if (!now.scheme().equals(next.scheme())) {
             for (String key : URLS) {
                 member.setting(key)
                         .filter(setting -> !setting.source().equals("default"))
-                        .map(Setting::value)
+                        .map(ReportedSetting::value)
                         .ifPresent(urls -> {
                             String changed = urls.replaceAll("(?i)\\b" + now.scheme() + "://", next.scheme() + "://");
                             if (!changed.equals(urls)) {
@@ -91,7 +89,7 @@ record Round(boolean closing, boolean withTls, Stage stage) {
         return edits;
     }
 
-    private static void requireInFile(Member member, Setting setting) {
+    private static void requireInFile(MemberSecurity member, ReportedSetting setting) {
         if (!List.of("default", "file").contains(setting.source())) {
             throw new CtlException(
                     ExitCode.REFUSED,

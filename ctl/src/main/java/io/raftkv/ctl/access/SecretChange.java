@@ -11,12 +11,12 @@ import io.raftkv.ctl.journal.Operation;
 import io.raftkv.ctl.node.FileRollout;
 import io.raftkv.ctl.node.NodeEdit;
 import io.raftkv.ctl.node.RollingChange;
-import io.raftkv.ctl.node.RollingChange.ChangedNode;
+import io.raftkv.ctl.node.RollingUpdateTarget;
 import io.raftkv.ctl.node.RolloutParameters;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.setup.EditedFiles;
-import io.raftkv.ctl.setup.EditedFiles.NodeFile;
+import io.raftkv.ctl.setup.NodeFile;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -40,42 +40,10 @@ public final class SecretChange extends FileRollout<SecretChange.Parameters> {
         this.invocation = invocation;
     }
 
-    /** Nodes that are one of these apart take each other's secret. */
-    enum Turn {
-        ACCEPT("accept the new secret too"),
-        USE("use the new secret, and still accept the old one"),
-        FORGET("refuse the old secret");
-
-        private final String words;
-
-        Turn(String words) {
-            this.words = words;
-        }
-
-        String words() {
-            return words;
-        }
-
-        /** Whether a file is past this, on the way to the secret with that number. */
-        boolean isMadeIn(String text, int number) {
-            boolean used = has(text, SECRET, number);
-            return switch (this) {
-                case ACCEPT -> used || has(text, SECOND_SECRET, number);
-                case USE -> used;
-                case FORGET -> used && SecretsFile.valueIn(text, SECOND_SECRET).isEmpty();
-            };
-        }
-
-        private static boolean has(String text, String variable, int number) {
-            return SecretsFile.valueIn(text, variable)
-                    .map(ClusterSecret::number)
-                    .equals(Optional.of(number));
-        }
-    }
-
     /** As stored in the journal. @param members also those that are past this turn */
     record Parameters(
-            Turn turn, int number, List<String> members, RollingChange rolling, List<NodeFile> files) implements RolloutParameters {}
+            SecretRotationPhase turn, int number, List<String> members, RollingChange rolling, List<NodeFile> files)
+            implements RolloutParameters {}
 
     private record Done(String cluster, String done, List<String> nodes) {}
 
@@ -84,21 +52,29 @@ public final class SecretChange extends FileRollout<SecretChange.Parameters> {
     }
 
     /** Returns when all nodes are past that turn. */
-    void carryOut(ClusterAccess cluster, Turn turn, int number) throws IOException {
+    void carryOut(ClusterAccess cluster, SecretRotationPhase turn, int number) throws IOException {
         List<String> behind = cluster.ids().stream()
                 .filter(node -> !turn.isMadeIn(fileOf(node).text(), number))
                 .toList();
         List<NodeFile> files = behind.stream()
                 .map(node -> NodeFile.of(node, fileOf(node).file()))
                 .toList();
-        RollingChange rolling = RollingChange.plan(invocation.context().name(), invocation.cluster(), invocation.client(), invocation::hasToken, cluster.status(), behind);
-        RestartPlan.carryOutRound(invocation, this, procedure(new Parameters(turn, number, cluster.ids(), rolling, files)));
+        RollingChange rolling = RollingChange.plan(
+                invocation.context().name(),
+                invocation.cluster(),
+                invocation.client(),
+                invocation::hasToken,
+                cluster.status(),
+                behind);
+        RestartPlan.carryOutRound(
+                invocation, this, procedure(new Parameters(turn, number, cluster.ids(), rolling, files)));
     }
 
     @Override
     protected String title(Parameters parameters) {
         RollingChange rolling = parameters.rolling();
-        return "Rotate the JWT secret of " + rolling.cluster() + ": " + parameters.turn().words();
+        return "Rotate the JWT secret of " + rolling.cluster() + ": "
+                + parameters.turn().words();
     }
 
     @Override
@@ -141,7 +117,7 @@ public final class SecretChange extends FileRollout<SecretChange.Parameters> {
         }
 
         @Override
-        public String words(ChangedNode node) {
+        public String words(RollingUpdateTarget node) {
             return parameters.turn().words();
         }
 
@@ -183,7 +159,7 @@ public final class SecretChange extends FileRollout<SecretChange.Parameters> {
         }
 
         private String made() {
-            if (parameters.turn() != Turn.ACCEPT) {
+            if (parameters.turn() != SecretRotationPhase.ACCEPT) {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         "the new secret is no longer on any host: raftkv.env was modified outside this operation",

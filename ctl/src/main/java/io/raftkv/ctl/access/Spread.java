@@ -1,9 +1,9 @@
 package io.raftkv.ctl.access;
 
-import io.raftkv.api.ClusterApi.NodesResponse.NodeView;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.TokenApi.TokenChange;
+import io.raftkv.api.NodeView;
+import io.raftkv.api.TokenChangeResponse;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.AgentException;
 import io.raftkv.ctl.client.Deadline;
@@ -36,9 +36,9 @@ record Spread(List<String> inForce, List<String> behind) {
      *
      * @param agents with a token that was valid before the change; it may be the one that the change ends
      */
-    static Spread of(Context context, AgentClient agents, Supplier<TokenChange> request) {
+    static Spread of(Context context, AgentClient agents, Supplier<TokenChangeResponse> request) {
         Map<String, Optional<AgentClient>> nodes = nodes(context, agents);
-        TokenChange change = repeated(request);
+        TokenChangeResponse change = repeated(request);
         List<String> ids = List.copyOf(nodes.keySet());
         List<Boolean> applied = AtOnce.each(
                 ids, id -> nodes.get(id).filter(node -> applies(node, change)).isPresent());
@@ -62,7 +62,7 @@ record Spread(List<String> inForce, List<String> behind) {
         return nodes;
     }
 
-    private static TokenChange repeated(Supplier<TokenChange> request) {
+    private static TokenChangeResponse repeated(Supplier<TokenChangeResponse> request) {
         for (int attempt = 1; ; attempt++) {
             try {
                 return request.get();
@@ -74,7 +74,7 @@ record Spread(List<String> inForce, List<String> behind) {
         }
     }
 
-    private static boolean applies(AgentClient node, TokenChange change) {
+    private static boolean applies(AgentClient node, TokenChangeResponse change) {
         Deadline end = Deadline.in(WAIT_MAX);
         try {
             while (node.tokens(false).revision() < change.revision()) {

@@ -1,24 +1,24 @@
 package io.raftkv.ctl.access;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.access.ClusterAccess.Member;
-import io.raftkv.ctl.access.Protection.Certificates;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cluster.Patience;
-import io.raftkv.ctl.cluster.Patience.Missing;
+import io.raftkv.ctl.cluster.UnmetCondition;
 import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.journal.ProgressListener;
 import io.raftkv.ctl.journal.Step;
+import io.raftkv.ctl.journal.WaitStep;
 import io.raftkv.ctl.node.FileRollout;
 import io.raftkv.ctl.node.NodeEdit;
 import io.raftkv.ctl.node.RollingChange;
-import io.raftkv.ctl.node.RollingChange.ChangedNode;
+import io.raftkv.ctl.node.RollingUpdateTarget;
 import io.raftkv.ctl.node.RolloutParameters;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.setup.ConfigEdit;
 import io.raftkv.ctl.setup.EditedFiles;
-import io.raftkv.ctl.setup.EditedFiles.NodeFile;
+import io.raftkv.ctl.setup.NodeFile;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,8 +40,8 @@ public final class StageChange extends FileRollout<StageChange.Parameters> {
     }
 
     /** As stored in the journal. */
-    record Parameters(
-            Round round, Outfit outfit, RollingChange rolling, List<NodeFile> files, Map<String, Move> moves) implements RolloutParameters {}
+    record Parameters(Round round, Outfit outfit, RollingChange rolling, List<NodeFile> files, Map<String, Move> moves)
+            implements RolloutParameters {}
 
     private record Move(List<ConfigEdit> edits, Protection to) {}
 
@@ -52,15 +52,25 @@ public final class StageChange extends FileRollout<StageChange.Parameters> {
         awaitUrls(cluster);
         Map<String, Move> moves = new TreeMap<>();
         List<NodeFile> files = new ArrayList<>();
-        for (Member member : cluster.members()) {
+        for (MemberSecurity member : cluster.members()) {
             Protection now = member.protection();
             if (!round.after(now).equals(now)) {
-                Certificates certificates = outfit.certificatesOf(invocation, member.id());
+                NodeTlsSettings certificates = outfit.certificatesOf(invocation, member.id());
                 moves.put(member.id(), new Move(round.edits(member, now, certificates), round.after(now)));
-                files.add(NodeFile.ofConfiguration(invocation.hosts(), id -> NodeArgument.entry(invocation.context(), id), member.id(), member.config().file()));
+                files.add(NodeFile.ofConfiguration(
+                        invocation.hosts(),
+                        id -> NodeArgument.entry(invocation.context(), id),
+                        member.id(),
+                        member.config().file()));
             }
         }
-        RollingChange rolling = RollingChange.plan(invocation.context().name(), invocation.cluster(), invocation.client(), invocation::hasToken, cluster.status(), List.copyOf(moves.keySet()));
+        RollingChange rolling = RollingChange.plan(
+                invocation.context().name(),
+                invocation.cluster(),
+                invocation.client(),
+                invocation::hasToken,
+                cluster.status(),
+                List.copyOf(moves.keySet()));
         RestartPlan.carryOutRound(invocation, this, procedure(new Parameters(round, outfit, rolling, files, moves)));
     }
 
@@ -76,14 +86,14 @@ public final class StageChange extends FileRollout<StageChange.Parameters> {
                 words -> new CtlException(ExitCode.TIMEOUT, words, "raftkvctl doctor; then run this command again"));
     }
 
-    private static Stream<Missing> outdated(ClusterAccess cluster, Member asked) {
+    private static Stream<UnmetCondition> outdated(ClusterAccess cluster, MemberSecurity asked) {
         return asked.agent().nodes().nodes().stream()
                 .filter(listed -> listed.http() != null)
                 .flatMap(listed -> cluster.members().stream()
                         .filter(member -> member.id().equals(listed.id()))
                         .flatMap(member -> member.config().value("server.advertise_http").stream())
                         .filter(own -> own.startsWith("https:") != listed.http().startsWith("https:"))
-                        .map(own -> new Missing(asked.id() + " still connects to " + listed.id() + " at "
+                        .map(own -> new UnmetCondition(asked.id() + " still connects to " + listed.id() + " at "
                                 + listed.http() + " instead of " + own)));
     }
 
@@ -132,7 +142,7 @@ public final class StageChange extends FileRollout<StageChange.Parameters> {
         }
 
         @Override
-        public String words(ChangedNode node) {
+        public String words(RollingUpdateTarget node) {
             return parameters.round().words();
         }
 
@@ -164,7 +174,7 @@ public final class StageChange extends FileRollout<StageChange.Parameters> {
     }
 
     /** Only now can the agents tell, because they look at the certificates and the secret too. */
-    private static final class Check implements Step.Wait {
+    private static final class Check implements WaitStep {
         private final Files edit;
         private final List<String> nodes;
         private boolean passed;

@@ -1,13 +1,13 @@
 package io.raftkv.ctl.access;
 
 import io.raftkv.api.AccessResponse;
-import io.raftkv.api.AccessResponse.Lack;
-import io.raftkv.api.AccessResponse.Unprotected;
+import io.raftkv.api.InsecureRequestSummary;
+import io.raftkv.api.SecurityGap;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.cluster.AtOnce;
 import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Table;
+import io.raftkv.ctl.output.Table;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  * @param clients the latest first; of each, the last kind of request
  * @param watchedMs by the node that started last
  */
-record Stragglers(List<Unprotected> clients, long watchedMs) {
+record Stragglers(List<InsecureRequestSummary> clients, long watchedMs) {
     /** For how long a node remembers a client. */
     static final Duration KEPT = Duration.ofHours(48);
 
@@ -45,15 +45,15 @@ record Stragglers(List<Unprotected> clients, long watchedMs) {
     static Stragglers of(List<AccessResponse> answers) {
         long watched =
                 answers.stream().mapToLong(AccessResponse::watchedMs).min().orElse(0);
-        Map<List<Object>, Unprotected> clients = new LinkedHashMap<>();
+        Map<List<Object>, InsecureRequestSummary> clients = new LinkedHashMap<>();
         answers.stream()
                 .flatMap(answer -> answer.unprotected().stream())
                 .filter(seen -> !isOfTheRound(seen, watched))
-                .sorted(Comparator.comparingLong(Unprotected::agoMs))
+                .sorted(Comparator.comparingLong(InsecureRequestSummary::agoMs))
                 .forEach(seen -> clients.merge(
                         Arrays.asList(seen.address(), seen.lacks(), seen.program(), seen.token()),
                         seen,
-                        (last, earlier) -> new Unprotected(
+                        (last, earlier) -> new InsecureRequestSummary(
                                 last.address(),
                                 last.lacks(),
                                 last.route(),
@@ -64,7 +64,7 @@ record Stragglers(List<Unprotected> clients, long watchedMs) {
         return new Stragglers(List.copyOf(clients.values()), watched);
     }
 
-    private static boolean isOfTheRound(Unprotected seen, long watchedMillis) {
+    private static boolean isOfTheRound(InsecureRequestSummary seen, long watchedMillis) {
         if (!AgentClient.PROGRAM.equals(seen.program()) || seen.route() == null) {
             return false;
         }
@@ -83,7 +83,7 @@ record Stragglers(List<Unprotected> clients, long watchedMs) {
     /** Names of the tokens and JWTs that anybody on the network could read. */
     List<String> exposedTokens() {
         return clients.stream()
-                .map(Unprotected::token)
+                .map(InsecureRequestSummary::token)
                 .filter(Objects::nonNull)
                 .distinct()
                 .sorted()
@@ -96,7 +96,7 @@ record Stragglers(List<Unprotected> clients, long watchedMs) {
                     "no client has connected without TLS or a token in the last ", HumanDuration.of(quiet()));
         }
         Table table = Table.withHeadings("CLIENT", "LAST SEEN", "PROBLEM", "REQUEST", "USER AGENT");
-        for (Unprotected client : clients) {
+        for (InsecureRequestSummary client : clients) {
             table.row(
                     client.address(),
                     HumanDuration.of(Duration.ofMillis(client.agoMs())) + " ago",
@@ -112,7 +112,7 @@ record Stragglers(List<Unprotected> clients, long watchedMs) {
         return report;
     }
 
-    private static String words(Lack lack) {
+    private static String words(SecurityGap lack) {
         return switch (lack) {
             case TLS -> "no TLS";
             case CREDENTIALS -> "no valid token";

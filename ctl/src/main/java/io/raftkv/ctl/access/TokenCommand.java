@@ -1,11 +1,11 @@
 package io.raftkv.ctl.access;
 
+import io.raftkv.api.CreateTokenRequest;
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.Grant;
 import io.raftkv.api.Role;
-import io.raftkv.api.TokenApi.CreateRequest;
-import io.raftkv.api.TokenApi.Grant;
-import io.raftkv.api.TokenApi.RotateRequest;
-import io.raftkv.api.TokenApi.TokenChange;
+import io.raftkv.api.RotateTokenRequest;
+import io.raftkv.api.TokenChangeResponse;
 import io.raftkv.api.TokenSecret;
 import io.raftkv.ctl.access.TokenCommand.TokenCreateCommand;
 import io.raftkv.ctl.access.TokenCommand.TokenRevokeCommand;
@@ -13,8 +13,8 @@ import io.raftkv.ctl.access.TokenCommand.TokenRotateCommand;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
 import io.raftkv.ctl.cli.GivenValue;
+import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyPrefix;
 import io.raftkv.ctl.cli.Plan;
@@ -95,7 +95,7 @@ public final class TokenCommand extends GroupCommand {
                 Plan plan,
                 String summary,
                 boolean endsAnother,
-                Function<String, TokenChange> request)
+                Function<String, TokenChangeResponse> request)
                 throws IOException {
             if (!new Confirmation(invocation, change).permitsEveryday(plan)) {
                 return ExitCode.OK;
@@ -103,7 +103,8 @@ public final class TokenCommand extends GroupCommand {
             String secret = TokenSecret.random();
             Spread spread;
             try (SecretFile file = out == null ? null : SecretFile.prepare(out, secret)) {
-                spread = Spread.of(invocation.context(), invocation.client(), () -> request.apply(TokenSecret.hash(secret)));
+                spread = Spread.of(
+                        invocation.context(), invocation.client(), () -> request.apply(TokenSecret.hash(secret)));
                 if (file != null) {
                     file.putInPlace();
                 }
@@ -170,8 +171,8 @@ public final class TokenCommand extends GroupCommand {
                     List.of("grant " + rights),
                     List.of());
             String summary = "token " + name + ": " + rights;
-            Function<String, TokenChange> request =
-                    hash -> invocation.client().createToken(new CreateRequest(name, hash, grants, end));
+            Function<String, TokenChangeResponse> request =
+                    hash -> invocation.client().createToken(new CreateTokenRequest(name, hash, grants, end));
             return secret.issue(invocation, name, end, plan, summary, false, request);
         }
 
@@ -257,8 +258,8 @@ public final class TokenCommand extends GroupCommand {
                     List.of("issue a new secret, valid " + Lifetime.until(end)),
                     List.of(before + "; any older secret expires immediately"));
             String summary = "token " + name + " has a new secret, valid " + Lifetime.until(end) + "; " + before;
-            Function<String, TokenChange> request =
-                    hash -> invocation.client().rotateToken(new RotateRequest(name, hash, overlap.toMillis(), end));
+            Function<String, TokenChangeResponse> request = hash ->
+                    invocation.client().rotateToken(new RotateTokenRequest(name, hash, overlap.toMillis(), end));
             return secret.issue(invocation, name, end, plan, summary, overlap.isZero(), request);
         }
     }
@@ -299,7 +300,9 @@ public final class TokenCommand extends GroupCommand {
                 return ExitCode.OK;
             }
             Spread spread = Spread.of(
-                    invocation.context(), invocation.client(), () -> invocation.client().revokeToken(name, jwt));
+                    invocation.context(),
+                    invocation.client(),
+                    () -> invocation.client().revokeToken(name, jwt));
             invocation.print(Report.of("TokenRevoked", new Revoked(name, jwt, spread.inForce(), spread.behind()))
                     .line(what, " is revoked; ", spread.words())
                     .name(name));

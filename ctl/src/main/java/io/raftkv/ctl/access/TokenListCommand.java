@@ -1,18 +1,18 @@
 package io.raftkv.ctl.access;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.TokenApi.Denial;
-import io.raftkv.api.TokenApi.Token;
-import io.raftkv.api.TokenApi.TokensResponse;
+import io.raftkv.api.JwtRevocation;
+import io.raftkv.api.StoredToken;
+import io.raftkv.api.TokensResponse;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.cluster.AtOnce;
+import io.raftkv.ctl.output.Cell;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Cell;
-import io.raftkv.ctl.output.Report.Table;
+import io.raftkv.ctl.output.Table;
+import io.raftkv.ctl.output.TextStyle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,7 +34,7 @@ final class TokenListCommand extends CtlCommand {
     private static final Duration SOON = Duration.ofDays(14);
 
     /** @param usesKnownSinceMs a token without a last use was not used since then */
-    private record Tokens(List<Token> tokens, List<Denial> revokedJwts, long usesKnownSinceMs) {}
+    private record Tokens(List<StoredToken> tokens, List<JwtRevocation> revokedJwts, long usesKnownSinceMs) {}
 
     @Override
     protected ExitCode run(Invocation invocation) {
@@ -45,7 +45,7 @@ final class TokenListCommand extends CtlCommand {
                 .forEach(answer -> answer.ifPresent(answers::add));
         Tokens all = merged(answers);
         Table table = Table.withHeadings("NAME", "PERMISSIONS", "EXPIRES", "LAST USED", "CREATED BY");
-        for (Token token : all.tokens()) {
+        for (StoredToken token : all.tokens()) {
             table.row(
                     token.name(),
                     TokenCommand.words(token.grants()),
@@ -62,7 +62,8 @@ final class TokenListCommand extends CtlCommand {
                         denial.name(),
                         " are revoked, unless issued after ",
                         Lifetime.shown(denial.beforeMs())));
-        invocation.print(report.names(all.tokens().stream().map(Token::name).toList()));
+        invocation.print(
+                report.names(all.tokens().stream().map(StoredToken::name).toList()));
         return ExitCode.OK;
     }
 
@@ -93,16 +94,16 @@ final class TokenListCommand extends CtlCommand {
                 answers.stream().mapToLong(TokensResponse::sinceMs).max().orElseThrow());
     }
 
-    private static String unused(Token token, long knownSinceMillis) {
+    private static String unused(StoredToken token, long knownSinceMillis) {
         return token.createdMs() >= knownSinceMillis ? "never" : "not since " + Lifetime.shown(knownSinceMillis);
     }
 
-    private static Cell end(Token token) {
+    private static Cell end(StoredToken token) {
         long left = token.expiresMs() == null ? Long.MAX_VALUE : token.expiresMs() - System.currentTimeMillis();
         String shown = Lifetime.shown(token.expiresMs());
         if (left <= 0) {
-            return Cell.of("expired " + shown, Style.BAD);
+            return Cell.of("expired " + shown, TextStyle.BAD);
         }
-        return left < SOON.toMillis() ? Cell.of(shown, Style.WARNING) : Cell.of(shown);
+        return left < SOON.toMillis() ? Cell.of(shown, TextStyle.WARNING) : Cell.of(shown);
     }
 }

@@ -1,7 +1,7 @@
 package io.raftkv.ctl.access;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.TokenApi.WhoAmI;
+import io.raftkv.api.WhoAmIResponse;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.output.Report;
@@ -22,7 +22,7 @@ public final class WhoAmICommand extends CtlCommand {
         return ExitCode.OK;
     }
 
-    static Report report(Invocation invocation, WhoAmI who) {
+    static Report report(Invocation invocation, WhoAmIResponse who) {
         String cluster = invocation.context().name();
         Report report = Report.of("WhoAmI", who).name(who.name());
         if (who.isAnybody()) {

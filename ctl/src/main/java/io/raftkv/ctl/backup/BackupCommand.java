@@ -1,7 +1,6 @@
 package io.raftkv.ctl.backup;
 
-import io.raftkv.ctl.backup.BackupListCommand.BackupShowCommand;
-import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
+import io.raftkv.ctl.cli.GroupCommand;
 import picocli.CommandLine.Command;
 
 /** {@code raftkvctl backup}. */

@@ -4,28 +4,25 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.backup.BackupProgress;
 import io.raftkv.check.ProblemWords;
-import io.raftkv.ctl.backup.BackupCreateCommand.MetricsOption;
-import io.raftkv.ctl.backup.BackupListCommand.BackupIds;
-import io.raftkv.ctl.backup.RepositoryOption.RepositoryNames;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.OperationProgress.StepProgress;
-import io.raftkv.ctl.context.ContextFile.NamedRepository;
+import io.raftkv.ctl.cli.StepProgress;
+import io.raftkv.ctl.context.NamedRepository;
+import io.raftkv.ctl.output.Cell;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Output;
-import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Cell;
+import io.raftkv.ctl.output.TextStyle;
 import io.raftkv.ctl.repository.BackupChain;
 import io.raftkv.ctl.repository.BackupChains;
+import io.raftkv.ctl.repository.BackupMetricKind;
 import io.raftkv.ctl.repository.CatalogueEntry;
-import io.raftkv.ctl.repository.CatalogueEntry.StoredArchive;
 import io.raftkv.ctl.repository.FreshnessFile;
-import io.raftkv.ctl.repository.FreshnessFile.Kind;
 import io.raftkv.ctl.repository.IncomingBackup;
+import io.raftkv.ctl.repository.LastBackupRun;
 import io.raftkv.ctl.repository.Repository;
-import io.raftkv.ctl.repository.Repository.LastRun;
 import io.raftkv.ctl.repository.RepositoryLock;
+import io.raftkv.ctl.repository.StoredArchive;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.io.InputStream;
@@ -71,7 +68,7 @@ final class BackupCopyCommand extends CtlCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "ID",
-            completionCandidates = BackupIds.class,
+            completionCandidates = BackupIdCompletions.class,
             description = "A backup ID, or 'latest' (the default).")
     private String id = Repository.LATEST;
 
@@ -82,7 +79,7 @@ final class BackupCopyCommand extends CtlCommand {
             names = "--to",
             required = true,
             paramLabel = "REPO",
-            completionCandidates = RepositoryNames.class,
+            completionCandidates = RepositoryNameCompletions.class,
             description = "Destination repository: a directory, a URL, or a name from the context file.")
     private String to;
 
@@ -90,7 +87,7 @@ final class BackupCopyCommand extends CtlCommand {
     private RepositoryOption repository;
 
     @Mixin
-    private MetricsOption metrics;
+    private MetricsDirOption metrics;
 
     private record Copied(String from, String to, List<String> copied, List<String> present, long bytes) {}
 
@@ -163,7 +160,7 @@ final class BackupCopyCommand extends CtlCommand {
         ExitCode code = failure.map(CtlException::exitCodeOf).orElse(ExitCode.OK);
         if (into != null) {
             try {
-                into.record(new LastRun(
+                into.record(new LastBackupRun(
                         System.currentTimeMillis(),
                         code.value(),
                         null,
@@ -176,13 +173,13 @@ final class BackupCopyCommand extends CtlCommand {
             FreshnessFile file = FreshnessFile.ofBackups(
                     new LocalDisk(), directory, invocation.context().name(), RepositoryOption.owner(invocation, there));
             if (failure.isPresent()) {
-                file.failed(Kind.COPY, code.value());
+                file.failed(BackupMetricKind.COPY, code.value());
                 return;
             }
             List<CatalogueEntry> entries = into.catalogue().entries().stream()
                     .filter(entry -> clusters.contains(entry.clusterId()))
                     .toList();
-            file.succeeded(Kind.COPY, entries, (System.nanoTime() - startedNanos) / 1_000_000);
+            file.succeeded(BackupMetricKind.COPY, entries, (System.nanoTime() - startedNanos) / 1_000_000);
         });
     }
 
@@ -272,7 +269,7 @@ final class BackupCopyCommand extends CtlCommand {
         Report report =
                 Report.of("BackupsCopied", new Copied(here.name(), there.name(), ids(copied), ids(present), bytes));
         copied.forEach(entry -> report.line(
-                        Cell.of("✓ ", Style.GOOD), entry.id(), " copied to ", there.name(), " and verified")
+                        Cell.of("✓ ", TextStyle.GOOD), entry.id(), " copied to ", there.name(), " and verified")
                 .name(entry.id()));
         if (!present.isEmpty()) {
             report.line(there.name() + " already had " + String.join(", ", ids(present)));

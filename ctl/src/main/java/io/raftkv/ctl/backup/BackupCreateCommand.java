@@ -1,48 +1,36 @@
 package io.raftkv.ctl.backup;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.check.Check;
 import io.raftkv.check.ProblemWords;
-import io.raftkv.ctl.backup.BackupDestination.Continuing;
-import io.raftkv.ctl.backup.BackupDestination.PathDestination;
-import io.raftkv.ctl.backup.BackupDestination.RepositoryDestination;
-import io.raftkv.ctl.backup.BackupOrigin.StoppedOrigin;
-import io.raftkv.ctl.backup.BackupOrigin.StreamOrigin;
-import io.raftkv.ctl.backup.ScheduleAccess.ScheduleRefusedException;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.DataDirectoryLocation;
+import io.raftkv.ctl.cli.DataDirectoryOptions;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument.StoppedNode;
-import io.raftkv.ctl.cli.OperationProgress.StepProgress;
 import io.raftkv.ctl.cli.Plan;
-import io.raftkv.ctl.client.BackupStream.BackupTerms;
+import io.raftkv.ctl.cli.StepProgress;
+import io.raftkv.ctl.client.BackupTransferOptions;
 import io.raftkv.ctl.client.Deadline;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.ClusterSurvey;
 import io.raftkv.ctl.cluster.SourceNode;
 import io.raftkv.ctl.context.Context;
-import io.raftkv.ctl.context.ContextFile.NamedRepository;
 import io.raftkv.ctl.context.HomePath;
+import io.raftkv.ctl.context.NamedRepository;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.output.HumanDuration;
-import io.raftkv.ctl.output.HumanSize;
-import io.raftkv.ctl.output.Output;
+import io.raftkv.ctl.output.InterruptHook;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.StopRequest.Interruption;
-import io.raftkv.ctl.repository.BackupChain.ChainLimit;
-import io.raftkv.ctl.repository.BackupChains.ParentChoice;
+import io.raftkv.ctl.repository.BackupMetricKind;
 import io.raftkv.ctl.repository.CatalogueEntry;
 import io.raftkv.ctl.repository.FreshnessFile;
+import io.raftkv.ctl.repository.ParentBackupSelection;
 import io.raftkv.ctl.repository.Repository;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.LocalTime;
-import java.time.ZoneId;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -105,10 +93,10 @@ public final class BackupCreateCommand extends CtlCommand {
     private boolean noOverlap;
 
     @Mixin
-    private RateOption rate;
+    private RateLimitOption rate;
 
     @Mixin
-    private MetricsOption metrics;
+    private MetricsDirOption metrics;
 
     @Mixin
     private IncrementalOptions incremental;
@@ -140,7 +128,7 @@ public final class BackupCreateCommand extends CtlCommand {
         } catch (IOException | RuntimeException e) {
             writeDown(invocation, destination, CtlException.exitCodeOf(e), Optional.of(e), startedNanos);
             if (noOverlap && e instanceof CtlException refusal && ScheduleAccess.isRefused(invocation, refusal)) {
-                throw new ScheduleRefusedException(refusal);
+                throw new ScheduleAccessDeniedException(refusal);
             }
             throw e;
         }
@@ -188,11 +176,11 @@ public final class BackupCreateCommand extends CtlCommand {
         if (stopped.isGiven()) {
             return makeOffline(invocation, destination);
         }
-        BackupTerms terms = new BackupTerms(stale, rate.kibibytesPerSecond());
+        BackupTransferOptions terms = new BackupTransferOptions(stale, rate.kibibytesPerSecond());
         Context context = invocation.context();
         ClusterStatus status = awaitSource(invocation);
         List<SourceNode> sources = sources(status);
-        Optional<Continuing> continuing = continuing(status);
+        Optional<IncrementalRequest> continuing = continuing(status);
         SourceNode source = sources.get(0);
         Plan plan = plan(context, source, destination, continuing);
         return carryOut(invocation, destination, plan, continuing, () -> origin(invocation, sources, terms));
@@ -216,7 +204,7 @@ public final class BackupCreateCommand extends CtlCommand {
                     ExitCode.USAGE,
                     "--stale, --rate and --incremental require a running node and cannot be used with --offline");
         }
-        StoppedOrigin origin = stopped.origin(invocation, node);
+        OfflineBackupOrigin origin = stopped.origin(invocation, node);
         used = stopped.words(node);
         String words = origin.choose().words();
         invocation.say("Source " + used + " (stopped), " + words);
@@ -228,7 +216,7 @@ public final class BackupCreateCommand extends CtlCommand {
             Invocation invocation,
             BackupDestination destination,
             Plan plan,
-            Optional<Continuing> continuing,
+            Optional<IncrementalRequest> continuing,
             Supplier<BackupOrigin> origin)
             throws IOException {
         Confirmation confirmation = new Confirmation(invocation, change);
@@ -237,7 +225,7 @@ public final class BackupCreateCommand extends CtlCommand {
         }
         Report report;
         try (StepProgress progress = new StepProgress(invocation.output());
-                Interruption ignored = Interruption.tell(
+                InterruptHook ignored = InterruptHook.tell(
                         invocation.output(), () -> "interrupted: no backup was created; run the command again")) {
             report = destination.make(origin.get(), continuing, () -> used, progress);
         }
@@ -300,8 +288,7 @@ public final class BackupCreateCommand extends CtlCommand {
             return RepositoryOption.open(invocation, location);
         } catch (IOException | RuntimeException e) {
             if (!change.dryRun()) {
-                FreshnessFile.Kind asked =
-                        incremental.isGiven() ? FreshnessFile.Kind.INCREMENTAL : FreshnessFile.Kind.FULL;
+                BackupMetricKind asked = incremental.isGiven() ? BackupMetricKind.INCREMENTAL : BackupMetricKind.FULL;
                 metrics.leave(
                         invocation.output(),
                         into -> FreshnessFile.ofBackups(
@@ -323,37 +310,37 @@ public final class BackupCreateCommand extends CtlCommand {
         return stale ? SourceNode.furthestFirst(status) : SourceNode.inOrder(status);
     }
 
-    private BackupOrigin origin(Invocation invocation, List<SourceNode> sources, BackupTerms terms) {
+    private BackupOrigin origin(Invocation invocation, List<SourceNode> sources, BackupTransferOptions terms) {
         Duration timeout = invocation.givenTimeout().orElse(SourceNode.SNAPSHOT_WITHIN);
-        List<StreamOrigin.Source> agents = sources.stream()
-                .map(each -> new StreamOrigin.Source(
+        List<BackupSourceAgent> agents = sources.stream()
+                .map(each -> new BackupSourceAgent(
                         each.node().id(),
                         each.why(),
                         invocation.agentOf(each.node()).withTimeout(timeout)))
                 .toList();
-        return new StreamOrigin(agents, terms, chosen -> use(invocation, chosen));
+        return new HttpBackupOrigin(agents, terms, chosen -> use(invocation, chosen));
     }
 
-    private void use(Invocation invocation, StreamOrigin.Source source) {
+    private void use(Invocation invocation, BackupSourceAgent source) {
         used = source.nodeId();
         invocation.say("Source " + used + " (" + source.why() + ")");
     }
 
     /** A node that does not say which cluster it belongs to cannot continue a backup. */
-    private Optional<Continuing> continuing(ClusterStatus status) {
+    private Optional<IncrementalRequest> continuing(ClusterStatus status) {
         return incremental
                 .limit()
-                .map(limit -> new Continuing(
+                .map(limit -> new IncrementalRequest(
                         String.valueOf(status.clusterId()), status.epoch() == null ? -1 : status.epoch(), limit));
     }
 
     private static Plan plan(
-            Context context, SourceNode source, BackupDestination destination, Optional<Continuing> continuing)
+            Context context, SourceNode source, BackupDestination destination, Optional<IncrementalRequest> continuing)
             throws IOException {
         List<String> consequences = new ArrayList<>();
         Optional<CatalogueEntry> parent = Optional.empty();
         if (continuing.isPresent()) {
-            ParentChoice choice = destination.parent(continuing.get());
+            ParentBackupSelection choice = destination.parent(continuing.get());
             parent = choice.parent();
             consequences.add(
                     parent.map(entry -> "incremental: restoring it also needs " + entry.id() + ", which is kept")
@@ -417,17 +404,17 @@ public final class BackupCreateCommand extends CtlCommand {
         }
 
         /** @param node of the inventory; {@code null} for a directory of this machine */
-        StoppedOrigin origin(Invocation invocation, String node) {
+        OfflineBackupOrigin origin(Invocation invocation, String node) {
             if (offline.isEmpty() == (node == null)) {
                 throw new CtlException(
                         ExitCode.USAGE,
                         node == null ? "no stopped node was given" : "both a data directory and a node were given",
                         "--offline DATA_DIR on this machine, or --offline --node ID");
             }
-            StoppedNode.Place place = node == null
-                    ? StoppedNode.onThisMachine(invocation, Path.of(offline))
-                    : StoppedNode.ofInventory(invocation, node);
-            return new StoppedOrigin(
+            DataDirectoryLocation place = node == null
+                    ? DataDirectoryOptions.onThisMachine(invocation, Path.of(offline))
+                    : DataDirectoryOptions.ofInventory(invocation, node);
+            return new OfflineBackupOrigin(
                     place.agent(),
                     place.directory(),
                     wholeLog,
@@ -447,142 +434,6 @@ public final class BackupCreateCommand extends CtlCommand {
                             ? List.of(destination.words()
                                     + " exists and will be replaced once the new archive is verified")
                             : List.of());
-        }
-    }
-
-    /** Whether backups continue each other, and for how long. */
-    static final class IncrementalOptions {
-        @Option(
-                names = "--incremental",
-                description = "Back up only the log since the newest backup in the repository. If that is not"
-                        + " possible, create a full backup.")
-        private boolean incremental;
-
-        @Option(
-                names = "--full-every",
-                paramLabel = "TIME",
-                description = "With --incremental: create a full backup when the last full backup reaches this age,"
-                        + " e.g. 1d (default: 7d). A full backup is also created when the backup chain reaches 200"
-                        + " backups.")
-        private String fullEvery;
-
-        @Option(
-                names = "--full-at",
-                paramLabel = "HH:MM",
-                description = "With --incremental: create a full backup on the first run after this local time each"
-                        + " day, however late that run is. Cannot be combined with --full-every.")
-        private String fullAt;
-
-        boolean isGiven() {
-            return incremental;
-        }
-
-        /** Empty for full backups only. */
-        Optional<ChainLimit> limit() {
-            if (fullEvery != null && fullAt != null) {
-                throw new CtlException(ExitCode.USAGE, "specify only one of --full-every and --full-at");
-            }
-            if (!incremental && (fullEvery != null || fullAt != null)) {
-                throw new CtlException(
-                        ExitCode.USAGE,
-                        (fullAt == null ? "--full-every" : "--full-at")
-                                + " needs --incremental; without it, every backup is full");
-            }
-            if (!incremental) {
-                return Optional.empty();
-            }
-            try {
-                return Optional.of(
-                        fullAt != null
-                                ? ChainLimit.fullAt(LocalTime.parse(fullAt), ZoneId.systemDefault())
-                                : new ChainLimit(
-                                        fullEvery == null ? ChainLimit.FULL_EVERY : HumanDuration.parse(fullEvery)));
-            } catch (DateTimeParseException e) {
-                throw new CtlException(
-                        ExitCode.USAGE, "--full-at: '" + fullAt + "' is not a time of day such as 02:30", null, e);
-            } catch (IllegalArgumentException e) {
-                throw new CtlException(ExitCode.USAGE, "--full-every: " + e.getMessage(), null, e);
-            }
-        }
-
-        /** As they would be given again. */
-        List<String> arguments() {
-            if (limit().isEmpty()) {
-                return List.of();
-            }
-            List<String> arguments = new ArrayList<>(List.of("--incremental"));
-            arguments.addAll(fullEvery == null ? List.of() : List.of("--full-every", fullEvery));
-            arguments.addAll(fullAt == null ? List.of() : List.of("--full-at", fullAt));
-            return arguments;
-        }
-    }
-
-    /** How fast data may be read from a node, to spare networks and disks that others need. */
-    static final class RateOption {
-        private static final long KIBIBYTE = 1024;
-        /** What an agent takes. */
-        private static final long KIBIBYTES_MAX = 99_999_999;
-
-        @Option(
-                names = "--rate",
-                paramLabel = "SIZE",
-                description = "Limit the read rate to SIZE per second, e.g. 20MiB. Client requests always"
-                        + " have priority.")
-        private String rate;
-
-        boolean isGiven() {
-            return rate != null;
-        }
-
-        /** 0 for no limit. */
-        int kibibytesPerSecond() {
-            if (rate == null) {
-                return 0;
-            }
-            long kibibytes;
-            try {
-                Check.argument(
-                        !rate.strip().matches(".*[KMG]b/s"), "'%s' is in bits; specify bytes, such as 20MB/s", rate);
-                kibibytes = HumanSize.parse(rate.strip().replaceFirst("(?i)/s$", "")) / KIBIBYTE;
-            } catch (IllegalArgumentException e) {
-                throw new CtlException(ExitCode.USAGE, "--rate: " + e.getMessage(), null, e);
-            }
-            if (kibibytes < 1 || kibibytes > KIBIBYTES_MAX) {
-                throw new CtlException(ExitCode.USAGE, "--rate: " + rate + " is not between 1KiB and 95TiB per second");
-            }
-            return (int) kibibytes;
-        }
-
-        /** As it would be given again. */
-        List<String> arguments() {
-            kibibytesPerSecond();
-            return rate == null ? List.of() : List.of("--rate", rate);
-        }
-    }
-
-    /** Where a command writes its metrics when it ends. The result counts, whether they can be written or not. */
-    static final class MetricsOption {
-        @Option(
-                names = "--metrics-dir",
-                paramLabel = "DIR",
-                description = "With a repository: write backup metrics to this directory for node_exporter's"
-                        + " textfile collector.")
-        private Path directory;
-
-        @FunctionalInterface
-        interface Figures {
-            void writeInto(Path directory) throws IOException;
-        }
-
-        void leave(Output output, Figures figures) {
-            if (directory == null) {
-                return;
-            }
-            try {
-                figures.writeInto(directory);
-            } catch (IOException | RuntimeException e) {
-                output.warn("--metrics-dir: the metrics were not written: " + ProblemWords.of(e));
-            }
         }
     }
 }

@@ -1,12 +1,13 @@
 package io.raftkv.ctl.backup;
 
-import io.raftkv.ctl.output.CtlException;
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.output.CtlException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+
 /** Checks the local directories that a backup command is about to write to. */
 final class BackupDirectories {
-private BackupDirectories() {}
+    private BackupDirectories() {}
 
     /** @throws CtlException {@link ExitCode#NOT_WRITABLE} */
     static void requireWritable(Path directory) {

@@ -4,13 +4,12 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
-import io.raftkv.backup.BackupManifest.ArchivedState;
+import io.raftkv.backup.ArchivedState;
 import io.raftkv.backup.RestorePoint;
-import io.raftkv.ctl.backup.BackupDrill.DrillResult.Times;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.AgentException;
-import io.raftkv.ctl.client.KeyQuery.StoredEntry;
-import io.raftkv.ctl.client.Requests.ClusterTag;
+import io.raftkv.ctl.client.ClusterTag;
+import io.raftkv.ctl.client.StoredEntry;
 import io.raftkv.ctl.hosts.HostException;
 import io.raftkv.ctl.hosts.OfflineAgent;
 import io.raftkv.ctl.output.CtlException;
@@ -33,15 +32,8 @@ public final class BackupDrill {
     private final Path program;
     private final OfflineAgent files;
     private final Duration patience;
-    private final Sampling sampling;
+    private final DrillSampling sampling;
     private final Optional<AgentClient> live;
-
-    /**
-     * How many values to look at.
-     *
-     * @param seed of the choice among all keys
-     */
-    public record Sampling(int size, long seed) {}
 
     /**
      * @param program raftkv-agent
@@ -50,7 +42,7 @@ public final class BackupDrill {
      * @param live the cluster that the backup is of, as far as there is one to compare with
      */
     public BackupDrill(
-            Path program, OfflineAgent files, Duration patience, Sampling sampling, Optional<AgentClient> live) {
+            Path program, OfflineAgent files, Duration patience, DrillSampling sampling, Optional<AgentClient> live) {
         this.program = program;
         this.files = files.throwaway();
         this.patience = patience;
@@ -76,7 +68,7 @@ public final class BackupDrill {
                     "keys in the restored agent",
                     state.keyCount(),
                     agent.client().stats().store().keyCount());
-            ComparedValues values =
+            ValueComparisonResult values =
                     new ValueComparison(agent.client(), live, clusterId).of(state.sample(), sampling.seed());
             return new DrillResult(
                     clusterId,
@@ -85,7 +77,8 @@ public final class BackupDrill {
                     state.keyCount(),
                     state.stateHash(),
                     values,
-                    new Times(readMillis, startMillis, readMillis + startMillis, hashMillis + watch.lapMillis()));
+                    new DrillTimings(
+                            readMillis, startMillis, readMillis + startMillis, hashMillis + watch.lapMillis()));
         }
     }
 
@@ -131,50 +124,6 @@ public final class BackupDrill {
         }
     }
 
-    /**
-     * What sampled values said.
-     *
-     * @param sampled keys that were read from the restored agent
-     * @param seed of their choice: the same one chooses them again
-     * @param same with the revision and the bytes that the living cluster has
-     * @param changedSince changed or deleted there since the backup
-     * @param different keys with the same revision and other bytes: one of the two sides is damaged
-     * @param notCompared why there was no comparison, or no further one; {@code null} when all were compared
-     */
-    public record ComparedValues(
-            int sampled, long seed, int same, int changedSince, List<String> different, String notCompared) {
-        public ComparedValues {
-            different = List.copyOf(different);
-        }
-    }
-
-    /**
-     * A restore that was proven.
-     *
-     * @param index of the last entry that came back
-     * @param keyCount at that entry
-     * @param stateHash at that entry, of every key
-     */
-    public record DrillResult(
-            String clusterId,
-            long index,
-            long stampMillis,
-            long keyCount,
-            String stateHash,
-            ComparedValues values,
-            Times times) {
-
-        /**
-         * How long it took.
-         *
-         * @param readMillis to verify the archive and to unpack it
-         * @param startMillis until an agent served it
-         * @param restoreMillis both: what a restore takes on a machine like this one
-         * @param proofMillis what only a drill does
-         */
-        public record Times(long readMillis, long startMillis, long restoreMillis, long proofMillis) {}
-    }
-
     /** What {@code raftkv-agent offline hash} says: counted from every key, never from what a header claims. */
     record RestoredState(long index, long keyCount, String stateHash, List<SampledKey> sample) {
         RestoredState {
@@ -195,30 +144,6 @@ public final class BackupDrill {
         /** For people. */
         String shown() {
             return encoding.equals("base64") ? "base64:" + key : key;
-        }
-    }
-
-    /** Times of steps that follow each other. */
-    public static final class StopWatch {
-        private long lastNanos = System.nanoTime();
-
-        /** Since the last lap, or since the beginning. */
-        public long lapMillis() {
-            long now = System.nanoTime();
-            long millis = (now - lastNanos) / 1_000_000;
-            lastNanos = now;
-            return millis;
-        }
-    }
-
-    /**
-     * The restored data is not what the backup should hold. Any other failure of a drill does not mean a bad backup.
-     */
-    public static final class UnrestorableException extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        public UnrestorableException(String reason) {
-            super(reason);
         }
     }
 
@@ -259,14 +184,14 @@ public final class BackupDrill {
          * @param keys of the restored state, as a scan of its files found them
          * @throws UnrestorableException if the restored agent gives another revision than the files, or none
          */
-        ComparedValues of(List<SampledKey> keys, long seed) throws UnrestorableException {
+        ValueComparisonResult of(List<SampledKey> keys, long seed) throws UnrestorableException {
             for (SampledKey key : keys) {
                 StoredEntry back = read(key);
                 if (notCompared == null) {
                     compare(key, back);
                 }
             }
-            return new ComparedValues(keys.size(), seed, same, changedSince, different, notCompared);
+            return new ValueComparisonResult(keys.size(), seed, same, changedSince, different, notCompared);
         }
 
         private StoredEntry read(SampledKey key) throws UnrestorableException {

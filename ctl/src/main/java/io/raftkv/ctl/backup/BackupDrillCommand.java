@@ -4,31 +4,24 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.check.ProblemWords;
-import io.raftkv.ctl.backup.BackupCreateCommand.MetricsOption;
-import io.raftkv.ctl.backup.BackupDrill.ComparedValues;
-import io.raftkv.ctl.backup.BackupDrill.DrillResult;
-import io.raftkv.ctl.backup.BackupDrill.StopWatch;
-import io.raftkv.ctl.backup.BackupDrill.UnrestorableException;
-import io.raftkv.ctl.backup.BackupListCommand.BackupIds;
-import io.raftkv.ctl.backup.TemporaryPlace.WorkDirectory;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.OperationProgress.StepProgress;
 import io.raftkv.ctl.cli.Plan;
+import io.raftkv.ctl.cli.StepProgress;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.context.HomePath;
+import io.raftkv.ctl.hosts.AgentBinaryLocator;
 import io.raftkv.ctl.hosts.OfflineAgent;
-import io.raftkv.ctl.hosts.OfflineAgent.AgentProgram;
+import io.raftkv.ctl.output.Cell;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.ctl.output.HumanSize;
+import io.raftkv.ctl.output.InterruptHook;
 import io.raftkv.ctl.output.Output;
-import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Cell;
-import io.raftkv.ctl.output.StopRequest.Interruption;
+import io.raftkv.ctl.output.TextStyle;
 import io.raftkv.ctl.repository.BackupId;
 import io.raftkv.ctl.repository.Repository;
 import java.io.IOException;
@@ -65,7 +58,7 @@ final class BackupDrillCommand extends CtlCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "ID|FILE",
-            completionCandidates = BackupIds.class,
+            completionCandidates = BackupIdCompletions.class,
             description =
                     "A backup ID from a repository, 'latest' (the default: the newest usable backup), or a" + " file.")
     private String what;
@@ -85,10 +78,10 @@ final class BackupDrillCommand extends CtlCommand {
     private Long seed;
 
     @Mixin
-    private WorkDirectory workDirectory;
+    private WorkDirectoryOption workDirectory;
 
     @Mixin
-    private MetricsOption metrics;
+    private MetricsDirOption metrics;
 
     @Mixin
     private RepositoryOption repository;
@@ -104,7 +97,7 @@ final class BackupDrillCommand extends CtlCommand {
         if (sampleSize < 0) {
             throw new CtlException(ExitCode.USAGE, "--sample must not be negative: " + sampleSize);
         }
-        Path program = AgentProgram.find(invocation.environment());
+        Path program = AgentBinaryLocator.find(invocation.environment());
         Path directory = workDirectory.choose(invocation);
         DrillSubject subject = subject(invocation);
         if (!new Confirmation(invocation, change).permitsUnasked(plan(subject, directory))) {
@@ -172,13 +165,13 @@ final class BackupDrillCommand extends CtlCommand {
             throws IOException, UnrestorableException {
         Output output = invocation.output();
         OfflineAgent files = new OfflineAgent(invocation.hosts().thisMachine(), program.toString(), false);
-        BackupDrill.Sampling sampling = new BackupDrill.Sampling(
+        DrillSampling sampling = new DrillSampling(
                 sampleSize, seed == null ? ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE) : seed);
         BackupDrill drill = new BackupDrill(
                 program, files, invocation.givenTimeout().orElse(READY_WITHIN), sampling, live(invocation));
         TemporaryPlace.requireRoom(directory, subject.contentBytes());
         StopWatch watch = new StopWatch();
-        try (Interruption ignored = Interruption.tell(
+        try (InterruptHook ignored = InterruptHook.tell(
                         output, () -> "interrupted: the backup is unchanged, and the restored data is being removed");
                 TemporaryPlace place = TemporaryPlace.claim(
                         directory,
@@ -244,23 +237,23 @@ final class BackupDrillCommand extends CtlCommand {
 
         /** @param backup its id, or its path */
         static Report of(String backup, DrillResult result) {
-            DrillResult.Times times = result.times();
+            DrillTimings times = result.times();
             return Report.of("BackupDrilled", new Drilled(backup, result))
                     .line(
-                            Cell.of("✓ ", Style.GOOD),
+                            Cell.of("✓ ", TextStyle.GOOD),
                             backup,
                             "  restored to index " + result.index() + ", " + Instant.ofEpochMilli(result.stampMillis()))
                     .line(
-                            Cell.of("✓ ", Style.GOOD),
+                            Cell.of("✓ ", TextStyle.GOOD),
                             result.keyCount() + " keys, each read and hashed  state hash " + result.stateHash())
-                    .line(Cell.of("✓ ", Style.GOOD), "a temporary agent served the data; ", words(result.values()))
+                    .line(Cell.of("✓ ", TextStyle.GOOD), "a temporary agent served the data; ", words(result.values()))
                     .line("a restore takes " + time(times.restoreMillis()) + " here: " + time(times.readMillis())
                             + " to read and unpack it, " + time(times.startMillis())
                             + " until an agent is ready  (the checks took " + time(times.proofMillis()) + ")")
                     .name(backup);
         }
 
-        private static String words(ComparedValues values) {
+        private static String words(ValueComparisonResult values) {
             String sampled = values.sampled() + " values sampled (--seed " + values.seed() + ")";
             int compared = values.same() + values.changedSince();
             if (compared == 0 && values.notCompared() != null) {

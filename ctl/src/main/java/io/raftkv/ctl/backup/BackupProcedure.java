@@ -4,12 +4,12 @@ import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.BackupProgress;
 import io.raftkv.backup.BackupVerifier;
-import io.raftkv.backup.BackupVerifier.VerifiedBackup;
 import io.raftkv.backup.BackupWriter;
-import io.raftkv.backup.BackupWriter.WrittenArchive;
-import io.raftkv.ctl.client.BackupStream.BackupCutException;
+import io.raftkv.backup.VerifiedBackup;
+import io.raftkv.backup.WrittenArchive;
+import io.raftkv.ctl.client.BackupTransferException;
 import io.raftkv.disk.Disk;
-import io.raftkv.wal.WalExport.WalGapException;
+import io.raftkv.wal.WalGapException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -26,9 +26,6 @@ final class BackupProcedure {
     private final Clock clock;
     private final Optional<BackupKey> key;
 
-    /** A verified archive. */
-    public record Result(WrittenArchive created, VerifiedBackup verified) {}
-
     /** @param key encrypts the archive, when given */
     public BackupProcedure(Disk disk, Clock clock, Optional<BackupKey> key) {
         this.disk = disk;
@@ -41,13 +38,14 @@ final class BackupProcedure {
      * @param progress gives one for each of the two passes, named {@code archive} and {@code verify}
      * @throws BackupInvalidException if what was written does not verify
      */
-    public Result run(BackupOrigin origin, Path file, Function<String, BackupProgress> progress) throws IOException {
+    public BackupResult run(BackupOrigin origin, Path file, Function<String, BackupProgress> progress)
+            throws IOException {
         WrittenArchive written = write(origin, file, progress);
         VerifiedBackup verified = new BackupVerifier(disk, key).verify(file, progress.apply("verify"));
         if (verified.manifest().isEmpty()) {
             throw new BackupInvalidException(file, "the received data is not a RaftKV archive");
         }
-        return new Result(written, verified);
+        return new BackupResult(written, verified);
     }
 
     private WrittenArchive write(BackupOrigin origin, Path file, Function<String, BackupProgress> progress)
@@ -55,7 +53,7 @@ final class BackupProcedure {
         for (int attempt = 1; ; attempt++) {
             try {
                 return new BackupWriter(disk, clock, key).writeFile(origin.prepare(), file, progress.apply("archive"));
-            } catch (WalGapException | NoSuchFileException | BackupCutException e) {
+            } catch (WalGapException | NoSuchFileException | BackupTransferException e) {
                 if (attempt == ATTEMPTS_MAX) {
                     throw e;
                 }

@@ -1,11 +1,11 @@
 package io.raftkv.ctl.backup;
 
-import io.raftkv.backup.BackupManifest.ArchivedState;
-import io.raftkv.backup.BackupVerifier.VerifiedBackup;
+import io.raftkv.backup.ArchivedState;
+import io.raftkv.backup.VerifiedBackup;
+import io.raftkv.ctl.output.Cell;
 import io.raftkv.ctl.output.HumanSize;
-import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Cell;
+import io.raftkv.ctl.output.TextStyle;
 import io.raftkv.ctl.repository.CatalogueEntry;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -41,7 +41,7 @@ final class BackupReport {
             List<String> warnings) {}
 
     /** @param archive the name that it got */
-    static Report created(Path archive, BackupProcedure.Result result, String node) {
+    static Report created(Path archive, BackupResult result, String node) {
         VerifiedBackup verified = result.verified();
         String file = archive.toString();
         Created created = new Created(
@@ -53,13 +53,13 @@ final class BackupReport {
                 true);
         return Report.of("BackupCreated", created)
                 .line(
-                        Cell.of("✓ ", Style.GOOD),
+                        Cell.of("✓ ", TextStyle.GOOD),
                         file,
                         "  index " + verified.last().index(),
                         "  " + HumanSize.of(verified.sizeBytes()) + "→"
                                 + HumanSize.of(result.created().sizeBytes()),
                         "  sha256 " + result.created().sha256())
-                .line(Cell.of("✓ ", Style.GOOD), "verified  ", words(verified))
+                .line(Cell.of("✓ ", TextStyle.GOOD), "verified  ", words(verified))
                 .name(file);
     }
 
@@ -68,14 +68,14 @@ final class BackupReport {
     static Report catalogued(CatalogueEntry entry, String node, String file) {
         return Report.of("BackupCreated", new Catalogued(entry.id(), file, node, entry))
                 .line(
-                        Cell.of("✓ ", Style.GOOD),
+                        Cell.of("✓ ", TextStyle.GOOD),
                         entry.id(),
                         "  index " + entry.last().index(),
                         "  " + HumanSize.of(entry.contentBytes()) + "→" + HumanSize.of(entry.sizeBytes()),
                         entry.keyId() == null ? "" : "  aes-gcm",
                         entry.parent() == null ? "  full" : "  based on " + entry.parent(),
                         "  sha256 " + entry.sha256())
-                .line(Cell.of("✓ ", Style.GOOD), "verified  ", words(entry))
+                .line(Cell.of("✓ ", TextStyle.GOOD), "verified  ", words(entry))
                 .name(entry.id());
     }
 
@@ -92,14 +92,14 @@ final class BackupReport {
     static Report verified(VerifiedBackup verified) {
         Contents contents = contents(verified);
         Report report = Report.of("BackupVerified", contents)
-                .line(Cell.of("✓ ", Style.GOOD), verified.archive(), "  archive is intact")
+                .line(Cell.of("✓ ", TextStyle.GOOD), verified.archive(), "  archive is intact")
                 .line("cluster     ", contents.clusterId(), "  epoch ", contents.epoch())
                 .line("restores    ", words(verified))
                 .line("            up to index ", contents.lastIndex(), ", ", contents.lastStamp())
                 .line("parent      ", verified.parent().orElse("none: this is a full backup"))
                 .line("created by  ", contents.madeBy())
                 .name(verified.archive().toString());
-        contents.warnings().forEach(warning -> report.line(Cell.of("warning: ", Style.WARNING), warning));
+        contents.warnings().forEach(warning -> report.line(Cell.of("warning: ", TextStyle.WARNING), warning));
         return report;
     }
 

@@ -4,14 +4,7 @@ import io.raftkv.check.Check;
 import io.raftkv.config.Values;
 import io.raftkv.ctl.context.RepositoryAddress;
 import io.raftkv.ctl.repository.FileOwner;
-import io.raftkv.disk.Disk;
-import io.raftkv.disk.Disk.DiskFile;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,39 +25,13 @@ import java.util.stream.Collectors;
  *     only the pruning after it makes room for the next one
  */
 record BackupSchedule(
-        Purpose purpose,
+        ScheduledJobKind purpose,
         FileOwner repository,
         Optional<FileOwner> copiedTo,
         String name,
         String when,
         String user,
         List<List<String>> commands) {
-    /**
-     * What is scheduled. Each has its own units, so that one can fail, be inspected and be disabled without the other.
-     */
-    public enum Purpose {
-        BACKUP("raftkv-backup-", "backup into "),
-        /** Has no time of its own, but follows each backup. For cron it is part of the same line. */
-        COPY("raftkv-copy-", "copy of backups from "),
-        DRILL("raftkv-drill-", "test restore from ");
-
-        private final String unit;
-        private final String words;
-
-        Purpose(String unit, String words) {
-            this.unit = unit;
-            this.words = words;
-        }
-
-        /** The name of the schedule that a file belongs to; empty if it is none of this kind. */
-        Optional<String> nameIn(String file, String ending) {
-            return file.startsWith(unit) && file.endsWith(ending)
-                    ? Optional.of(file.substring(
-                                    unit.length(), Math.max(unit.length(), file.length() - ending.length())))
-                            .filter(FileOwner::isName)
-                    : Optional.empty();
-        }
-    }
 
     /** The first option of a command that says whose backups these are. */
     private static final Pattern CLUSTER = Pattern.compile(" --(context|endpoints) \\S+");
@@ -149,9 +116,8 @@ record BackupSchedule(
     static Optional<FileOwner> copiedToIn(String file) {
         int lines = file.indexOf(COPIED_TO);
         return (lines < 0 ? Optional.<FileOwner>empty() : FileOwner.in(file.substring(lines), "unnamed"))
-                .map(owner -> owner.named()
-                        ? owner
-                        : new FileOwner(owner.address().defaultName(), owner.address(), false));
+                .map(owner ->
+                        owner.named() ? owner : new FileOwner(owner.address().defaultName(), owner.address(), false));
     }
 
     private String heading() {
@@ -179,7 +145,7 @@ record BackupSchedule(
 
     /** Whether it has a timer of its own. */
     boolean isTimed() {
-        return purpose != Purpose.COPY;
+        return purpose != ScheduledJobKind.COPY;
     }
 
     public String timer() {
@@ -188,8 +154,8 @@ record BackupSchedule(
 
     /** The line with which systemd starts the copies after a backup, whether that went well or not. */
     private String startOfCopies(String setting) {
-        return purpose == Purpose.BACKUP && copiedTo.isPresent()
-                ? setting + "=-/bin/systemctl start --no-block " + Purpose.COPY.unit + name + ".service\n"
+        return purpose == ScheduledJobKind.BACKUP && copiedTo.isPresent()
+                ? setting + "=-/bin/systemctl start --no-block " + ScheduledJobKind.COPY.unit + name + ".service\n"
                 : "";
     }
 
@@ -253,47 +219,5 @@ record BackupSchedule(
                 line.length(),
                 CRON_LINE_MAX);
         return heading() + "PATH=" + SEARCHED + "\n" + line + "\n";
-    }
-
-    /** The files of a schedule: read by everybody, each whole or not at all. */
-    public static final class ScheduleFiles {
-        private ScheduleFiles() {}
-
-        /** @return the paths */
-        public static List<String> write(Disk disk, Path directory, Map<String, String> files) throws IOException {
-            disk.createDirectories(directory);
-            List<String> written = new ArrayList<>();
-            for (Map.Entry<String, String> each : new TreeMap<>(files).entrySet()) {
-                Path file = directory.resolve(each.getKey());
-                // cron and systemd read names without a dot in front, and with their own endings, only.
-                Path temporary = directory.resolve("." + each.getKey() + ".new");
-                Files.deleteIfExists(temporary);
-                try (DiskFile content = disk.create(temporary)) {
-                    Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rw-r--r--"));
-                    content.write(ByteBuffer.wrap(each.getValue().getBytes(StandardCharsets.UTF_8)), 0);
-                    content.force();
-                }
-                disk.rename(temporary, file);
-                written.add(file.toString());
-            }
-            disk.syncDirectory(directory);
-            return written;
-        }
-
-        /** @return the paths of those that were there */
-        public static List<String> remove(Disk disk, Path directory, List<String> names) throws IOException {
-            List<String> removed = new ArrayList<>();
-            for (String name : names) {
-                Path file = directory.resolve(name);
-                if (disk.exists(file)) {
-                    disk.delete(file);
-                    removed.add(file.toString());
-                }
-            }
-            if (!removed.isEmpty()) {
-                disk.syncDirectory(directory);
-            }
-            return removed;
-        }
     }
 }

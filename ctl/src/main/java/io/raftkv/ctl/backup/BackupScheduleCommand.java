@@ -1,16 +1,14 @@
 package io.raftkv.ctl.backup;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.backup.BackupSchedule.ScheduleFiles;
 import io.raftkv.ctl.backup.BackupScheduleCommand.BackupScheduleRemoveCommand;
 import io.raftkv.ctl.backup.BackupScheduleCommand.BackupScheduleShowCommand;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
+import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.Plan;
-import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.repository.FileOwner;
 import io.raftkv.ctl.repository.FreshnessFile;
@@ -27,7 +25,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** {@code raftkvctl backup schedule}. */
 @Command(
@@ -151,112 +148,6 @@ final class BackupScheduleCommand extends GroupCommand {
             removed.forEach(file -> report.line("removed ", file));
             invocation.print(report);
             return ended ? ExitCode.OK : ExitCode.PARTIAL;
-        }
-    }
-
-    /** Which schedule, and where it lies. */
-    static final class ScheduleOptions {
-        @Mixin
-        private RepositoryOption repository;
-
-        @Option(names = "--cron", description = "The schedule is a file in /etc/cron.d, not a systemd timer.")
-        private boolean cron;
-
-        @Option(
-                names = "--dir",
-                paramLabel = "DIR",
-                description = "Alternative directory for the schedule files, such as a package's build directory."
-                        + " With this option, running timers are not affected and none are started.")
-        private Path directory;
-
-        RepositoryOption repository() {
-            return repository;
-        }
-
-        boolean cron() {
-            return cron;
-        }
-
-        /** Whether the files are for this machine, not for a package. */
-        boolean isForThisMachine() {
-            return directory == null;
-        }
-
-        /** Whether systemd has to be informed. */
-        boolean tellsSystemd() {
-            return !cron && directory == null;
-        }
-
-        Path directory() {
-            return directory(cron);
-        }
-
-        private Path directory(boolean ofCron) {
-            return directory != null
-                    ? directory.toAbsolutePath().normalize()
-                    : ofCron ? InstalledSchedules.CRON : InstalledSchedules.SYSTEMD;
-        }
-
-        FileOwner owner(Invocation invocation) {
-            return RepositoryOption.owner(invocation, repository.location(invocation));
-        }
-
-        InstalledSchedules installed() {
-            return new InstalledSchedules(directory(), cron);
-        }
-
-        /**
-         * How to name the schedule that the repository has in cron where systemd's was asked for, or the other way
-         * round.
-         */
-        Optional<String> otherKind(String verb, FileOwner owner) throws IOException {
-            return new InstalledSchedules(directory(!cron), !cron).of(owner).isEmpty()
-                    ? Optional.empty()
-                    : Optional.of(command(verb, owner.given(), !cron));
-        }
-
-        /** To be typed. */
-        String command(String verb, String repo, boolean ofCron) {
-            return "raftkvctl backup schedule " + verb + " --repo " + repo + (ofCron ? " --cron" : "")
-                    + (directory == null ? "" : " --dir " + directory);
-        }
-
-        private CtlException none(String verb, FileOwner owner) throws IOException {
-            String install = verb.equals("show") ? "raftkvctl backup schedule install --repo " + owner.given() : null;
-            return new CtlException(
-                    ExitCode.NOT_FOUND,
-                    "there is no schedule for " + owner.given() + " in " + directory(),
-                    otherKind(verb, owner)
-                            .map(command -> "a schedule exists in " + directory(!cron) + ": " + command)
-                            .orElse(install));
-        }
-
-        /** @param option that it was given with */
-        String requireTime(Invocation invocation, String option, String when) {
-            Optional<String> flaw = cron
-                    ? ScheduleTime.flawForCron(when)
-                    : ScheduleTime.flawForSystemd(when, invocation.hosts().thisMachine());
-            if (flaw.isPresent()) {
-                throw new CtlException(ExitCode.USAGE, option + " '" + when + "' " + flaw.get());
-            }
-            return when;
-        }
-
-        Path requireWritable() {
-            Path path = directory();
-            if (directory == null
-                    && !Files.isWritable(path)
-                    && !System.getProperty("user.name").equals("root")) {
-                throw new CtlException(
-                        ExitCode.NOT_WRITABLE,
-                        "only root can change schedules on this machine",
-                        "run the same command with sudo --preserve-env=HOME, which keeps your contexts,"
-                                + " keys and profiles");
-            }
-            if (Files.isDirectory(path)) {
-                BackupDirectories.requireWritable(path);
-            }
-            return path;
         }
     }
 }

@@ -1,19 +1,13 @@
 package io.raftkv.ctl.backup;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.backup.BackupCreateCommand.IncrementalOptions;
-import io.raftkv.ctl.backup.BackupCreateCommand.RateOption;
-import io.raftkv.ctl.backup.BackupPruneCommand.KeepOptions;
-import io.raftkv.ctl.backup.BackupSchedule.Purpose;
-import io.raftkv.ctl.backup.BackupSchedule.ScheduleFiles;
-import io.raftkv.ctl.backup.BackupScheduleCommand.ScheduleOptions;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.Plan;
-import io.raftkv.ctl.context.ContextFile.NamedRepository;
-import io.raftkv.ctl.hosts.CommandRunner.CommandOutcome;
+import io.raftkv.ctl.context.NamedRepository;
+import io.raftkv.ctl.hosts.CommandOutcome;
 import io.raftkv.ctl.hosts.HostCommand;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
@@ -96,10 +90,10 @@ final class BackupScheduleInstallCommand extends CtlCommand {
     private IncrementalOptions incremental;
 
     @Mixin
-    private RateOption rate;
+    private RateLimitOption rate;
 
     @Mixin
-    private KeepOptions keep;
+    private RetentionOptions keep;
 
     @Mixin
     private ScheduledCopies copies;
@@ -236,7 +230,8 @@ final class BackupScheduleInstallCommand extends CtlCommand {
             token.handTo(trial.user());
             trial.run(backups.commands().get(0));
         } catch (IOException | CtlException e) {
-            if (ScheduleToken.installed(schedule.installed(), backups.repository()).isPresent()) {
+            if (ScheduleToken.installed(schedule.installed(), backups.repository())
+                    .isPresent()) {
                 token.handTo(before);
             } else {
                 token.end(invocation, cluster);
@@ -247,12 +242,12 @@ final class BackupScheduleInstallCommand extends CtlCommand {
 
     /** What made copies until now, if none are wanted any more. */
     private List<String> outdated(Invocation invocation, List<BackupSchedule> planned) throws IOException {
-        if (planned.stream().anyMatch(each -> each.purpose() == Purpose.COPY)) {
+        if (planned.stream().anyMatch(each -> each.purpose() == ScheduledJobKind.COPY)) {
             return List.of();
         }
         InstalledSchedules installed = schedule.installed();
         return installed.of(schedule.owner(invocation)).stream()
-                .filter(each -> each.purpose() == Purpose.COPY)
+                .filter(each -> each.purpose() == ScheduledJobKind.COPY)
                 .flatMap(each -> installed.files(each).stream())
                 .toList();
     }
@@ -350,7 +345,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         try {
             List<BackupSchedule> planned = new ArrayList<>();
             planned.add(new BackupSchedule(
-                    Purpose.BACKUP,
+                    ScheduledJobKind.BACKUP,
                     owner,
                     second,
                     name,
@@ -358,7 +353,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
                     user,
                     commands));
             if (second.isPresent() && !schedule.cron()) {
-                planned.add(new BackupSchedule(Purpose.COPY, owner, second, name, when, user, copying));
+                planned.add(new BackupSchedule(ScheduledJobKind.COPY, owner, second, name, when, user, copying));
             }
             drill.when(schedule.cron()).ifPresent(drillWhen -> {
                 List<String> words = new ArrayList<>(List.of(program.toString(), "backup", "drill"));
@@ -366,7 +361,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
                 words.addAll(common);
                 words.addAll(UNATTENDED);
                 planned.add(new BackupSchedule(
-                        Purpose.DRILL,
+                        ScheduledJobKind.DRILL,
                         owner,
                         Optional.empty(),
                         name,

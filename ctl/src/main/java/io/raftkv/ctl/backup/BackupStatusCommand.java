@@ -2,21 +2,21 @@ package io.raftkv.ctl.backup;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.check.ProblemWords;
-import io.raftkv.ctl.backup.BackupListCommand.BackupListReport;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.context.ContextFile.NamedRepository;
+import io.raftkv.ctl.context.NamedRepository;
+import io.raftkv.ctl.output.Cell;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
-import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Cell;
+import io.raftkv.ctl.output.TextStyle;
 import io.raftkv.ctl.repository.CatalogueEntry;
+import io.raftkv.ctl.repository.LastBackupRun;
+import io.raftkv.ctl.repository.LastClusterDrills;
+import io.raftkv.ctl.repository.RecordedDrill;
 import io.raftkv.ctl.repository.Repository;
-import io.raftkv.ctl.repository.Repository.LastDrills;
-import io.raftkv.ctl.repository.Repository.LastRun;
-import io.raftkv.ctl.repository.RepositoryLock;
-import io.raftkv.ctl.repository.RepositoryLock.LockHolder;
+import io.raftkv.ctl.repository.RepositoryLockFile;
+import io.raftkv.ctl.repository.RepositoryLockHolder;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -93,13 +93,13 @@ final class BackupStatusCommand extends CtlCommand {
         Cell words() {
             String words = repository + ", "
                     + (problem == null ? BackupStatusCommand.words(lastVerified) : "unknown: " + problem);
-            return fresh ? Cell.of(words) : Cell.of(words + (problem == null ? "  TOO OLD" : ""), Style.BAD);
+            return fresh ? Cell.of(words) : Cell.of(words + (problem == null ? "  TOO OLD" : ""), TextStyle.BAD);
         }
     }
 
     /** @param pid {@code null} while the lock is being written */
     private record Running(String operation, String user, String host, Long pid, long sinceMillis) {
-        static Running of(LockHolder holder) {
+        static Running of(RepositoryLockHolder holder) {
             Long pid = holder.process() == null ? null : holder.process().pid();
             return new Running(holder.operation(), holder.user(), holder.host(), pid, holder.sinceMillis());
         }
@@ -113,7 +113,7 @@ final class BackupStatusCommand extends CtlCommand {
             List<StaleCluster> staleClusters,
             Point lastDrill,
             FailedDrill failedDrill,
-            LastRun lastRun,
+            LastBackupRun lastRun,
             List<Running> running,
             List<Copies> copies,
             Map<String, String> lost,
@@ -136,13 +136,13 @@ final class BackupStatusCommand extends CtlCommand {
                 .toList();
         Point last = newest(entries, now);
         Point verified = newest(proven, now);
-        LastDrills.OfCluster drills = opened.lastDrills().of(pinned);
+        LastClusterDrills drills = opened.lastDrills().of(pinned);
         Point drill = point(drills.good(), now);
         FailedDrill failed = failedSince(drill, drills.failed(), now);
-        LastRun run = opened.lastRun().orElse(null);
-        List<LockHolder> holders = opened.holders().stream()
+        LastBackupRun run = opened.lastRun().orElse(null);
+        List<RepositoryLockHolder> holders = opened.holders().stream()
                 .filter(held -> !held.stale())
-                .map(RepositoryLock.Held::holder)
+                .map(RepositoryLockFile::holder)
                 .toList();
         List<Running> running = holders.stream().map(Running::of).toList();
         List<String> clusters = opened.catalogue().entries().stream()
@@ -157,7 +157,8 @@ final class BackupStatusCommand extends CtlCommand {
                 drillLimit.isEmpty() || drill != null && failed == null && drill.isWithin(drillLimit.get());
         Map<String, String> lost = lost(opened, clusters);
         List<Copies> copies = new ArrayList<>();
-        for (NamedRepository second : ScheduledRuns.copyTargets(invocation.environment(), RepositoryOption.owner(invocation, location))) {
+        for (NamedRepository second :
+                ScheduledRuns.copyTargets(invocation.environment(), RepositoryOption.owner(invocation, location))) {
             copies.add(copies(invocation, second, clusters, limit, now));
         }
         Report report = Report.of(
@@ -178,20 +179,20 @@ final class BackupStatusCommand extends CtlCommand {
                 .line("last backup     ", words(last))
                 .line(
                         "last verified   ",
-                        fresh ? words(verified) : Cell.of(words(verified) + tooOld(stale, verified), Style.BAD))
+                        fresh ? words(verified) : Cell.of(words(verified) + tooOld(stale, verified), TextStyle.BAD))
                 .line(
                         "last drill      ",
                         drillFresh || failed != null
                                 ? words(drill)
-                                : Cell.of(words(drill) + tooOld(List.of(), drill), Style.BAD));
+                                : Cell.of(words(drill) + tooOld(List.of(), drill), TextStyle.BAD));
         lost.forEach((id, why) -> report.line(
                 "unrestorable    ",
-                Cell.of(id + ": " + why + ". Create a new backup: raftkvctl backup create", Style.BAD)));
+                Cell.of(id + ": " + why + ". Create a new backup: raftkvctl backup create", TextStyle.BAD)));
         copies.forEach(each -> report.line("copied to       ", each.words()));
         if (failed != null) {
             report.line(
                     "failed drill    ",
-                    Cell.of(words(new Point(failed.id(), failed.atMillis(), failed.ageSeconds())), Style.BAD),
+                    Cell.of(words(new Point(failed.id(), failed.atMillis(), failed.ageSeconds())), TextStyle.BAD),
                     ": " + failed.problem());
         }
         if (run != null) {
@@ -279,11 +280,11 @@ final class BackupStatusCommand extends CtlCommand {
                 .orElse(null);
     }
 
-    private static Point point(LastDrills.Drill drill, Instant now) {
+    private static Point point(RecordedDrill drill, Instant now) {
         return drill == null ? null : point(drill.backup(), drill.outcome().atMillis(), now);
     }
 
-    private static FailedDrill failedSince(Point good, LastDrills.Drill drill, Instant now) {
+    private static FailedDrill failedSince(Point good, RecordedDrill drill, Instant now) {
         if (drill == null || good != null && good.atMillis() >= drill.outcome().atMillis()) {
             return null;
         }

@@ -2,21 +2,19 @@ package io.raftkv.ctl.backup;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupVerifier;
-import io.raftkv.backup.BackupVerifier.VerifiedBackup;
-import io.raftkv.ctl.backup.BackupListCommand.BackupIds;
-import io.raftkv.ctl.backup.BackupListCommand.BackupListReport;
+import io.raftkv.backup.VerifiedBackup;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.OperationProgress.StepProgress;
-import io.raftkv.ctl.context.ContextFile.NamedRepository;
+import io.raftkv.ctl.cli.StepProgress;
 import io.raftkv.ctl.context.HomePath;
+import io.raftkv.ctl.context.NamedRepository;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.repository.BackupChain.ChainLimit;
+import io.raftkv.ctl.repository.BackupChainLimit;
 import io.raftkv.ctl.repository.BackupId;
 import io.raftkv.ctl.repository.CatalogueEntry;
 import io.raftkv.ctl.repository.Repository;
-import io.raftkv.ctl.repository.RepositoryCheck.ArchiveProof;
 import io.raftkv.ctl.repository.RepositoryLock;
+import io.raftkv.ctl.repository.RepositoryVerifier;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -49,7 +47,7 @@ final class BackupVerifyCommand extends CtlCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "ID|FILE",
-            completionCandidates = BackupIds.class,
+            completionCandidates = BackupIdCompletions.class,
             description = "A backup ID from a repository, 'latest' (the default), or a file.")
     private String what;
 
@@ -96,7 +94,7 @@ final class BackupVerifyCommand extends CtlCommand {
         CatalogueEntry proven = entry;
         try (RepositoryLock lock = opened.lockShared("backup verify", invocation.output()::remark);
                 StepProgress progress = new StepProgress(invocation.output())) {
-            ArchiveProof proof = new ArchiveProof(opened, lock, new LocalDisk(), Clock.systemUTC());
+            RepositoryVerifier proof = new RepositoryVerifier(opened, lock, new LocalDisk(), Clock.systemUTC());
             for (CatalogueEntry each : wanted(opened, entry)) {
                 keyFile.requireNeeded(location, each);
                 proven = readData
@@ -114,7 +112,7 @@ final class BackupVerifyCommand extends CtlCommand {
      */
     private List<CatalogueEntry> wanted(Repository opened, CatalogueEntry entry) throws IOException {
         List<CatalogueEntry> wanted = new ArrayList<>(List.of(entry));
-        while (chain && wanted.get(0).continues().isPresent() && wanted.size() <= ChainLimit.LENGTH_MAX) {
+        while (chain && wanted.get(0).continues().isPresent() && wanted.size() <= BackupChainLimit.LENGTH_MAX) {
             wanted.add(0, opened.require(wanted.get(0).parent()));
         }
         return wanted;

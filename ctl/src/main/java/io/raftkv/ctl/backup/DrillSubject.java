@@ -13,14 +13,14 @@ import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Output;
 import io.raftkv.ctl.repository.BackupChain;
 import io.raftkv.ctl.repository.BackupChains;
+import io.raftkv.ctl.repository.BackupCheckResult;
+import io.raftkv.ctl.repository.BackupMetricKind;
 import io.raftkv.ctl.repository.CatalogueEntry;
-import io.raftkv.ctl.repository.CatalogueEntry.Outcome;
-import io.raftkv.ctl.repository.CatalogueEntry.Proof;
 import io.raftkv.ctl.repository.FileOwner;
 import io.raftkv.ctl.repository.FreshnessFile;
-import io.raftkv.ctl.repository.FreshnessFile.Kind;
 import io.raftkv.ctl.repository.Repository;
 import io.raftkv.ctl.repository.RepositoryLock;
+import io.raftkv.ctl.repository.VerificationLevel;
 import io.raftkv.disk.LocalDisk;
 import java.io.Closeable;
 import java.io.IOException;
@@ -156,12 +156,12 @@ final class DrillSubject {
     }
 
     void succeeded(Output output) throws IOException {
-        record(name(), Outcome.good(System.currentTimeMillis(), Proof.RESTORED), output);
+        record(name(), BackupCheckResult.good(System.currentTimeMillis(), VerificationLevel.RESTORED), output);
     }
 
     /** What came back is not what it should be. */
     void failed(String problem, Output output) throws IOException {
-        record(name(), Outcome.bad(System.currentTimeMillis(), Proof.RESTORED, problem), output);
+        record(name(), BackupCheckResult.bad(System.currentTimeMillis(), VerificationLevel.RESTORED, problem), output);
     }
 
     /** One of the archives is damaged: it is marked as such, so that no further backup continues it. */
@@ -172,11 +172,11 @@ final class DrillSubject {
         int at = archives.indexOf(damage.archive());
         if (catalogued.isPresent() && at >= 0) {
             String id = catalogued.get().chain().archives().get(at).id();
-            record(id, Outcome.of(damage, Proof.CONTENTS, System.currentTimeMillis()), output);
+            record(id, BackupCheckResult.of(damage, VerificationLevel.CONTENTS, System.currentTimeMillis()), output);
         }
     }
 
-    private void record(String id, Outcome outcome, Output output) throws IOException {
+    private void record(String id, BackupCheckResult outcome, Output output) throws IOException {
         if (catalogued.isPresent()) {
             Repository repository = catalogued.get().repository();
             try (RepositoryLock lock = patientLock(repository, output)) {
@@ -212,13 +212,13 @@ final class DrillSubject {
         FileOwner owner = catalogued.get().owner();
         FreshnessFile runs = FreshnessFile.ofDrills(new LocalDisk(), directory, cluster, owner);
         if (code == ExitCode.OK) {
-            runs.endedWell(Kind.DRILL, tookMillis);
+            runs.endedWell(BackupMetricKind.DRILL, tookMillis);
             Catalogued drilled = catalogued.get();
             FreshnessFile.ofBackups(new LocalDisk(), directory, cluster, owner)
                     .drilled(
                             drilled.repository().ofCluster(drilled.chain().end().clusterId()));
         } else {
-            runs.failed(Kind.DRILL, code.value());
+            runs.failed(BackupMetricKind.DRILL, code.value());
         }
     }
 }

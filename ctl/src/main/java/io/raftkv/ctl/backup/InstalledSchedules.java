@@ -1,6 +1,5 @@
 package io.raftkv.ctl.backup;
 
-import io.raftkv.ctl.backup.BackupSchedule.Purpose;
 import io.raftkv.ctl.repository.FileOwner;
 import io.raftkv.disk.TextFile;
 import java.io.IOException;
@@ -48,7 +47,7 @@ record InstalledSchedules(Path directory, boolean cron) {
         List<FileOwner> copies = new ArrayList<>();
         for (BackupSchedule schedule : of(repository)) {
             Path file = directory.resolve(cron ? schedule.crontab() : schedule.service());
-            if (schedule.purpose() == Purpose.BACKUP && Files.isReadable(file)) {
+            if (schedule.purpose() == ScheduledJobKind.BACKUP && Files.isReadable(file)) {
                 BackupSchedule.copiedToIn(new String(TextFile.bytes(file), StandardCharsets.UTF_8))
                         .ifPresent(copies::add);
             }
@@ -69,7 +68,6 @@ record InstalledSchedules(Path directory, boolean cron) {
         return directories;
     }
 
-
     /** Whose backups its runs make. */
     Optional<String> clusterOf(FileOwner repository) throws IOException {
         return callers(repository).stream()
@@ -82,7 +80,7 @@ record InstalledSchedules(Path directory, boolean cron) {
         List<String> texts = new ArrayList<>();
         for (BackupSchedule schedule : of(repository)) {
             Path file = directory.resolve(cron ? schedule.crontab() : schedule.service());
-            if (schedule.purpose() != Purpose.COPY && Files.isReadable(file)) {
+            if (schedule.purpose() != ScheduledJobKind.COPY && Files.isReadable(file)) {
                 texts.add(new String(TextFile.bytes(file), StandardCharsets.UTF_8));
             }
         }
@@ -148,7 +146,7 @@ record InstalledSchedules(Path directory, boolean cron) {
         try (Stream<Path> files = Files.list(directory)) {
             for (String file :
                     files.map(each -> each.getFileName().toString()).sorted().toList()) {
-                for (Purpose purpose : Purpose.values()) {
+                for (ScheduledJobKind purpose : ScheduledJobKind.values()) {
                     purpose.nameIn(file, ending).ifPresent(names::add);
                 }
             }
@@ -157,7 +155,7 @@ record InstalledSchedules(Path directory, boolean cron) {
     }
 
     private static List<BackupSchedule> named(FileOwner repository, String name) {
-        return Arrays.stream(Purpose.values())
+        return Arrays.stream(ScheduledJobKind.values())
                 .map(purpose -> new BackupSchedule(purpose, repository, Optional.empty(), name, "-", "root", List.of()))
                 .toList();
     }

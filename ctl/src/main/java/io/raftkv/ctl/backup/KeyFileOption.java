@@ -2,11 +2,11 @@ package io.raftkv.ctl.backup;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupKey;
-import io.raftkv.backup.BackupKey.BackupKeyException;
+import io.raftkv.backup.BackupKeyException;
 import io.raftkv.backup.BackupVerifier;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.context.ContextFile.NamedRepository;
 import io.raftkv.ctl.context.HomePath;
+import io.raftkv.ctl.context.NamedRepository;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.repository.CatalogueEntry;
 import java.io.IOException;

@@ -4,8 +4,8 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.Endpoint;
+import io.raftkv.ctl.context.ClientTlsFiles;
 import io.raftkv.ctl.context.Context;
-import io.raftkv.ctl.context.Context.TlsFiles;
 import io.raftkv.ctl.output.CtlException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +41,7 @@ record LastingOptions(List<String> cluster, List<String> access) {
         own.ifPresentOrElse(
                 token -> access.addAll(List.of("--token-file", token.file().toString())),
                 () -> add(access, "--token-file", tokenFile(invocation), stored.flatMap(Context::tokenFile)));
-        TlsFiles known = stored.map(Context::tls).orElse(TlsFiles.NONE);
+        ClientTlsFiles known = stored.map(Context::tls).orElse(ClientTlsFiles.NONE);
         add(access, "--ca", used.tls().ca(), known.ca());
         add(access, "--cert", used.tls().certificate(), known.certificate());
         add(access, "--key", used.tls().key(), known.key());

@@ -7,21 +7,21 @@ import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.OperationProgress.StepProgress;
 import io.raftkv.ctl.cli.Plan;
-import io.raftkv.ctl.context.ContextFile.NamedRepository;
+import io.raftkv.ctl.cli.StepProgress;
+import io.raftkv.ctl.context.NamedRepository;
+import io.raftkv.ctl.output.Cell;
 import io.raftkv.ctl.output.HumanDuration;
-import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Cell;
+import io.raftkv.ctl.output.TextStyle;
+import io.raftkv.ctl.repository.CatalogRebuilder;
+import io.raftkv.ctl.repository.CatalogRepairResult;
 import io.raftkv.ctl.repository.CatalogueEntry;
 import io.raftkv.ctl.repository.Repository;
 import io.raftkv.ctl.repository.RepositoryCheck;
-import io.raftkv.ctl.repository.RepositoryCheck.ArchiveProof;
-import io.raftkv.ctl.repository.RepositoryCheck.CatalogueRebuild;
-import io.raftkv.ctl.repository.RepositoryCheck.CatalogueRebuild.Repair;
-import io.raftkv.ctl.repository.RepositoryCheck.Difference;
+import io.raftkv.ctl.repository.RepositoryIssue;
 import io.raftkv.ctl.repository.RepositoryLock;
+import io.raftkv.ctl.repository.RepositoryVerifier;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.time.Clock;
@@ -115,7 +115,7 @@ final class RepoCheckCommand extends CtlCommand {
             if (readData) {
                 readAll(invocation, opened, lock, key, location);
             }
-            List<Difference> differences = new RepositoryCheck(opened).run();
+            List<RepositoryIssue> differences = new RepositoryCheck(opened).run();
             if (rebuild && !mayRebuild(invocation, opened, differences)) {
                 return ExitCode.OK;
             }
@@ -138,7 +138,7 @@ final class RepoCheckCommand extends CtlCommand {
             Optional<BackupKey> key,
             NamedRepository location)
             throws IOException {
-        ArchiveProof proof = new ArchiveProof(opened, lock, new LocalDisk(), Clock.systemUTC());
+        RepositoryVerifier proof = new RepositoryVerifier(opened, lock, new LocalDisk(), Clock.systemUTC());
         for (CatalogueEntry entry : opened.catalogue().entries()) {
             keyFile.requireNeeded(location, entry);
             try (StepProgress progress = new StepProgress(invocation.output())) {
@@ -149,7 +149,7 @@ final class RepoCheckCommand extends CtlCommand {
         }
     }
 
-    private boolean mayRebuild(Invocation invocation, Repository opened, List<Difference> differences)
+    private boolean mayRebuild(Invocation invocation, Repository opened, List<RepositoryIssue> differences)
             throws IOException {
         if (differences.stream().noneMatch(each -> each.kind().isProblem())) {
             return true;
@@ -164,7 +164,7 @@ final class RepoCheckCommand extends CtlCommand {
         return new Confirmation(invocation, change).permits(plan, null);
     }
 
-    private static List<Found> told(List<Difference> differences) {
+    private static List<Found> told(List<RepositoryIssue> differences) {
         return differences.stream()
                 .map(each -> new Found(
                         each.kind().name(),
@@ -181,13 +181,13 @@ final class RepoCheckCommand extends CtlCommand {
             RepositoryLock lock,
             Optional<BackupKey> key,
             boolean encrypted,
-            List<Difference> differences)
+            List<RepositoryIssue> differences)
             throws IOException {
-        CatalogueRebuild repairs = new CatalogueRebuild(opened, lock, new LocalDisk(), Clock.systemUTC(), encrypted);
+        CatalogRebuilder repairs = new CatalogRebuilder(opened, lock, new LocalDisk(), Clock.systemUTC(), encrypted);
         List<Found> found = new ArrayList<>();
-        for (Difference each : differences) {
+        for (RepositoryIssue each : differences) {
             try (StepProgress progress = new StepProgress(invocation.output())) {
-                Repair repair = repairs.repair(each, key, () -> progress.step(each.name()));
+                CatalogRepairResult repair = repairs.repair(each, key, () -> progress.step(each.name()));
                 found.add(new Found(
                         each.kind().name(),
                         each.name(),
@@ -202,7 +202,7 @@ final class RepoCheckCommand extends CtlCommand {
     private static Report report(Repository opened, int backups, List<Found> found, Locks locks) {
         Report report = Report.of("RepositoryChecked", new Checked(opened.location(), backups, found, locks));
         for (Found each : found) {
-            Style style = each.repaired() ? Style.GOOD : each.problem() ? Style.BAD : Style.FAINT;
+            TextStyle style = each.repaired() ? TextStyle.GOOD : each.problem() ? TextStyle.BAD : TextStyle.FAINT;
             report.line(
                     Cell.of(each.repaired() ? "✓ " : each.problem() ? "✗ " : "- ", style),
                     each.name(),

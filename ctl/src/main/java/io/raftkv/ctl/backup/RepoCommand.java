@@ -7,17 +7,17 @@ import io.raftkv.ctl.backup.RepoCommand.RepoUnlockCommand;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
+import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.context.ContextFile;
-import io.raftkv.ctl.context.ContextFile.NamedRepository;
+import io.raftkv.ctl.context.NamedRepository;
 import io.raftkv.ctl.context.RepositoryAddress;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.repository.Repository;
-import io.raftkv.ctl.repository.RepositoryLock;
+import io.raftkv.ctl.repository.RepositoryLockFile;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -192,12 +192,12 @@ public final class RepoCommand extends GroupCommand {
         @Mixin
         private ChangeOptions change;
 
-        private record Unlocked(String repository, List<RepositoryLock.Held> removed) {}
+        private record Unlocked(String repository, List<RepositoryLockFile> removed) {}
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             Repository opened = repository.open(invocation);
-            List<RepositoryLock.Held> holders = opened.holders();
+            List<RepositoryLockFile> holders = opened.holders();
             if (holders.isEmpty()) {
                 invocation.print(Report.of("RepositoryUnlocked", new Unlocked(opened.location(), List.of()))
                         .line("there are no locks on ", opened.location()));
@@ -210,8 +210,8 @@ public final class RepoCommand extends GroupCommand {
             if (!new Confirmation(invocation, change).permits(plan, null)) {
                 return ExitCode.OK;
             }
-            List<RepositoryLock.Held> removed = new ArrayList<>();
-            for (RepositoryLock.Held held : holders) {
+            List<RepositoryLockFile> removed = new ArrayList<>();
+            for (RepositoryLockFile held : holders) {
                 if (opened.removeLock(held)) {
                     removed.add(held);
                 }
@@ -223,7 +223,7 @@ public final class RepoCommand extends GroupCommand {
             return ExitCode.OK;
         }
 
-        private static String words(RepositoryLock.Held held) {
+        private static String words(RepositoryLockFile held) {
             return held.holder().words(Instant.now())
                     + (held.stale() ? " (stale: the process is no longer running)" : "");
         }

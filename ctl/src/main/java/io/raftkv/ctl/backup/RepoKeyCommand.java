@@ -5,13 +5,13 @@ import io.raftkv.backup.BackupKey;
 import io.raftkv.ctl.backup.RepoKeyCommand.RepoKeyCheckCommand;
 import io.raftkv.ctl.backup.RepoKeyCommand.RepoKeyShowCommand;
 import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
+import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.context.ContextFile.NamedRepository;
+import io.raftkv.ctl.context.NamedRepository;
+import io.raftkv.ctl.output.Cell;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Cell;
+import io.raftkv.ctl.output.TextStyle;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
@@ -104,7 +104,7 @@ final class RepoKeyCommand extends GroupCommand {
             String needed = neededBy(invocation, location);
             require(needed, location, BackupKey.read(copy), copy);
             invocation.print(Report.of("RepositoryKeyChecked", new CheckedKey(location.name(), needed))
-                    .line(Cell.of("✓ ", Style.GOOD), copy, " can decrypt the backups in ", location.name()));
+                    .line(Cell.of("✓ ", TextStyle.GOOD), copy, " can decrypt the backups in ", location.name()));
             return ExitCode.OK;
         }
     }

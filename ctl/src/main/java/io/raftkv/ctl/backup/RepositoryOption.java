@@ -3,9 +3,8 @@ package io.raftkv.ctl.backup;
 import io.raftkv.api.ExitCode;
 import io.raftkv.config.Values;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.context.ContextFile.NamedRepository;
-import io.raftkv.ctl.context.ContextStore;
 import io.raftkv.ctl.context.HomePath;
+import io.raftkv.ctl.context.NamedRepository;
 import io.raftkv.ctl.context.RepositoryAddress;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.repository.DirectoryStorage;
@@ -20,7 +19,6 @@ import io.raftkv.ctl.sftp.SftpStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -45,7 +43,7 @@ public final class RepositoryOption {
     @Option(
             names = "--repo",
             paramLabel = "REPO",
-            completionCandidates = RepositoryNames.class,
+            completionCandidates = RepositoryNameCompletions.class,
             description = "Backup repository: a directory, a URL, or a name from the context file (also:"
                     + " RAFTKVCTL_REPO).")
     private String repo;
@@ -153,7 +151,6 @@ public final class RepositoryOption {
         return new FileOwner(location.name(), location.address(), named);
     }
 
-
     public Repository open(Invocation invocation) throws IOException {
         return open(invocation, location(invocation));
     }
@@ -221,19 +218,5 @@ public final class RepositoryOption {
         boolean known = invocation.contextStore().repositories().stream()
                 .anyMatch(each -> each.address().equals(address));
         return known || address.settings().isEmpty() ? address.key() : "'" + address + "'";
-    }
-
-    /** Names of repositories, for completion. */
-    static final class RepositoryNames implements Iterable<String> {
-        @Override
-        public Iterator<String> iterator() {
-            try {
-                return ContextStore.open(Optional.empty(), System.getenv()).repositories().stream()
-                        .map(NamedRepository::name)
-                        .iterator();
-            } catch (CtlException e) {
-                return List.<String>of().iterator(); // a TAB key is no place to complain about a file
-            }
-        }
     }
 }

@@ -2,7 +2,7 @@ package io.raftkv.ctl.backup;
 
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.TokenApi.WhoAmI;
+import io.raftkv.api.WhoAmIResponse;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.AgentException;
 import io.raftkv.ctl.output.CtlException;
@@ -18,7 +18,7 @@ import java.util.Optional;
  */
 record ScheduleAccess(Optional<ScheduleToken> own, boolean isNew, Optional<String> warning) {
     static final ScheduleAccess AS_GIVEN = new ScheduleAccess(Optional.empty(), false, Optional.empty());
-    private static final String AGAIN =
+    static final String AGAIN =
             "run raftkvctl backup schedule install again, with the same options, as an administrator"
                     + " (raftkvctl login --host NODE): the schedule then gets a dedicated token";
 
@@ -31,7 +31,7 @@ record ScheduleAccess(Optional<ScheduleToken> own, boolean isNew, Optional<Strin
         if (!invocation.hasToken()) {
             return AS_GIVEN;
         }
-        WhoAmI who;
+        WhoAmIResponse who;
         try {
             who = invocation.client().whoAmI();
         } catch (CtlException e) {
@@ -68,7 +68,7 @@ record ScheduleAccess(Optional<ScheduleToken> own, boolean isNew, Optional<Strin
     static void warnOfLogin(Invocation invocation) {
         try {
             if (invocation.givenOptions().givenTokenFile().isEmpty() && invocation.hasToken()) {
-                WhoAmI who = invocation.client().whoAmI();
+                WhoAmIResponse who = invocation.client().whoAmI();
                 if (who.kind().equals("token") && who.isAdministrator()) {
                     invocation.warn("this schedule uses the administrator's token " + who.name()
                             + " and will fail when that token expires; " + AGAIN);
@@ -90,22 +90,5 @@ record ScheduleAccess(Optional<ScheduleToken> own, boolean isNew, Optional<Strin
             return e.exitCode() == ExitCode.ACCESS_DENIED;
         }
         return failure instanceof AgentException;
-    }
-
-    /** A scheduled run was not let in. The usual remedies are for a person, and would not help the next run. */
-    static final class ScheduleRefusedException extends CtlException {
-        private static final long serialVersionUID = 1L;
-
-        private final String code;
-
-        ScheduleRefusedException(CtlException refusal) {
-            super(ExitCode.ACCESS_DENIED, refusal.getMessage(), AGAIN, refusal);
-            this.code = refusal.code();
-        }
-
-        @Override
-        public String code() {
-            return code;
-        }
     }
 }

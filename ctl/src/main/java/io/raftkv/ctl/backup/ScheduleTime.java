@@ -1,6 +1,6 @@
 package io.raftkv.ctl.backup;
 
-import io.raftkv.ctl.hosts.CommandRunner.CommandOutcome;
+import io.raftkv.ctl.hosts.CommandOutcome;
 import io.raftkv.ctl.hosts.Host;
 import io.raftkv.ctl.hosts.HostCommand;
 import java.util.List;

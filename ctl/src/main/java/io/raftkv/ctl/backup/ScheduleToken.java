@@ -1,13 +1,12 @@
 package io.raftkv.ctl.backup;
 
-import io.raftkv.ctl.repository.FileOwner;
+import io.raftkv.api.CreateTokenRequest;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Grant;
 import io.raftkv.api.Role;
-import io.raftkv.api.TokenApi.CreateRequest;
-import io.raftkv.api.TokenApi.Grant;
-import io.raftkv.api.TokenApi.RotateRequest;
-import io.raftkv.api.TokenApi.WhoAmI;
+import io.raftkv.api.RotateTokenRequest;
 import io.raftkv.api.TokenSecret;
+import io.raftkv.api.WhoAmIResponse;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.AgentClient;
@@ -15,6 +14,7 @@ import io.raftkv.ctl.client.AgentException;
 import io.raftkv.ctl.context.SecretFile;
 import io.raftkv.ctl.journal.Operator;
 import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.repository.FileOwner;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,19 +66,22 @@ record ScheduleToken(String name) {
                 .findFirst();
     }
 
-/** Returns the token that was created for a repository's installed schedule. */
-static Optional<ScheduleToken> installed(InstalledSchedules schedules, FileOwner repository) throws IOException {
-return schedules.callers(repository).stream().flatMap(text -> in(text).stream()).findFirst();
-}
+    /** Returns the token that was created for a repository's installed schedule. */
+    static Optional<ScheduleToken> installed(InstalledSchedules schedules, FileOwner repository) throws IOException {
+        return schedules.callers(repository).stream()
+                .flatMap(text -> in(text).stream())
+                .findFirst();
+    }
 
-/**
- * Checks whether all of a repository's scheduled jobs use the same generated token.
- *
- * @param token empty to check that no job uses a generated token
- */
-static boolean isUsedByAll(InstalledSchedules schedules, FileOwner repository, Optional<ScheduleToken> token) throws IOException {
-return schedules.callers(repository).stream().map(ScheduleToken::in).allMatch(token::equals);
-}
+    /**
+     * Checks whether all of a repository's scheduled jobs use the same generated token.
+     *
+     * @param token empty to check that no job uses a generated token
+     */
+    static boolean isUsedByAll(InstalledSchedules schedules, FileOwner repository, Optional<ScheduleToken> token)
+            throws IOException {
+        return schedules.callers(repository).stream().map(ScheduleToken::in).allMatch(token::equals);
+    }
 
     Path file() {
         return DIRECTORY.resolve(name);
@@ -96,7 +99,7 @@ return schedules.callers(repository).stream().map(ScheduleToken::in).allMatch(to
             return true;
         }
         try (AgentClient agents = AgentClient.of(invocation.context(), Optional.of(secret), invocation.timeout())) {
-            WhoAmI who = agents.whoAmI();
+            WhoAmIResponse who = agents.whoAmI();
             return who.superseded() || who.expiresMs() != null; // somebody has rotated it
         } catch (AgentException refused) {
             return refused.errorCode() == ErrorCode.UNAUTHENTICATED || refused.errorCode() == ErrorCode.UNKNOWN_PATH;
@@ -123,9 +126,9 @@ return schedules.callers(repository).stream().map(ScheduleToken::in).allMatch(to
             try {
                 if (administrator.tokens(false).tokens().stream()
                         .anyMatch(token -> token.name().equals(name))) {
-                    administrator.rotateToken(new RotateRequest(name, hash, 0L, null));
+                    administrator.rotateToken(new RotateTokenRequest(name, hash, 0L, null));
                 } else {
-                    administrator.createToken(new CreateRequest(name, hash, RIGHTS, null));
+                    administrator.createToken(new CreateTokenRequest(name, hash, RIGHTS, null));
                 }
             } catch (CtlException refused) {
                 return Optional.of(refused.getMessage());

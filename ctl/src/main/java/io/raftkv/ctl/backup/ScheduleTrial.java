@@ -1,8 +1,8 @@
 package io.raftkv.ctl.backup;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.context.Context.TlsFiles;
-import io.raftkv.ctl.hosts.CommandRunner.CommandOutcome;
+import io.raftkv.ctl.context.ClientTlsFiles;
+import io.raftkv.ctl.hosts.CommandOutcome;
 import io.raftkv.ctl.hosts.Host;
 import io.raftkv.ctl.hosts.HostCommand;
 import io.raftkv.ctl.hosts.HostException;
@@ -83,7 +83,7 @@ record ScheduleTrial(Host machine, String user) {
      *
      * @param files after {@link #run}
      */
-    void requireReadable(TlsFiles files) {
+    void requireReadable(ClientTlsFiles files) {
         if (user.equals(ROOT) || !System.getProperty("user.name").equals(ROOT)) {
             return;
         }

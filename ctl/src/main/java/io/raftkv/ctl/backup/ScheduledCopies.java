@@ -1,9 +1,7 @@
 package io.raftkv.ctl.backup;
 
-import io.raftkv.ctl.backup.BackupPruneCommand.KeepOptions;
-import io.raftkv.ctl.backup.RepositoryOption.RepositoryNames;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.context.ContextFile.NamedRepository;
+import io.raftkv.ctl.context.NamedRepository;
 import io.raftkv.ctl.repository.FileOwner;
 import io.raftkv.ctl.repository.Repository;
 import java.io.IOException;
@@ -17,7 +15,7 @@ public final class ScheduledCopies {
     @Option(
             names = "--copy-to",
             paramLabel = "REPO",
-            completionCandidates = RepositoryNames.class,
+            completionCandidates = RepositoryNameCompletions.class,
             description = "Copy each backup to this second repository, e.g. at another site. The --keep-*"
                     + " options apply to both repositories.")
     private String second;
@@ -60,7 +58,7 @@ public final class ScheduledCopies {
             List<String> cluster,
             String from,
             FileOwner to,
-            KeepOptions keep,
+            RetentionOptions keep,
             List<String> more)
             throws IOException {
         List<String> copy = new ArrayList<>(List.of(program, "backup", "copy"));
@@ -75,5 +73,4 @@ public final class ScheduledCopies {
         }
         return commands;
     }
-
 }

@@ -1,21 +1,19 @@
 package io.raftkv.ctl.backup;
 
+import io.raftkv.ctl.context.NamedRepository;
+import io.raftkv.ctl.repository.FileOwner;
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import io.raftkv.ctl.backup.BackupSchedule.Purpose;
-import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.context.ContextFile.NamedRepository;
-import io.raftkv.ctl.repository.FileOwner;
-import java.io.IOException;
-import java.util.EnumSet;
 import java.util.Set;
 
 /** What the schedules of this machine do with a repository, as far as this user may read them. */
 public record ScheduledRuns(boolean backups, boolean drills) {
     public static ScheduledRuns of(Map<String, String> environment, FileOwner owner) {
-        Set<Purpose> purposes = EnumSet.noneOf(Purpose.class);
+        Set<ScheduledJobKind> purposes = EnumSet.noneOf(ScheduledJobKind.class);
         for (InstalledSchedules installed : InstalledSchedules.ofThisMachine(environment)) {
             try {
                 installed.of(owner).forEach(schedule -> purposes.add(schedule.purpose()));
@@ -23,7 +21,7 @@ public record ScheduledRuns(boolean backups, boolean drills) {
                 continue; // many machines keep others out of /etc/cron.d
             }
         }
-        return new ScheduledRuns(purposes.contains(Purpose.BACKUP), purposes.contains(Purpose.DRILL));
+        return new ScheduledRuns(purposes.contains(ScheduledJobKind.BACKUP), purposes.contains(ScheduledJobKind.DRILL));
     }
 
     /** Where the schedules of this machine copy the backups of a repository to, as far as this user may read them. */
@@ -40,5 +38,4 @@ public record ScheduledRuns(boolean backups, boolean drills) {
         }
         return copies.stream().distinct().toList();
     }
-
 }

@@ -6,19 +6,16 @@ import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.BackupProgress;
 import io.raftkv.backup.InsufficientSpaceException;
 import io.raftkv.backup.RestorePoint;
-import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.output.StopRequest.Interruption;
+import io.raftkv.ctl.output.InterruptHook;
 import io.raftkv.ctl.repository.ScratchDirectory;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import picocli.CommandLine.Option;
 
 /** The directory of one restored copy. It is removed when this is closed, also by Ctrl-C. */
 public final class TemporaryPlace implements AutoCloseable {
@@ -28,14 +25,14 @@ public final class TemporaryPlace implements AutoCloseable {
     private static final long LEAVE_SECONDS_MAX = 10;
 
     private final ScratchDirectory scratch;
-    private final Interruption interruption;
+    private final InterruptHook interruption;
     private final CountDownLatch left = new CountDownLatch(1);
     private volatile boolean interrupted;
     private volatile Runnable first = () -> {};
 
     private TemporaryPlace(ScratchDirectory scratch) {
         this.scratch = scratch;
-        this.interruption = Interruption.run(this::leave);
+        this.interruption = InterruptHook.run(this::leave);
     }
 
     /**
@@ -131,28 +128,6 @@ public final class TemporaryPlace implements AutoCloseable {
             new CountDownLatch(1).await();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        }
-    }
-
-    /** Where the copy is made. */
-    public static final class WorkDirectory {
-        private static final Path LARGE_FILES = Path.of("/var/tmp");
-
-        @Option(
-                names = "--work-dir",
-                paramLabel = "DIR",
-                description = "Directory for a temporary restore of the backup. It needs enough disk space for all"
-                        + " the data (default: TMPDIR, or /var/tmp if unset).")
-        private Path directory;
-
-        public Path choose(Invocation invocation) {
-            String variable = invocation.environment().getOrDefault("TMPDIR", "");
-            Path path = directory != null ? directory : variable.isBlank() ? LARGE_FILES : Path.of(variable);
-            if (!Files.isDirectory(path)) {
-                throw new CtlException(ExitCode.NOT_FOUND, "there is no directory " + path, "--work-dir DIR");
-            }
-            BackupDirectories.requireWritable(path);
-            return path.toAbsolutePath().normalize();
         }
     }
 }

@@ -3,7 +3,6 @@ package io.raftkv.ctl.backup;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
-import io.raftkv.ctl.backup.BackupDrill.UnrestorableException;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.hosts.FreePorts;

@@ -3,23 +3,21 @@ package io.raftkv.ctl.bench;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.bench.BenchCommand.BenchCompareCommand;
 import io.raftkv.ctl.bench.BenchCommand.BenchRunCommand;
-import io.raftkv.ctl.bench.BenchResult.Part;
-import io.raftkv.ctl.bench.BenchResult.Settings;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
 import io.raftkv.ctl.cli.GivenValue;
+import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.Plan;
+import io.raftkv.ctl.output.Cell;
+import io.raftkv.ctl.output.Column;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.ctl.output.HumanSize;
-import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Cell;
-import io.raftkv.ctl.output.Report.Table;
-import io.raftkv.ctl.output.Report.Table.Column;
+import io.raftkv.ctl.output.Table;
+import io.raftkv.ctl.output.TextStyle;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,7 +41,7 @@ public final class BenchCommand extends GroupCommand {
     private static final Duration PART_MIN = Duration.ofMillis(100);
 
     /** Load makes everybody else's requests slower, so a protected context asks. */
-    private static Optional<BenchResult> measure(Invocation invocation, ChangeOptions change, Settings settings)
+    private static Optional<BenchResult> measure(Invocation invocation, ChangeOptions change, BenchSettings settings)
             throws IOException {
         long seconds =
                 Math.round(settings.partSeconds() * 2 * settings.clients().size());
@@ -98,7 +96,7 @@ public final class BenchCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            Settings settings = new Settings(partDuration().toMillis() / 1e3, valueBytes(), clients);
+            BenchSettings settings = new BenchSettings(partDuration().toMillis() / 1e3, valueBytes(), clients);
             if (clients.stream().anyMatch(number -> number < 1 || number > CLIENTS_MAX)) {
                 throw new CtlException(
                         ExitCode.USAGE, "--clients: expected numbers from 1 to " + CLIENTS_MAX + ", such as 1,64");
@@ -151,7 +149,8 @@ public final class BenchCommand extends GroupCommand {
         private ChangeOptions change;
 
         /** @param ratio of operations per second */
-        private record Difference(String operation, int clients, Part before, Part after, double ratio) {}
+        private record Difference(
+                String operation, int clients, BenchMeasurement before, BenchMeasurement after, double ratio) {}
 
         private record Comparison(BenchResult before, BenchResult after, List<Difference> differences) {}
 
@@ -177,7 +176,7 @@ public final class BenchCommand extends GroupCommand {
 
         private static List<Difference> differences(BenchResult earlier, BenchResult later) {
             List<Difference> differences = new ArrayList<>();
-            for (Part then : earlier.parts()) {
+            for (BenchMeasurement then : earlier.parts()) {
                 later.part(then.operation(), then.clients())
                         .ifPresent(now -> differences.add(new Difference(
                                 then.operation(),
@@ -206,7 +205,7 @@ public final class BenchCommand extends GroupCommand {
                         BenchResult.rate(each.after().operationsPerSecond()),
                         Cell.of(
                                 String.format(Locale.ROOT, "%.2f×", each.ratio()),
-                                each.ratio() < SLOWER ? Style.BAD : Style.PLAIN),
+                                each.ratio() < SLOWER ? TextStyle.BAD : TextStyle.PLAIN),
                         BenchResult.time(each.before().p99Micros()),
                         BenchResult.time(each.after().p99Micros()));
             }

@@ -4,11 +4,11 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
+import io.raftkv.ctl.output.Column;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanSize;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Table;
-import io.raftkv.ctl.output.Report.Table.Column;
+import io.raftkv.ctl.output.Table;
 import io.raftkv.disk.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,38 +27,15 @@ record BenchResult(
         String time,
         String version,
         String leader,
-        Settings settings,
-        List<Part> parts,
-        List<Node> nodes) {
+        BenchSettings settings,
+        List<BenchMeasurement> parts,
+        List<BenchNodeLatency> nodes) {
     static final String KIND = "Benchmark";
 
     BenchResult {
         parts = List.copyOf(parts);
         nodes = List.copyOf(nodes);
     }
-
-    /** @param partSeconds how long each part takes */
-    record Settings(double partSeconds, int valueBytes, List<Integer> clients) {
-        Settings {
-            clients = List.copyOf(clients);
-        }
-    }
-
-    /** @param operation {@code put} or {@code get} */
-    record Part(
-            String operation,
-            int clients,
-            double operationsPerSecond,
-            long medianMicros,
-            long p99Micros,
-            long longestMicros,
-            long failed) {}
-
-    /**
-     * @param forceMicros to force one write to its disk, on average; {@code null} if it forced none
-     * @param roundTripMicros of a request from here, the median
-     */
-    record Node(String id, Long forceMicros, Long roundTripMicros) {}
 
     /** @throws CtlException if the file is not what {@code raftkvctl bench run -o json} prints */
     static BenchResult read(Path file) throws IOException {
@@ -83,7 +60,7 @@ record BenchResult(
                 Column.right("P99"),
                 Column.right("MAX"),
                 Column.right("FAILED"));
-        for (Part part : parts) {
+        for (BenchMeasurement part : parts) {
             table.row(
                     part.operation(),
                     part.clients(),
@@ -123,7 +100,7 @@ record BenchResult(
         return String.format(Locale.ROOT, millis < 10 ? "%.2f ms" : "%,.0f ms", millis);
     }
 
-    Optional<Part> part(String operation, int clients) {
+    Optional<BenchMeasurement> part(String operation, int clients) {
         return parts.stream()
                 .filter(part -> part.operation().equals(operation) && part.clients() == clients)
                 .findFirst();

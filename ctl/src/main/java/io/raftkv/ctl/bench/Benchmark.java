@@ -1,19 +1,15 @@
 package io.raftkv.ctl.bench;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.BatchOperation;
+import io.raftkv.api.BatchRequest;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
-import io.raftkv.api.KeysApi.BatchRequest;
-import io.raftkv.ctl.bench.BenchResult.Node;
-import io.raftkv.ctl.bench.BenchResult.Part;
-import io.raftkv.ctl.bench.BenchResult.Settings;
-import io.raftkv.ctl.bench.Load.Latencies;
-import io.raftkv.ctl.bench.Load.Outcome;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.KeyQuery;
-import io.raftkv.ctl.client.KeyQuery.WriteCondition;
 import io.raftkv.ctl.client.MetricsSample;
+import io.raftkv.ctl.client.WriteCondition;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.HeldLease;
 import io.raftkv.ctl.cluster.NodeStatus;
@@ -50,10 +46,10 @@ final class Benchmark {
     private static final String FORCES = "raftkv_wal_fsync_duration_seconds";
 
     private final Invocation invocation;
-    private final Settings settings;
+    private final BenchSettings settings;
     private final Output output;
 
-    Benchmark(Invocation invocation, Settings settings) {
+    Benchmark(Invocation invocation, BenchSettings settings) {
         this.invocation = invocation;
         this.settings = settings;
         this.output = invocation.output();
@@ -72,7 +68,7 @@ final class Benchmark {
             deleteKeys(client);
             try {
                 Map<String, MetricsSample> before = samples(status);
-                List<Part> parts = parts(client, stop);
+                List<BenchMeasurement> parts = parts(client, stop);
                 Map<String, MetricsSample> after = samples(status);
                 return new BenchResult(
                         invocation.context().name(),
@@ -88,11 +84,11 @@ final class Benchmark {
         }
     }
 
-    private List<Part> parts(AgentClient client, StopRequest stop) {
+    private List<BenchMeasurement> parts(AgentClient client, StopRequest stop) {
         byte[] value = new byte[settings.valueBytes()];
         ThreadLocalRandom.current().nextBytes(value);
         AtomicInteger written = new AtomicInteger();
-        List<Part> parts = new ArrayList<>();
+        List<BenchMeasurement> parts = new ArrayList<>();
         for (int clients : settings.clients()) {
             parts.add(part("put", clients, stop, () -> {
                 int number = written.getAndUpdate(count -> count == Integer.MAX_VALUE ? KEYS : count + 1);
@@ -110,8 +106,8 @@ final class Benchmark {
         return parts;
     }
 
-    private Part part(String operation, int clients, StopRequest stop, Load.Request request) {
-        Outcome outcome;
+    private BenchMeasurement part(String operation, int clients, StopRequest stop, LoadRequest request) {
+        LoadResult outcome;
         String words = operation + " with " + clients + (clients == 1 ? " client" : " clients");
         try (Progress progress = output.waiting(words)) {
             progress.tick();
@@ -121,7 +117,7 @@ final class Benchmark {
         if (stop.getAsBoolean()) {
             throw new CtlException(ExitCode.INTERRUPTED, "interrupted before the benchmark finished");
         }
-        Latencies latencies = outcome.latencies();
+        BenchLatencyHistogram latencies = outcome.latencies();
         if (latencies.count() == 0) {
             throw outcome.failure() != null
                     ? outcome.failure()
@@ -132,7 +128,7 @@ final class Benchmark {
             output.warn(words + ": " + outcome.failed() + " failed; first error: "
                     + outcome.failure().getMessage());
         }
-        return new Part(
+        return new BenchMeasurement(
                 operation,
                 clients,
                 latencies.count() * 1e9 / outcome.counted().toNanos(),
@@ -148,13 +144,13 @@ final class Benchmark {
 
     private static void deleteKeys(AgentClient client) throws IOException {
         while (true) {
-            List<BatchRequest.Operation> deletes = StreamSupport.stream(
+            List<BatchOperation> deletes = StreamSupport.stream(
                             client.keys(KeyQuery.ofPrefix(Optional.of(PREFIX), false, DELETED_AT_ONCE))
                                     .keys()
                                     .spliterator(),
                             false)
                     .map(JsonNode::asText)
-                    .map(key -> new BatchRequest.Operation("delete", key, null, null, null, null, null))
+                    .map(key -> new BatchOperation("delete", key, null, null, null, null, null))
                     .toList();
             if (deletes.isEmpty()) {
                 return;
@@ -178,13 +174,13 @@ final class Benchmark {
         return samples;
     }
 
-    private List<Node> nodes(
+    private List<BenchNodeLatency> nodes(
             ClusterStatus status, Map<String, MetricsSample> before, Map<String, MetricsSample> after) {
-        List<Node> nodes = new ArrayList<>();
+        List<BenchNodeLatency> nodes = new ArrayList<>();
         for (NodeStatus node : status.nodes()) {
             MetricsSample done = after.get(node.id()).since(before.get(node.id()));
             double forces = done.sum(FORCES + "_count");
-            nodes.add(new Node(
+            nodes.add(new BenchNodeLatency(
                     node.id(),
                     forces > 0 ? Math.round(done.sum(FORCES + "_sum") * 1e6 / forces) : null,
                     roundTrip(node)));
@@ -196,7 +192,7 @@ final class Benchmark {
         if (!node.isUp()) {
             return null;
         }
-        Latencies latencies = new Latencies();
+        BenchLatencyHistogram latencies = new BenchLatencyHistogram();
         try {
             AgentClient client = invocation.agentOf(node);
             for (int i = 0; i < ROUND_TRIPS; i++) {

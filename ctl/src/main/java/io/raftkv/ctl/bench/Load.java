@@ -26,16 +26,7 @@ final class Load {
         this.stopped = stopped;
     }
 
-    /** One request of one client. @throws CtlException if it failed */
-    @FunctionalInterface
-    interface Request {
-        void send();
-    }
-
-    /** @param failure the first one, {@code null} if there was none */
-    record Outcome(Latencies latencies, Duration counted, long failed, CtlException failure) {}
-
-    Outcome run(Request request) {
+    LoadResult run(LoadRequest request) {
         long begun = System.nanoTime();
         long countFrom = begun + duration.toNanos() / WARM_UP_FRACTION;
         long end = begun + duration.toNanos();
@@ -46,7 +37,7 @@ final class Load {
             client.start();
             threads.add(client);
         }
-        Latencies all = new Latencies();
+        BenchLatencyHistogram all = new BenchLatencyHistogram();
         long failed = 0;
         for (Client client : threads) {
             client.awaitEnd();
@@ -54,18 +45,18 @@ final class Load {
             failed += client.failed;
         }
         Duration counted = Duration.ofNanos(Math.max(1, Math.min(end, System.nanoTime()) - countFrom));
-        return new Outcome(all, counted, failed, failure.get());
+        return new LoadResult(all, counted, failed, failure.get());
     }
 
     private final class Client extends Thread {
-        private final Request request;
+        private final LoadRequest request;
         private final long countFrom;
         private final long end;
         private final AtomicReference<CtlException> failure;
-        private final Latencies latencies = new Latencies();
+        private final BenchLatencyHistogram latencies = new BenchLatencyHistogram();
         private long failed;
 
-        Client(Request request, long countFrom, long end, AtomicReference<CtlException> failure) {
+        Client(LoadRequest request, long countFrom, long end, AtomicReference<CtlException> failure) {
             super("bench-client");
             setDaemon(true);
             this.request = request;
@@ -114,58 +105,6 @@ final class Load {
             if (interrupted) {
                 Thread.currentThread().interrupt();
             }
-        }
-    }
-
-    /** How long requests took, to within 2 %, in the same little memory for any number of them. */
-    static final class Latencies {
-        private static final int STEPS_PER_DOUBLING_BITS = 6;
-        private static final int STEPS = 1 << STEPS_PER_DOUBLING_BITS;
-
-        private final long[] counts = new long[(Long.SIZE - STEPS_PER_DOUBLING_BITS) * STEPS];
-        private long count;
-        private long longestNanos;
-
-        void record(long nanos) {
-            counts[step(nanos)]++;
-            count++;
-            longestNanos = Math.max(longestNanos, nanos);
-        }
-
-        void add(Latencies others) {
-            for (int i = 0; i < counts.length; i++) {
-                counts[i] += others.counts[i];
-            }
-            count += others.count;
-            longestNanos = Math.max(longestNanos, others.longestNanos);
-        }
-
-        long count() {
-            return count;
-        }
-
-        /** The time within which {@code share} of the requests were answered; zero if there were none. */
-        Duration percentile(double share) {
-            long wanted = (long) Math.ceil(share * count);
-            long seen = 0;
-            for (int i = 0; i < counts.length; i++) {
-                seen += counts[i];
-                if (seen >= wanted && seen > 0) {
-                    return Duration.ofNanos(Math.min(longestNanos, upperBound(i)));
-                }
-            }
-            return Duration.ZERO;
-        }
-
-        /** Below {@code STEPS} each value has a step of its own; above, each doubling is divided into {@code STEPS}. */
-        private static int step(long nanos) {
-            int shift = Math.max(0, Long.SIZE - Long.numberOfLeadingZeros(nanos) - 1 - STEPS_PER_DOUBLING_BITS);
-            return (shift << STEPS_PER_DOUBLING_BITS) + (int) (nanos >>> shift);
-        }
-
-        private static long upperBound(int step) {
-            int shift = Math.max(0, (step >>> STEPS_PER_DOUBLING_BITS) - 1);
-            return ((long) (step - (shift << STEPS_PER_DOUBLING_BITS)) + 1 << shift) - 1;
         }
     }
 }

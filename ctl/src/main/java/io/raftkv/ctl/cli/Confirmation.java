@@ -1,8 +1,8 @@
 package io.raftkv.ctl.cli;
 
-import io.raftkv.ctl.node.RollingChange;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.context.Context;
+import io.raftkv.ctl.node.RollingChange;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Output;
 import java.io.IOException;
@@ -44,10 +44,10 @@ public final class Confirmation {
         return permits(plan, context.isProtected() ? context.name() : null);
     }
 
-/** Confirms a rolling change. If the change causes an outage, the user must type the cluster's name. */
-public boolean permitsRolling(Plan plan, RollingChange rolling) throws IOException {
-return rolling.outageAccepted() ? permits(plan, rolling.cluster()) : permits(plan);
-}
+    /** Confirms a rolling change. If the change causes an outage, the user must type the cluster's name. */
+    public boolean permitsRolling(Plan plan, RollingChange rolling) throws IOException {
+        return rolling.outageAccepted() ? permits(plan, rolling.cluster()) : permits(plan);
+    }
 
     /** For everyday changes: asks only if the context is protected. */
     public boolean permitsEveryday(Plan plan) throws IOException {

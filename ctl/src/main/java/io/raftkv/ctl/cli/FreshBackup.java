@@ -1,11 +1,9 @@
 package io.raftkv.ctl.cli;
 
-import io.raftkv.ctl.backup.RepositoryOption;
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.Plan;
+import io.raftkv.ctl.backup.RepositoryOption;
 import io.raftkv.ctl.cluster.ClusterStatus;
-import io.raftkv.ctl.context.ContextFile.NamedRepository;
+import io.raftkv.ctl.context.NamedRepository;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.ctl.repository.CatalogueEntry;
@@ -15,7 +13,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -36,27 +33,13 @@ public final class FreshBackup {
     @Option(names = "--no-backup", description = "Do not require a recent backup.")
     private boolean none;
 
-    /** A backup that has to be made first. */
-    public record Need(NamedRepository location, String why) {
-        /** The same plan with the backup in front. */
-        public Plan before(Plan plan) {
-            List<String> steps = new ArrayList<>(plan.steps());
-            steps.add(0, "back up the cluster to " + location.name() + ": " + why);
-            return new Plan(plan.title(), steps, plan.consequences());
-        }
-
-        public void make(Invocation invocation) throws IOException {
-            FreshBackup.make(invocation, location);
-        }
-    }
-
     /** Backs up what was written since the last backup, or everything where the nodes no longer have that. */
     public static void continueChain(Invocation invocation, NamedRepository location) throws IOException {
         make(invocation, location, "--incremental");
     }
 
     /** Its report belongs to the conversation: the result of the command is another one. */
-    private static void make(Invocation invocation, NamedRepository location, String... options) throws IOException {
+    static void make(Invocation invocation, NamedRepository location, String... options) throws IOException {
         List<String> line = new ArrayList<>(List.of("--repo", location.address().text()));
         line.addAll(List.of(options));
         CtlCommand create = (CtlCommand) invocation.command("backup create", line.toArray(String[]::new));
@@ -69,7 +52,7 @@ public final class FreshBackup {
     }
 
     /** @return empty when there is one already, or none is wanted */
-    public Optional<Need> need(Invocation invocation, ClusterStatus status) throws IOException {
+    public Optional<RequiredBackup> need(Invocation invocation, ClusterStatus status) throws IOException {
         if (none) {
             return Optional.empty();
         }
@@ -91,12 +74,12 @@ public final class FreshBackup {
                         .filter(entry -> entry.clusterId().equals(status.clusterId()))
                         .toList());
         if (newest.isEmpty()) {
-            return Optional.of(new Need(location, "it has no verified backup of this cluster"));
+            return Optional.of(new RequiredBackup(location, "it has no verified backup of this cluster"));
         }
         Duration old = Duration.between(newest.get().backupId().begun(), Instant.now());
         return old.compareTo(atMost) <= 0
                 ? Optional.empty()
-                : Optional.of(new Need(location, "its newest backup is " + HumanDuration.of(old) + " old"));
+                : Optional.of(new RequiredBackup(location, "its newest backup is " + HumanDuration.of(old) + " old"));
     }
 
     private Duration ageMax() {

@@ -2,22 +2,21 @@ package io.raftkv.ctl.cli;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.client.TokenSource;
+import io.raftkv.ctl.context.ClientTlsFiles;
 import io.raftkv.ctl.context.Context;
-import io.raftkv.ctl.context.Context.TlsFiles;
 import io.raftkv.ctl.context.ContextStore;
 import io.raftkv.ctl.context.HomePath;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
-import io.raftkv.ctl.output.Output.OutputFormat;
+import io.raftkv.ctl.output.OutputFormat;
+import io.raftkv.disk.TextEncodingException;
 import io.raftkv.disk.TextFile;
-import io.raftkv.disk.TextFile.EncodingException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -44,7 +43,7 @@ public final class GlobalOptions {
             names = "--context",
             paramLabel = "NAME",
             scope = ScopeType.INHERIT,
-            completionCandidates = ContextNames.class,
+            completionCandidates = ContextNameCompletions.class,
             description = "Name of the context (cluster) to use.")
     private String contextName;
 
@@ -197,8 +196,8 @@ public final class GlobalOptions {
         return file;
     }
 
-    public TlsFiles givenTls() {
-        return new TlsFiles(
+    public ClientTlsFiles givenTls() {
+        return new ClientTlsFiles(
                 Optional.ofNullable(caFile), Optional.ofNullable(certificateFile), Optional.ofNullable(keyFile));
     }
 
@@ -231,8 +230,8 @@ public final class GlobalOptions {
      */
     Context context(Map<String, String> environment) {
         Context chosen = chosenContext(environment);
-        TlsFiles files = chosen.tls();
-        return chosen.withTls(new TlsFiles(
+        ClientTlsFiles files = chosen.tls();
+        return chosen.withTls(new ClientTlsFiles(
                 Optional.ofNullable(caFile).or(files::ca),
                 Optional.ofNullable(certificateFile).or(files::certificate),
                 Optional.ofNullable(keyFile).or(files::key)));
@@ -317,7 +316,7 @@ public final class GlobalOptions {
     public static String readToken(Path file) {
         try {
             return BearerToken.in(TextFile.read(file), file.toString());
-        } catch (EncodingException e) {
+        } catch (TextEncodingException e) {
             throw new CtlException(ExitCode.ACCESS_DENIED, e.getMessage(), null, e);
         } catch (IOException e) {
             BearerToken.rejectAsPath(file);
@@ -326,20 +325,6 @@ public final class GlobalOptions {
                     "cannot read the token file " + file,
                     "check the path and the file permissions",
                     e);
-        }
-    }
-
-    /** Names of contexts, for completion. */
-    public static final class ContextNames implements Iterable<String> {
-        @Override
-        public Iterator<String> iterator() {
-            try {
-                return ContextStore.open(Optional.empty(), System.getenv()).contexts().stream()
-                        .map(Context::name)
-                        .iterator();
-            } catch (CtlException e) {
-                return List.<String>of().iterator(); // a TAB key is no place to complain about a file
-            }
         }
     }
 }

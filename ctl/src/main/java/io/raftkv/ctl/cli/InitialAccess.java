@@ -1,11 +1,9 @@
 package io.raftkv.ctl.cli;
 
+import io.raftkv.api.BinaryFormats;
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.NodeApi.ProgramFormats;
 import io.raftkv.api.TokenApi;
 import io.raftkv.ctl.output.CtlException;
-import java.util.Iterator;
-import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.TypeConversionException;
 
@@ -30,16 +28,17 @@ public enum InitialAccess {
                 return access.isSecured() ? SECURED : UNSECURED;
             }
         }
-        throw new TypeConversionException("'" + text + "' is not one of " + String.join(", ", new Names()));
+        throw new TypeConversionException(
+                "'" + text + "' is not one of " + String.join(", ", new InitialAccessCompletions()));
     }
 
     /** Versions 1.0 and 1.1 know neither tokens nor the settings that came with them. */
-    public static boolean knowsTokens(ProgramFormats agent) {
+    public static boolean knowsTokens(BinaryFormats agent) {
         return agent.formats().getOrDefault(TokenApi.FORMAT, 1) >= TokenApi.FORMAT_VERSION;
     }
 
     /** @throws CtlException if this program cannot be closed from its first start on */
-    public static void requireClosable(ProgramFormats agent, String remedy) {
+    public static void requireClosable(BinaryFormats agent, String remedy) {
         if (!knowsTokens(agent)) {
             throw new CtlException(
                     ExitCode.REFUSED,
@@ -52,13 +51,5 @@ public enum InitialAccess {
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);
-    }
-
-    /** The values that shell completion offers. */
-    public static final class Names implements Iterable<String> {
-        @Override
-        public Iterator<String> iterator() {
-            return List.of(SECURED.toString(), UNSECURED.toString()).iterator();
-        }
     }
 }

@@ -1,17 +1,11 @@
 package io.raftkv.ctl.cli;
 
-import io.raftkv.ctl.tls.ClusterCertificates;
+import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.access.ContextTls;
 import io.raftkv.ctl.access.Login;
 import io.raftkv.ctl.access.SelectedContext;
-import picocli.CommandLine;
-import io.raftkv.ctl.past.Recall;
-import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.cli.CommandAudit.UserTrail;
-import io.raftkv.ctl.cli.RootCommand.ProgramVersion;
-import io.raftkv.ctl.cli.RootCommand.Registry;
 import io.raftkv.ctl.client.AgentClient;
-import io.raftkv.ctl.client.Requests.ClusterTag;
+import io.raftkv.ctl.client.ClusterTag;
 import io.raftkv.ctl.cluster.Cluster;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.ClusterSurvey;
@@ -20,7 +14,7 @@ import io.raftkv.ctl.cluster.NodeAddresses;
 import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.context.ContextStore;
-import io.raftkv.ctl.context.ContextStore.NoContextChosenException;
+import io.raftkv.ctl.context.NoContextSelectedException;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.Hosts;
 import io.raftkv.ctl.journal.Operation;
@@ -28,6 +22,8 @@ import io.raftkv.ctl.journal.Operator;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Output;
 import io.raftkv.ctl.output.Report;
+import io.raftkv.ctl.past.Recall;
+import io.raftkv.ctl.tls.ClusterCertificates;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -35,10 +31,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import picocli.CommandLine;
 
 /** What one run of a command works with: its cluster, its client, its output. Each is created on first use. */
 public final class Invocation implements Closeable {
-    private final Registry registry;
+    private final ExtensionRegistry registry;
     private final GlobalOptions options;
     private final Map<String, String> environment;
     private final Output output;
@@ -51,7 +48,8 @@ public final class Invocation implements Closeable {
     private Hosts hosts;
     private Duration ownTimeout;
 
-    public Invocation(Registry registry, GlobalOptions options, Map<String, String> environment, Output output) {
+    public Invocation(
+            ExtensionRegistry registry, GlobalOptions options, Map<String, String> environment, Output output) {
         this.registry = registry;
         this.options = options;
         this.environment = environment;
@@ -83,10 +81,10 @@ public final class Invocation implements Closeable {
         }
     }
 
-/** Creates one of the {@link Registry#commands} and parses its options. */
-public LeafCommand command(String name, String... arguments) {
-return CommandLine.populateCommand(registry.commands().get(name).get(), arguments);
-}
+    /** Creates one of the {@link ExtensionRegistry#commands} and parses its options. */
+    public LeafCommand command(String name, String... arguments) {
+        return CommandLine.populateCommand(registry.commands().get(name).get(), arguments);
+    }
 
     public Output output() {
         return output;
@@ -131,7 +129,7 @@ return CommandLine.populateCommand(registry.commands().get(name).get(), argument
     public Optional<String> pinnedCluster() {
         try {
             return context().clusterId();
-        } catch (NoContextChosenException anyOfThem) {
+        } catch (NoContextSelectedException anyOfThem) {
             return Optional.empty();
         }
     }
@@ -196,12 +194,12 @@ return CommandLine.populateCommand(registry.commands().get(name).get(), argument
 
     CommandAudit audit(List<String> words) {
         return new CommandAudit(
-                UserTrail.of(environment), Operator.of(environment), ProgramVersion.text(), words, output::warn);
+                UserAuditLog.of(environment), Operator.of(environment), CtlVersion.text(), words, output::warn);
     }
 
     /** What is known of this command so far, for the audit trail; makes no requests. */
-    CommandAudit.Known known() {
-        return new CommandAudit.Known(
+    CommandAuditScope known() {
+        return new CommandAuditScope(
                 context == null ? null : context.name(),
                 client == null
                         ? null
@@ -273,25 +271,35 @@ return CommandLine.populateCommand(registry.commands().get(name).get(), argument
         return options.token(context(), environment).isPresent();
     }
 
-/**
- * Returns a client for the nodes' history.
- *
- * @param useHosts whether to read the files of nodes that are down
- */
-public Recall history(ClusterStatus status, boolean useHosts) {
-return new Recall(status, this::agentOf, context(), useHosts ? Optional.of(hosts()) : Optional.empty());
-}
+    /**
+     * Returns a client for the nodes' history.
+     *
+     * @param useHosts whether to read the files of nodes that are down
+     */
+    public Recall history(ClusterStatus status, boolean useHosts) {
+        return new Recall(status, this::agentOf, context(), useHosts ? Optional.of(hosts()) : Optional.empty());
+    }
 
-public SelectedContext selectedContext() { return new SelectedContext(this::context, this::contextStore, this::readContextAgain); }
+    public SelectedContext selectedContext() {
+        return new SelectedContext(this::context, this::contextStore, this::readContextAgain);
+    }
 
-public Login login() { return new Login(selectedContext(), hosts(), output, this::timeout, environment); }
+    public Login login() {
+        return new Login(selectedContext(), hosts(), output, this::timeout, environment);
+    }
 
-public ContextTls contextTls() { return new ContextTls(selectedContext(), hosts(), output, this::timeout); }
+    public ContextTls contextTls() {
+        return new ContextTls(selectedContext(), hosts(), output, this::timeout);
+    }
 
-public ClusterCertificates certificates() { return certificates(context().name()); }
+    public ClusterCertificates certificates() {
+        return certificates(context().name());
+    }
 
-/** Returns the CA and node certificates of a context that may not exist yet. */
-public ClusterCertificates certificates(String contextName) { return new ClusterCertificates(this::contextStore, hosts(), output, contextName); }
+    /** Returns the CA and node certificates of a context that may not exist yet. */
+    public ClusterCertificates certificates(String contextName) {
+        return new ClusterCertificates(this::contextStore, hosts(), output, contextName);
+    }
 
     public ClusterSurvey survey() {
         return new ClusterSurvey(client(), context(), timeout(), addresses);
@@ -331,6 +339,4 @@ public ClusterCertificates certificates(String contextName) { return new Cluster
             hosts.close();
         }
     }
-
-
 }

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.cli;
 
-import io.raftkv.ctl.cli.CtlCommand.CommandWords;
 import io.raftkv.ctl.context.HomePath;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -17,7 +16,7 @@ public abstract class LeafCommand implements Callable<Integer> {
         RootCommand root = (RootCommand) spec.root().userObject();
         try (Invocation invocation = root.invocation()) {
             if (changes()) {
-                root.audit(invocation.audit(CommandWords.of(spec)), invocation);
+                root.audit(invocation.audit(RedactedCommandLine.of(spec)), invocation);
             }
             try {
                 return exitStatus(invocation);
@@ -29,7 +28,7 @@ public abstract class LeafCommand implements Callable<Integer> {
 
     /** Whether this run may change something, and so belongs into the audit trail. */
     protected boolean changes() {
-        return CommandWords.change(spec);
+        return RedactedCommandLine.change(spec);
     }
 
     /** Whether the command line has this option: its value does not tell, if it has a default. */

@@ -2,12 +2,11 @@ package io.raftkv.ctl.cli;
 
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.cli.OperationKind.LeaseCover;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.AgentException;
 import io.raftkv.ctl.cluster.HeldLease;
-import io.raftkv.ctl.journal.OperationRun.StepPermit;
 import io.raftkv.ctl.journal.Step;
+import io.raftkv.ctl.journal.StepPermit;
 import io.raftkv.ctl.output.CtlException;
 import java.time.Duration;
 import java.util.Optional;
@@ -24,13 +23,13 @@ final class LeaseOfOperation implements StepPermit, AutoCloseable {
     private static final Duration LOOK_MAX = Duration.ofSeconds(3);
 
     private final Invocation invocation;
-    private final LeaseCover cover;
+    private final LeasePolicy cover;
     private final String id;
     private final String operation;
     private Optional<HeldLease> held = Optional.empty();
     private boolean absenceTold;
 
-    LeaseOfOperation(Invocation invocation, LeaseCover cover, String id, String title) {
+    LeaseOfOperation(Invocation invocation, LeasePolicy cover, String id, String title) {
         this.invocation = invocation;
         this.cover = cover;
         this.id = id;

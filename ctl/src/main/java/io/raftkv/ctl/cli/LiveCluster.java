@@ -1,18 +1,20 @@
 package io.raftkv.ctl.cli;
 
-import io.raftkv.api.ClusterApi.JoinRequest;
-import io.raftkv.api.ClusterApi.NodesResponse;
-import io.raftkv.api.ClusterApi.RemoveRequest;
+import io.raftkv.api.DrainResponse;
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.NodeApi.DrainResponse;
-import io.raftkv.api.NodeApi.StatsResponse.RaftStats;
+import io.raftkv.api.JoinRequest;
+import io.raftkv.api.NodeView;
+import io.raftkv.api.NodesResponse;
+import io.raftkv.api.RaftStats;
+import io.raftkv.api.RemoveRequest;
 import io.raftkv.check.Daemon;
 import io.raftkv.ctl.client.AgentClient;
+import io.raftkv.ctl.client.ClusterTag;
 import io.raftkv.ctl.client.Deadline;
-import io.raftkv.ctl.client.Requests.ClusterTag;
 import io.raftkv.ctl.cluster.Cluster;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.Node;
+import io.raftkv.ctl.cluster.NodeProgress;
 import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.cluster.Patience;
 import io.raftkv.ctl.context.Context;
@@ -94,7 +96,7 @@ final class LiveCluster implements Cluster {
                     invocation.agentOf(asked).withTimeout(ANSWER_MAX).nodes();
             return told.nodes().stream()
                     .filter(node -> node.id().equals(id))
-                    .map(NodesResponse.NodeView::suffrage)
+                    .map(NodeView::suffrage)
                     .findFirst()
                     .equals(suffrage);
         } catch (CtlException noAnswer) {
@@ -161,13 +163,13 @@ final class LiveCluster implements Cluster {
         }
 
         @Override
-        public Optional<Progress> progress() {
+        public Optional<NodeProgress> progress() {
             try (AgentClient agent = alone()) {
                 agent.health();
                 Optional<Long> epoch = agent.cluster().map(ClusterTag::epoch);
                 return Optional.of(figures(agent)
-                        .map(raft -> new Progress(epoch, raft.appliedIndex(), raft.lastIndex()))
-                        .orElse(new Progress(epoch, 0, 0)));
+                        .map(raft -> new NodeProgress(epoch, raft.appliedIndex(), raft.lastIndex()))
+                        .orElse(new NodeProgress(epoch, 0, 0)));
             } catch (CtlException noAnswer) {
                 return Optional.empty();
             }

@@ -2,11 +2,10 @@ package io.raftkv.ctl.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.ctl.journal.Operation;
-import io.raftkv.ctl.journal.Procedure.ProcedureKind;
+import io.raftkv.ctl.journal.ProcedureKind;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
 import java.util.List;
-import java.util.function.IntPredicate;
 
 /** A kind of procedure as commands know it: built again from a journal, and what it says when it is done. */
 public interface OperationKind extends ProcedureKind {
@@ -14,8 +13,8 @@ public interface OperationKind extends ProcedureKind {
     Report report(Operation done);
 
     /** Which of its steps hold the lease on changes to the cluster: all, unless a kind knows better. */
-    default LeaseCover lease(JsonNode parameters) {
-        return LeaseCover.WHOLE;
+    default LeasePolicy lease(JsonNode parameters) {
+        return LeasePolicy.WHOLE;
     }
 
     /** @throws CtlException if the operation has gone too far to be rolled back; nothing was changed then */
@@ -40,22 +39,5 @@ public interface OperationKind extends ProcedureKind {
     /** What clients lose if the operation is rolled back now, in words. */
     default List<String> lossOfAbort(Operation operation) {
         return List.of();
-    }
-
-    /**
-     * Which steps of an operation need the lease on changes to the cluster.
-     *
-     * @param steps by their number, from 1
-     * @param withoutCluster whether the operation may also run on a lost cluster, which cannot give a lease: it then
-     *     says so and continues
-     * @param kept whether the lease is kept during a step that does not need it, because the cluster that gave it comes
-     *     back
-     */
-    public record LeaseCover(IntPredicate steps, boolean withoutCluster, boolean kept) {
-        /** Every step, and nothing without it. */
-        static final LeaseCover WHOLE = new LeaseCover(step -> true, false, true);
-
-        /** Of an operation that touches no cluster. */
-        public static final LeaseCover NONE = new LeaseCover(step -> false, true, false);
     }
 }

@@ -1,10 +1,9 @@
 package io.raftkv.ctl.cli;
 
-import io.raftkv.backup.BackupProgress;
 import io.raftkv.check.Daemon;
-import io.raftkv.ctl.journal.OperationRun.OperationListener;
-import io.raftkv.ctl.journal.Step.ProgressListener;
-import io.raftkv.ctl.journal.Step.UndoResult;
+import io.raftkv.ctl.journal.OperationListener;
+import io.raftkv.ctl.journal.ProgressListener;
+import io.raftkv.ctl.journal.UndoResult;
 import io.raftkv.ctl.output.Output;
 import io.raftkv.ctl.output.Progress;
 import java.util.concurrent.Executors;
@@ -133,34 +132,5 @@ public final class OperationProgress implements OperationListener, AutoCloseable
     public synchronized void close() {
         clock.shutdownNow();
         endLine();
-    }
-
-    /** The progress of a procedure with several long steps, one after the other. */
-    public static final class StepProgress implements AutoCloseable {
-        private final Output output;
-        private Progress current;
-
-        public StepProgress(Output output) {
-            this.output = output;
-        }
-
-        /** Ends the step before, and begins one of which the size becomes known on the way. */
-        public BackupProgress step(String name) {
-            close();
-            return (doneBytes, totalBytes) -> {
-                if (current == null) {
-                    current = output.progress(name, totalBytes);
-                }
-                current.reach(doneBytes);
-            };
-        }
-
-        @Override
-        public void close() {
-            if (current != null) {
-                current.close();
-                current = null;
-            }
-        }
     }
 }

@@ -3,20 +3,19 @@ package io.raftkv.ctl.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.check.ProblemWords;
-import io.raftkv.ctl.cli.OperationKind.LeaseCover;
-import io.raftkv.ctl.cli.RootCommand.ProgramVersion;
-import io.raftkv.ctl.cluster.ClusterSurvey.OutOfSightException;
-import io.raftkv.ctl.context.ContextStore.StateDirectory;
+import io.raftkv.ctl.cluster.RunningNodeUnreachableException;
+import io.raftkv.ctl.context.StateDirectory;
+import io.raftkv.ctl.journal.ExecutionOutcome;
 import io.raftkv.ctl.journal.JournalRecord;
+import io.raftkv.ctl.journal.JournalRetention;
+import io.raftkv.ctl.journal.LockedOperation;
 import io.raftkv.ctl.journal.Operation;
-import io.raftkv.ctl.journal.Operation.Ending;
-import io.raftkv.ctl.journal.Operation.StepState;
+import io.raftkv.ctl.journal.OperationOutcome;
 import io.raftkv.ctl.journal.OperationRun;
 import io.raftkv.ctl.journal.OperationStore;
-import io.raftkv.ctl.journal.OperationStore.OpenOperation;
-import io.raftkv.ctl.journal.OperationStore.Retention;
 import io.raftkv.ctl.journal.Operator;
 import io.raftkv.ctl.journal.Procedure;
+import io.raftkv.ctl.journal.StepPhase;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Output;
 import io.raftkv.ctl.output.StopRequest;
@@ -44,7 +43,7 @@ public final class Operations {
 
     public static OperationStore store(Map<String, String> environment) {
         Path directory = StateDirectory.of(environment).resolve("ops");
-        return new OperationStore(new LocalDisk(), directory, Clock.systemUTC(), Retention.DEFAULT);
+        return new OperationStore(new LocalDisk(), directory, Clock.systemUTC(), JournalRetention.DEFAULT);
     }
 
     public OperationStore store() {
@@ -56,8 +55,8 @@ public final class Operations {
         try (LeaseOfOperation lease = lease(kind, id, procedure.title(), procedure.parameters())) {
             store.requireFree(procedure.subject());
             lease.require(1, procedure.steps().get(0));
-            try (OpenOperation open =
-                    store.begin(procedure, id, invocation.context().name(), operator, ProgramVersion.text())) {
+            try (LockedOperation open =
+                    store.begin(procedure, id, invocation.context().name(), operator, CtlVersion.text())) {
                 output.detail("operation " + id + ": " + procedure.title());
                 return run(kind, procedure, open, lease);
             }
@@ -83,8 +82,8 @@ public final class Operations {
     }
 
     /** Resumes an interrupted operation; does nothing for one that is already done. */
-    public Operation resume(OperationKind kind, OpenOperation open) throws IOException {
-        if (hasEndedAs(Ending.DONE, open)) {
+    public Operation resume(OperationKind kind, LockedOperation open) throws IOException {
+        if (hasEndedAs(OperationOutcome.DONE, open)) {
             leftLease(open.operation());
             output.done("operation " + open.operation().id() + " is already done");
             kind.tidy(open.operation());
@@ -98,7 +97,7 @@ public final class Operations {
         }
     }
 
-    private Operation run(OperationKind kind, Procedure procedure, OpenOperation open, LeaseOfOperation lease)
+    private Operation run(OperationKind kind, Procedure procedure, LockedOperation open, LeaseOfOperation lease)
             throws IOException {
         String id = open.operation().id();
         Operation found = open.operation();
@@ -141,17 +140,17 @@ public final class Operations {
      */
     private static boolean isTakenBack(
             OperationKind kind, Operation found, Operation now, int failed, Exception because) {
-        boolean acted = now.steps().get(failed - 1).progress() == StepState.Progress.FAILED;
+        boolean acted = now.steps().get(failed - 1).progress() == StepPhase.FAILED;
         boolean inUse = because instanceof CtlException known && known.exitCode() == ExitCode.LOCKED;
         boolean justStopped = found.isWithoutEffect() && kind.hasStopped(now);
         return now.ended().isEmpty()
-                && !(because instanceof OutOfSightException)
+                && !(because instanceof RunningNodeUnreachableException)
                 && (acted || justStopped && !inUse)
                 && kind.isTakenBackAfter(found, failed);
     }
 
     /** @return how that ended, when more than the failed step had been begun; else its reason says it all */
-    private Optional<CtlException> takeBack(OperationRun run, OpenOperation open, int failed, Exception because)
+    private Optional<CtlException> takeBack(OperationRun run, LockedOperation open, int failed, Exception because)
             throws IOException {
         boolean halfWay =
                 open.operation().steps().stream().anyMatch(step -> step.mayHaveActed() && step.number() != failed);
@@ -174,9 +173,9 @@ public final class Operations {
     }
 
     /** Rolls it back; does nothing if that was already done. */
-    public Operation abort(OperationKind kind, OpenOperation open) throws IOException {
+    public Operation abort(OperationKind kind, LockedOperation open) throws IOException {
         String id = open.operation().id();
-        if (hasEndedAs(Ending.ABORTED, open)) {
+        if (hasEndedAs(OperationOutcome.ABORTED, open)) {
             leftLease(open.operation());
             output.done("operation " + id + " was already aborted");
             return open.operation();
@@ -196,11 +195,11 @@ public final class Operations {
     }
 
     /** Ends it, and leaves everything as it is. */
-    public Operation giveUp(OpenOperation open) throws IOException {
+    public Operation giveUp(LockedOperation open) throws IOException {
         leftLease(open.operation());
-        if (!hasEndedAs(Ending.FAILED, open)) {
+        if (!hasEndedAs(OperationOutcome.FAILED, open)) {
             String remark = "given up as it was, by " + operator.words();
-            open.append(new JournalRecord.Ended(Ending.FAILED, remark, System.currentTimeMillis()));
+            open.append(new JournalRecord.Ended(OperationOutcome.FAILED, remark, System.currentTimeMillis()));
         }
         return open.operation();
     }
@@ -209,13 +208,13 @@ public final class Operations {
     private void leftLease(Operation operation) {
         invocation.operation(operation.id());
         try (LeaseOfOperation lease = new LeaseOfOperation(
-                invocation, LeaseCover.WHOLE, operation.id(), operation.begun().title())) {
+                invocation, LeasePolicy.WHOLE, operation.id(), operation.begun().title())) {
             lease.reclaim();
         }
     }
 
     /** @throws CtlException when it ended in another way */
-    private static boolean hasEndedAs(Ending ending, OpenOperation open) {
+    private static boolean hasEndedAs(OperationOutcome ending, LockedOperation open) {
         if (open.operation().ended().filter(ended -> ended.as() == ending).isPresent()) {
             return true;
         }
@@ -234,8 +233,8 @@ public final class Operations {
         }
     }
 
-    private static void requireEnded(OperationRun.Outcome outcome, String id, String verb) {
-        if (outcome == OperationRun.Outcome.STOPPED) {
+    private static void requireEnded(ExecutionOutcome outcome, String id, String verb) {
+        if (outcome == ExecutionOutcome.STOPPED) {
             throw new CtlException(
                     ExitCode.INTERRUPTED,
                     "stopped between two steps",

@@ -1,9 +1,9 @@
 package io.raftkv.ctl.cli;
 
 import io.raftkv.ctl.journal.Procedure;
-import io.raftkv.ctl.output.Palette.Style;
+import io.raftkv.ctl.output.Cell;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Cell;
+import io.raftkv.ctl.output.TextStyle;
 import java.util.List;
 
 /**
@@ -25,7 +25,7 @@ public record Plan(String title, List<String> steps, List<String> consequences) 
     }
 
     public Report report() {
-        return addTo(Report.of("Plan", this).line(Cell.of("PLAN  " + title, Style.STRONG)));
+        return addTo(Report.of("Plan", this).line(Cell.of("PLAN  " + title, TextStyle.STRONG)));
     }
 
     /** Steps and consequences, below a title. */

@@ -2,7 +2,7 @@ package io.raftkv.ctl.cli;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.client.PrometheusClient;
-import io.raftkv.ctl.context.Context.Prometheus;
+import io.raftkv.ctl.context.PrometheusEndpoint;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.disk.TextFile;
 import java.io.IOException;
@@ -25,24 +25,27 @@ public final class PrometheusOptions {
     private Path loginFile;
 
     /** Empty if neither option nor context names one. The context's login goes to the context's server only. */
-    public Optional<Prometheus> server(Invocation invocation) {
+    public Optional<PrometheusEndpoint> server(Invocation invocation) {
         return server(invocation, url, loginFile);
     }
 
     /** For a command with options of its own; each is {@code null} if it was not given. */
-    public static Optional<Prometheus> server(Invocation invocation, String url, Path loginFile) {
+    public static Optional<PrometheusEndpoint> server(Invocation invocation, String url, Path loginFile) {
         Optional<Path> login = Optional.ofNullable(loginFile);
         if (url == null) {
-            return invocation.context().prometheus().map(own -> new Prometheus(own.url(), login.or(own::loginFile)));
+            return invocation
+                    .context()
+                    .prometheus()
+                    .map(own -> new PrometheusEndpoint(own.url(), login.or(own::loginFile)));
         }
-        Prometheus given = new Prometheus(url, login);
+        PrometheusEndpoint given = new PrometheusEndpoint(url, login);
         if (given.hasPassword()) {
             invocation.warn("other users can read the password in the process list; use --login-file instead");
         }
         return Optional.of(given);
     }
 
-    public static PrometheusClient client(Prometheus server, Invocation invocation) throws IOException {
+    public static PrometheusClient client(PrometheusEndpoint server, Invocation invocation) throws IOException {
         Optional<String> login = Optional.empty();
         if (server.loginFile().isPresent()) {
             Path file = server.loginFile().get();

@@ -9,6 +9,6 @@
  * and no value and no secret gets into it.
  *
  * <p>The kernel knows no command: what commands bring to it comes through {@link
- * io.raftkv.ctl.cli.RootCommand.Registry}.
+ * io.raftkv.ctl.cli.ExtensionRegistry}.
  */
 package io.raftkv.ctl.cli;

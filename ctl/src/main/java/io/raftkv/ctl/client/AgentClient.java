@@ -2,50 +2,41 @@ package io.raftkv.ctl.client;
 
 import io.raftkv.api.AccessResponse;
 import io.raftkv.api.AuditResponse;
-import io.raftkv.api.ClusterApi.JoinRequest;
-import io.raftkv.api.ClusterApi.JoinResponse;
-import io.raftkv.api.ClusterApi.LeaderResponse;
-import io.raftkv.api.ClusterApi.NodesResponse;
-import io.raftkv.api.ClusterApi.PromoteRequest;
-import io.raftkv.api.ClusterApi.PromoteResponse;
-import io.raftkv.api.ClusterApi.RemoveRequest;
-import io.raftkv.api.ClusterApi.RemoveResponse;
-import io.raftkv.api.ClusterApi.TransferRequest;
-import io.raftkv.api.ClusterApi.TransferResponse;
+import io.raftkv.api.BatchResponse;
 import io.raftkv.api.CompactResponse;
-import io.raftkv.api.HistoryApi.HistoryResponse;
-import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.api.ConfigResponse;
+import io.raftkv.api.CreateTokenRequest;
+import io.raftkv.api.DrainResponse;
+import io.raftkv.api.HashResponse;
+import io.raftkv.api.HealthResponse;
+import io.raftkv.api.HistoryResolution;
+import io.raftkv.api.HistoryResponse;
+import io.raftkv.api.JoinRequest;
+import io.raftkv.api.JoinResponse;
 import io.raftkv.api.Json;
-import io.raftkv.api.KeysApi.BatchResponse;
-import io.raftkv.api.KeysApi.KeysResponse;
-import io.raftkv.api.LeaseApi.LeaseRequest;
-import io.raftkv.api.LeaseApi.LeaseResponse;
-import io.raftkv.api.NodeApi.ConfigResponse;
-import io.raftkv.api.NodeApi.DrainResponse;
-import io.raftkv.api.NodeApi.HashResponse;
-import io.raftkv.api.NodeApi.HealthResponse;
-import io.raftkv.api.NodeApi.SnapshotResponse;
-import io.raftkv.api.NodeApi.StatsResponse;
-import io.raftkv.api.NodeApi.VersionResponse;
-import io.raftkv.api.NodeApi.WalResponse;
+import io.raftkv.api.KeysResponse;
+import io.raftkv.api.LeaderResponse;
+import io.raftkv.api.LeaseRequest;
+import io.raftkv.api.LeaseResponse;
+import io.raftkv.api.NodesResponse;
+import io.raftkv.api.PromoteRequest;
+import io.raftkv.api.PromoteResponse;
+import io.raftkv.api.RemoveRequest;
+import io.raftkv.api.RemoveResponse;
+import io.raftkv.api.RotateTokenRequest;
 import io.raftkv.api.SessionApi;
-import io.raftkv.api.SessionApi.SessionResponse;
-import io.raftkv.api.SessionApi.SessionsResponse;
-import io.raftkv.api.TokenApi.CreateRequest;
-import io.raftkv.api.TokenApi.RotateRequest;
-import io.raftkv.api.TokenApi.TokenChange;
-import io.raftkv.api.TokenApi.TokensResponse;
-import io.raftkv.api.TokenApi.WhoAmI;
+import io.raftkv.api.SessionResponse;
+import io.raftkv.api.SessionsResponse;
+import io.raftkv.api.SnapshotResponse;
+import io.raftkv.api.StatsResponse;
+import io.raftkv.api.TokenChangeResponse;
+import io.raftkv.api.TokensResponse;
+import io.raftkv.api.TransferRequest;
+import io.raftkv.api.TransferResponse;
+import io.raftkv.api.VersionResponse;
+import io.raftkv.api.WalResponse;
+import io.raftkv.api.WhoAmIResponse;
 import io.raftkv.backup.BackupStart.Continuation;
-import io.raftkv.ctl.client.BackupStream.BackupTerms;
-import io.raftkv.ctl.client.KeyQuery.KeyPath;
-import io.raftkv.ctl.client.KeyQuery.StoredEntry;
-import io.raftkv.ctl.client.KeyQuery.WriteCondition;
-import io.raftkv.ctl.client.Requests.ClusterGuard;
-import io.raftkv.ctl.client.Requests.ClusterTag;
-import io.raftkv.ctl.client.SocketTransport.HttpCall;
-import io.raftkv.ctl.client.SocketTransport.HttpReply;
-import io.raftkv.ctl.client.SocketTransport.StreamedReply;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.output.CtlException;
 import java.io.Closeable;
@@ -85,8 +76,8 @@ public final class AgentClient implements Closeable {
     private final Optional<String> expectedClusterId;
     private final Duration timeout;
     private final Map<String, String> marks;
-    private final ClusterGuard guard;
-    private final ClusterGuard guardOfLocks;
+    private final ClusterTagGuard guard;
+    private final ClusterTagGuard guardOfLocks;
     private final Requests requests;
 
     private AgentClient(
@@ -102,8 +93,8 @@ public final class AgentClient implements Closeable {
         this.expectedClusterId = expectedClusterId;
         this.timeout = timeout;
         this.marks = Map.copyOf(marks);
-        this.guard = new ClusterGuard(expectedClusterId);
-        this.guardOfLocks = ClusterGuard.followingEpochs(expectedClusterId);
+        this.guard = new ClusterTagGuard(expectedClusterId);
+        this.guardOfLocks = ClusterTagGuard.followingEpochs(expectedClusterId);
         this.requests = new Requests(endpoints, transport, guard, token);
     }
 
@@ -215,7 +206,7 @@ public final class AgentClient implements Closeable {
      *
      * @param parent the backup to continue; empty for one that stands alone
      */
-    public BackupStream backup(BackupTerms terms, Optional<Continuation> parent) {
+    public BackupStream backup(BackupTransferOptions terms, Optional<Continuation> parent) {
         String after = parent.map(other -> "&parent=" + other.parent() + "&cluster_id=" + other.clusterId() + "&epoch="
                         + other.epoch() + "&after_index=" + other.last().index() + "&after_term="
                         + other.last().term())
@@ -228,7 +219,7 @@ public final class AgentClient implements Closeable {
      *
      * @throws AgentException with {@code BAD_REQUEST} from an agent of version 1.0.0, which cannot do this
      */
-    public BackupStream pastBackup(BackupTerms terms) {
+    public BackupStream pastBackup(BackupTransferOptions terms) {
         return stream(terms.query() + "&from=oldest");
     }
 
@@ -275,7 +266,7 @@ public final class AgentClient implements Closeable {
      *
      * @param until exclusive
      */
-    public HistoryResponse history(Step step, Instant since, Instant until) {
+    public HistoryResponse history(HistoryResolution step, Instant since, Instant until) {
         return get("/admin/history?step=" + step + "&since=" + since + "&until=" + until, HistoryResponse.class);
     }
 
@@ -307,8 +298,8 @@ public final class AgentClient implements Closeable {
         return get("/sessions?session=" + id, SessionResponse.class);
     }
 
-    public WhoAmI whoAmI() {
-        return get("/whoami", WhoAmI.class);
+    public WhoAmIResponse whoAmI() {
+        return get("/whoami", WhoAmIResponse.class);
     }
 
     /** As the agent that answers knows them. */
@@ -316,20 +307,21 @@ public final class AgentClient implements Closeable {
         return get(TOKENS + (withHashes ? "?hashes=true" : ""), TokensResponse.class);
     }
 
-    public TokenChange createToken(CreateRequest request) {
-        return post(TOKENS, Json.bytes(request), TokenChange.class);
+    public TokenChangeResponse createToken(CreateTokenRequest request) {
+        return post(TOKENS, Json.bytes(request), TokenChangeResponse.class);
     }
 
-    public TokenChange rotateToken(RotateRequest request) {
+    public TokenChangeResponse rotateToken(RotateTokenRequest request) {
         HttpCall call = new HttpCall("PUT", TOKENS, marked(JSON), Json.bytes(request));
-        return requests.json(requests.send(call, timeout), TokenChange.class);
+        return requests.json(requests.send(call, timeout), TokenChangeResponse.class);
     }
 
     /** @param jwt whether the name is the {@code sub} of JWTs */
-    public TokenChange revokeToken(String name, boolean jwt) {
-        String target = TOKENS + "?name=" + KeyPath.query(name) + (jwt ? "&jwt=true" : "");
+    public TokenChangeResponse revokeToken(String name, boolean jwt) {
+        String target = TOKENS + "?name=" + KeyUrlEncoder.query(name) + (jwt ? "&jwt=true" : "");
         return requests.json(
-                requests.send(new HttpCall("DELETE", target, marked(Map.of()), NOTHING), timeout), TokenChange.class);
+                requests.send(new HttpCall("DELETE", target, marked(Map.of()), NOTHING), timeout),
+                TokenChangeResponse.class);
     }
 
     /** The lease on changes to the cluster, as the agent that answers knows it. */
@@ -364,7 +356,8 @@ public final class AgentClient implements Closeable {
 
     /** @param stale answer from the agent's own state, also without a leader */
     public StoredEntry read(byte[] key, boolean stale) {
-        HttpReply reply = requests.send(HttpCall.get(KeyPath.of(key) + (stale ? "?consistency=stale" : "")), timeout);
+        HttpReply reply =
+                requests.send(HttpCall.get(KeyUrlEncoder.of(key) + (stale ? "?consistency=stale" : "")), timeout);
         KeyLife life = reply.header(SessionApi.SESSION.toLowerCase(Locale.ROOT))
                 .<KeyLife>map(KeyLife.OfSession::new)
                 .or(() -> reply.header(SessionApi.EXPIRES_IN.toLowerCase(Locale.ROOT))
@@ -380,14 +373,14 @@ public final class AgentClient implements Closeable {
 
     /** @param ttl after which the key goes away; empty for one that stays */
     public long put(byte[] key, byte[] value, WriteCondition condition, Optional<Duration> ttl) {
-        String target =
-                KeyPath.of(key) + ttl.map(time -> "?ttl=" + KeyLife.text(time)).orElse("");
+        String target = KeyUrlEncoder.of(key)
+                + ttl.map(time -> "?ttl=" + KeyLife.text(time)).orElse("");
         return revision(requests.send(new HttpCall("PUT", target, condition.headers(), value), timeout));
     }
 
     /** Succeeds also when the key is absent, unless a condition says otherwise. */
     public void delete(byte[] key, WriteCondition condition) {
-        requests.send(new HttpCall("DELETE", KeyPath.of(key), condition.headers(), NOTHING), timeout);
+        requests.send(new HttpCall("DELETE", KeyUrlEncoder.of(key), condition.headers(), NOTHING), timeout);
     }
 
     public KeysResponse keys(KeyQuery query) {
@@ -395,7 +388,7 @@ public final class AgentClient implements Closeable {
     }
 
     /** Of the first agent; this client's timeout is for the time until it begins. */
-    public WatchStream watch(WatchStream.Query query) {
+    public WatchStream watch(WatchStreamQuery query) {
         StreamedReply reply = requests.stream(HttpCall.get(query.target()), timeout, WatchStream.SILENCE_MAX);
         Optional<String> accepted = token.current();
         return new WatchStream(reply, () -> token.refresh(accepted));

@@ -1,8 +1,8 @@
 package io.raftkv.ctl.client;
 
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.ErrorCode.Effect;
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.RequestEffect;
 import io.raftkv.ctl.output.CtlException;
 
 /** An agent answered with an error. */
@@ -27,7 +27,7 @@ public final class AgentException extends CtlException {
 
     /** Whether another endpoint, or this one a moment later, may accept what was refused. */
     public boolean isWorthRepeating() {
-        return errorCode.effect() == Effect.NONE
+        return errorCode.effect() == RequestEffect.NONE
                 && switch (errorCode) {
                     case RATE_LIMITED, OVERLOADED, NOT_READY, DRAINING, SUPERSEDED, NO_LEADER, TIMEOUT -> true;
                     case BAD_REQUEST,
@@ -93,6 +93,8 @@ public final class AgentException extends CtlException {
         };
     }
 
-/** Checks whether the agent rejected a particular key or value, so that other writes may still succeed. */
-public boolean concernsOneKey() { return errorCode() == ErrorCode.TOO_LARGE || errorCode() == ErrorCode.BAD_REQUEST; }
+    /** Checks whether the agent rejected a particular key or value, so that other writes may still succeed. */
+    public boolean concernsOneKey() {
+        return errorCode() == ErrorCode.TOO_LARGE || errorCode() == ErrorCode.BAD_REQUEST;
+    }
 }

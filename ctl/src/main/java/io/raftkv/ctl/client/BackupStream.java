@@ -1,6 +1,5 @@
 package io.raftkv.ctl.client;
 
-import io.raftkv.ctl.client.SocketTransport.StreamedReply;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,7 +32,7 @@ public final class BackupStream implements Closeable {
     /**
      * Copies the whole archive; {@link #requireArrived} tells whether it is the one that was sent.
      *
-     * @throws BackupCutException if the agent or the way to it failed before the end; what was copied is worth nothing
+     * @throws BackupTransferException if the agent or the way to it failed before the end; what was copied is worth nothing
      * @throws IOException from {@code target}
      */
     public void copyTo(OutputStream target, LongConsumer progress) throws IOException {
@@ -49,51 +48,29 @@ public final class BackupStream implements Closeable {
     /**
      * Compares what was copied with the agent's own digest, where that has arrived: a proxy may drop it.
      *
-     * @throws BackupCutException if it is something else
+     * @throws BackupTransferException if it is something else
      */
-    public void requireArrived(String sha256) throws BackupCutException {
+    public void requireArrived(String sha256) throws BackupTransferException {
         String sent = reply.trailers().get("x-raftkv-backup-sha256");
         if (sent != null && !sent.equals(sha256)) {
-            throw new BackupCutException(
+            throw new BackupTransferException(
                     "the backup from " + endpoint + " was corrupted in transit (checksum mismatch)", null);
         }
     }
 
-    private int next(byte[] buffer) throws BackupCutException {
+    private int next(byte[] buffer) throws BackupTransferException {
         try {
             InputStream body = reply.body();
             return body.read(buffer);
         } catch (SocketTimeoutException e) {
-            throw new BackupCutException("the backup transfer from " + endpoint + " stalled", e);
+            throw new BackupTransferException("the backup transfer from " + endpoint + " stalled", e);
         } catch (IOException e) {
-            throw new BackupCutException("the backup from " + endpoint + " was cut off: " + e.getMessage(), e);
+            throw new BackupTransferException("the backup from " + endpoint + " was cut off: " + e.getMessage(), e);
         }
     }
 
     @Override
     public void close() throws IOException {
         reply.connection().close();
-    }
-
-    /**
-     * How an agent shall give out a backup.
-     *
-     * @param stale whether to skip the check with a quorum that the node has every acknowledged write
-     * @param kibibytesPerSecond at most; 0 for no limit but the agent's own consideration for its clients
-     */
-    public record BackupTerms(boolean stale, int kibibytesPerSecond) {
-        String query() {
-            return "consistency=" + (stale ? "stale" : "linearizable")
-                    + (kibibytesPerSecond == 0 ? "" : "&rate=" + kibibytesPerSecond);
-        }
-    }
-
-    /** A backup that did not arrive whole; another attempt, or another node, may do better. */
-    public static final class BackupCutException extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        BackupCutException(String message, Throwable cause) {
-            super(message, cause);
-        }
     }
 }

@@ -12,24 +12,6 @@ import java.util.Map;
  * @param notBefore the epoch if the agent is too old to report it, so that no threshold is capped
  */
 public record CertificateExpiry(String file, Instant notBefore, Instant notAfter) {
-    /**
-     * How close to its expiry a certificate is reported. Each threshold is capped at a share of the validity period.
-     * All shares are below one third, at which step-ca and cert-manager renew by default.
-     */
-    public enum Threshold {
-        NOTICE(60, 4),
-        /** The alert {@code CertificateExpiresSoon} uses the same values. */
-        WARNING(14, 6),
-        CRITICAL(2, 12);
-
-        private final int days;
-        private final int validityDivisor;
-
-        Threshold(int days, int validityDivisor) {
-            this.days = days;
-            this.validityDivisor = validityDivisor;
-        }
-    }
 
     /** Returns one entry for each of an agent's certificate files, the earliest expiry first. */
     public static List<CertificateExpiry> of(MetricsSample metrics) {
@@ -46,7 +28,7 @@ public record CertificateExpiry(String file, Instant notBefore, Instant notAfter
         return Duration.between(now, notAfter);
     }
 
-    public boolean isWithin(Threshold threshold, Instant now) {
+    public boolean isWithin(CertificateExpiryThreshold threshold, Instant now) {
         Duration cap = Duration.between(notBefore, notAfter).dividedBy(threshold.validityDivisor);
         return remaining(now).compareTo(Duration.ofDays(threshold.days)) < 0
                 && remaining(now).compareTo(cap) < 0;

@@ -1,9 +1,9 @@
 package io.raftkv.ctl.client;
 
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.NodeApi.HealthResponse;
-import io.raftkv.api.NodeApi.VersionResponse;
+import io.raftkv.api.HealthResponse;
 import io.raftkv.api.Problem;
+import io.raftkv.api.VersionResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

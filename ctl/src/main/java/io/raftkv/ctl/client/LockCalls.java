@@ -3,11 +3,7 @@ package io.raftkv.ctl.client;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.SessionApi;
-import io.raftkv.api.SessionApi.SessionResponse;
-import io.raftkv.ctl.client.KeyQuery.KeyPath;
-import io.raftkv.ctl.client.KeyQuery.WriteCondition;
-import io.raftkv.ctl.client.SocketTransport.HttpCall;
-import io.raftkv.ctl.client.SocketTransport.HttpReply;
+import io.raftkv.api.SessionResponse;
 import io.raftkv.ctl.output.CtlException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -30,12 +26,9 @@ public final class LockCalls {
         this.timeout = timeout;
     }
 
-    /** @param session to which the key is bound, if to any */
-    public record LockEntry(String value, long revision, Optional<String> session) {}
-
     /** @return its id */
     public String open(Duration ttl, String name) {
-        return session("POST", "ttl=" + ttl.toMillis() + "ms&name=" + KeyPath.query(name))
+        return session("POST", "ttl=" + ttl.toMillis() + "ms&name=" + KeyUrlEncoder.query(name))
                 .session();
     }
 
@@ -99,7 +92,7 @@ public final class LockCalls {
     }
 
     private static String path(String key) {
-        return KeyPath.of(key.getBytes(StandardCharsets.UTF_8));
+        return KeyUrlEncoder.of(key.getBytes(StandardCharsets.UTF_8));
     }
 
     /** A proxy that compresses may put {@code W/} before it. There is no default: it becomes a fencing number. */

@@ -2,6 +2,7 @@ package io.raftkv.ctl.client;
 
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.RequestEffect;
 import io.raftkv.ctl.output.CtlException;
 
 /** Why one node did not serve a call, for who goes from node to node. A later one tells more of the cluster than an earlier one. */
@@ -33,7 +34,7 @@ public enum Obstacle {
     /** Of a call that does no harm if it takes effect twice. */
     public static Obstacle ofRepeatable(CtlException problem) {
         boolean unknown =
-                problem instanceof AgentException answer && answer.errorCode().effect() == ErrorCode.Effect.UNKNOWN;
+                problem instanceof AgentException answer && answer.errorCode().effect() == RequestEffect.UNKNOWN;
         return unknown ? PASSING : of(problem);
     }
 }

@@ -4,10 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
-import io.raftkv.ctl.client.Requests.ClusterGuard;
-import io.raftkv.ctl.client.SocketTransport.HttpCall;
-import io.raftkv.ctl.client.SocketTransport.HttpReply;
-import io.raftkv.ctl.context.Context.TlsFiles;
+import io.raftkv.ctl.context.ClientTlsFiles;
 import io.raftkv.ctl.context.RepositoryAddress;
 import io.raftkv.ctl.output.CtlException;
 import java.io.Closeable;
@@ -39,12 +36,12 @@ public final class PrometheusClient implements Closeable {
     private final Duration timeout;
 
     /** @param url as a browser takes it, also with a path and with {@code user:password@}; or only a host or a port */
-    public PrometheusClient(String url, TlsFiles tls, Duration timeout) {
+    public PrometheusClient(String url, ClientTlsFiles tls, Duration timeout) {
         this(url, Optional.empty(), tls, timeout);
     }
 
     /** @param login {@code user:password}, in place of that in the URL */
-    public PrometheusClient(String url, Optional<String> login, TlsFiles tls, Duration timeout) {
+    public PrometheusClient(String url, Optional<String> login, ClientTlsFiles tls, Duration timeout) {
         Matcher parts = URL.matcher(url.strip().replaceFirst("^:?(\\d{1,5})$", "localhost:$1"));
         if (!parts.matches()) {
             // Without the text, which may hold a password.
@@ -62,7 +59,7 @@ public final class PrometheusClient implements Closeable {
                 .orElse(Map.of());
         this.transport = new SocketTransport(TlsSockets.withSystemAuthorities(tls));
         this.requests =
-                new Requests(List.of(endpoint), transport, new ClusterGuard(Optional.empty()), Optional.empty());
+                new Requests(List.of(endpoint), transport, new ClusterTagGuard(Optional.empty()), Optional.empty());
         this.timeout = timeout;
     }
 

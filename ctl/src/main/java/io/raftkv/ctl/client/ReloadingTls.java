@@ -1,6 +1,6 @@
 package io.raftkv.ctl.client;
 
-import io.raftkv.ctl.context.Context.TlsFiles;
+import io.raftkv.ctl.context.ClientTlsFiles;
 import io.raftkv.ctl.output.CtlException;
 import java.io.IOException;
 import java.net.Socket;
@@ -11,12 +11,12 @@ import java.util.stream.Stream;
 
 /** Reads the CA and the client certificate again after they change, so that a long-running command survives their renewal. */
 final class ReloadingTls implements TlsConnector {
-    private final TlsFiles files;
+    private final ClientTlsFiles files;
     private volatile Loaded loaded;
 
     private record Loaded(List<Long> modified, TlsSockets sockets) {}
 
-    ReloadingTls(TlsFiles files) {
+    ReloadingTls(ClientTlsFiles files) {
         this.files = files;
     }
 

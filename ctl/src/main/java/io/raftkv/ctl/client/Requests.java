@@ -3,18 +3,13 @@ package io.raftkv.ctl.client;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.raftkv.api.ApiException.ApiError;
-import io.raftkv.api.ClusterApi.LeaderResponse;
+import io.raftkv.api.ApiError;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.ErrorCode.Effect;
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.HealthResponse;
 import io.raftkv.api.Json;
-import io.raftkv.api.NodeApi.HealthResponse;
-import io.raftkv.ctl.client.SocketTransport.HttpCall;
-import io.raftkv.ctl.client.SocketTransport.HttpReply;
-import io.raftkv.ctl.client.SocketTransport.StreamedReply;
-import io.raftkv.ctl.client.SocketTransport.TransportException;
-import io.raftkv.ctl.client.SocketTransport.UntrustedException;
+import io.raftkv.api.LeaderResponse;
+import io.raftkv.api.RequestEffect;
 import io.raftkv.ctl.output.CtlException;
 import java.io.IOException;
 import java.time.Duration;
@@ -52,15 +47,15 @@ public final class Requests {
 
     private final List<Endpoint> endpoints;
     private final SocketTransport transport;
-    private final ClusterGuard guard;
+    private final ClusterTagGuard guard;
     private final TokenSource token;
     private volatile int preferred;
 
-    Requests(List<Endpoint> endpoints, SocketTransport transport, ClusterGuard guard, Optional<String> token) {
+    Requests(List<Endpoint> endpoints, SocketTransport transport, ClusterTagGuard guard, Optional<String> token) {
         this(endpoints, transport, guard, TokenSource.fixed(token));
     }
 
-    Requests(List<Endpoint> endpoints, SocketTransport transport, ClusterGuard guard, TokenSource token) {
+    Requests(List<Endpoint> endpoints, SocketTransport transport, ClusterTagGuard guard, TokenSource token) {
         this.endpoints = List.copyOf(endpoints);
         this.transport = transport;
         this.guard = guard;
@@ -160,12 +155,12 @@ public final class Requests {
     public static boolean isSilence(CtlException problem) {
         return problem.getCause() instanceof TransportException cause
                 && cause.isTimeout()
-                && cause.effect() == Effect.UNKNOWN;
+                && cause.effect() == RequestEffect.UNKNOWN;
     }
 
     /** Whether an agent answered, and one side did not accept the other's certificate. */
     public static boolean isMistrust(CtlException problem) {
-        return problem.getCause() instanceof UntrustedException;
+        return problem.getCause() instanceof TlsHandshakeException;
     }
 
     /** A request with a rejected token had no effect, so it is repeated once if the token has been replaced. */
@@ -201,7 +196,7 @@ public final class Requests {
             }
             throw error(endpoint, call, reply);
         } catch (TransportException e) {
-            if (e.effect() == Effect.NONE || call.isRead()) {
+            if (e.effect() == RequestEffect.NONE || call.isRead()) {
                 throw new UnansweredException(e);
             }
             throw new AgentException(
@@ -326,103 +321,6 @@ public final class Requests {
             return Json.mapper().readValue(reply.body(), type);
         } catch (IOException e) {
             throw new CtlException(ExitCode.FAILURE, "cannot parse the agent's response", "raftkvctl version", e);
-        }
-    }
-
-    /** Checks the cluster tag of every answer, so that no command mixes two clusters, or two epochs of one. */
-    static final class ClusterGuard {
-        private final Optional<String> expectedClusterId;
-        private final boolean followsEpochs;
-        private ClusterTag seen;
-        private Endpoint seenAt;
-
-        ClusterGuard(Optional<String> expectedClusterId) {
-            this(expectedClusterId, false);
-        }
-
-        private ClusterGuard(Optional<String> expectedClusterId, boolean followsEpochs) {
-            this.expectedClusterId = expectedClusterId;
-            this.followsEpochs = followsEpochs;
-        }
-
-        /** For what outlasts a restore: it goes on to a later epoch of its cluster, and never back. */
-        static ClusterGuard followingEpochs(Optional<String> expectedClusterId) {
-            return new ClusterGuard(expectedClusterId, true);
-        }
-
-        synchronized Optional<ClusterTag> seen() {
-            return Optional.ofNullable(seen);
-        }
-
-        /** @throws CtlException if the answer comes from elsewhere than the ones before it */
-        synchronized void check(Endpoint endpoint, HttpReply reply) {
-            Optional<ClusterTag> tag = reply.header(ClusterTag.HEADER).flatMap(ClusterTag::parse);
-            if (tag.isEmpty()) {
-                return;
-            }
-            if (expectedClusterId.isPresent()
-                    && !expectedClusterId.get().equals(tag.get().clusterId())) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
-                        endpoint + " belongs to cluster " + tag.get().clusterId() + ", but the context expects "
-                                + expectedClusterId.get(),
-                        "check --context; if you intentionally bootstrapped a new cluster, change"
-                                + " cluster_id in the context");
-            }
-            if (seen == null || (followsEpochs && tag.get().follows(seen))) {
-                seen = tag.get();
-                seenAt = endpoint;
-            }
-            if (!seen.equals(tag.get())) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
-                        "the endpoints belong to different clusters or epochs: " + seenAt + " reports " + seen + ", "
-                                + endpoint + " reports " + tag.get() + " (cluster ID/epoch)",
-                        "choose one of them with --endpoints");
-            }
-        }
-    }
-
-    /** Which cluster, and which of its epochs, an agent belongs to: the header {@code X-Raftkv-Cluster}. */
-    public record ClusterTag(String clusterId, long epoch) {
-        static final String HEADER = "x-raftkv-cluster";
-
-        static Optional<ClusterTag> parse(String header) {
-            int slash = header.lastIndexOf('/');
-            if (slash <= 0) {
-                return Optional.empty();
-            }
-            try {
-                return Optional.of(
-                        new ClusterTag(header.substring(0, slash), Long.parseLong(header.substring(slash + 1))));
-            } catch (NumberFormatException e) {
-                return Optional.empty();
-            }
-        }
-
-        private boolean follows(ClusterTag earlier) {
-            return clusterId.equals(earlier.clusterId) && epoch > earlier.epoch;
-        }
-
-        /** The beginning of the id, enough for people to tell clusters apart. */
-        public String shortId() {
-            return clusterId.length() <= 8 ? clusterId : clusterId.substring(0, 8);
-        }
-
-        /** Written out: for the one that a record comes with, Java puts code together, which takes longer than a request. */
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof ClusterTag tag && clusterId.equals(tag.clusterId) && epoch == tag.epoch;
-        }
-
-        @Override
-        public int hashCode() {
-            return 31 * clusterId.hashCode() + Long.hashCode(epoch);
-        }
-
-        @Override
-        public String toString() {
-            return clusterId + "/" + epoch;
         }
     }
 }

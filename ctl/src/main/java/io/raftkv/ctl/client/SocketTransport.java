@@ -1,7 +1,6 @@
 package io.raftkv.ctl.client;
 
-import io.raftkv.api.ErrorCode.Effect;
-import io.raftkv.ctl.client.HttpReader.StreamedBody;
+import io.raftkv.api.RequestEffect;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -14,13 +13,11 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
-import java.security.cert.CertPathBuilderException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.SocketFactory;
@@ -91,12 +88,12 @@ final class SocketTransport implements Closeable {
     /** Of a connection that stood. */
     private static TransportException failure(Endpoint endpoint, IOException e) {
         if (e instanceof SSLHandshakeException refused) {
-            return new UntrustedException(endpoint, refused);
+            return new TlsHandshakeException(endpoint, refused);
         }
         boolean late = e instanceof SocketTimeoutException;
         String message =
                 late ? endpoint + " did not respond in time" : "connection to " + endpoint + " lost: " + e.getMessage();
-        return new TransportException(Effect.UNKNOWN, late, message, e);
+        return new TransportException(RequestEffect.UNKNOWN, late, message, e);
     }
 
     /** An agent may refuse a body before it has read all of it: then writing fails, and the answer is already there. */
@@ -121,13 +118,14 @@ final class SocketTransport implements Closeable {
         try {
             return open(endpoint, deadline);
         } catch (UnknownHostException e) {
-            throw new TransportException(Effect.NONE, false, endpoint + ": unknown host " + endpoint.host(), e);
+            throw new TransportException(RequestEffect.NONE, false, endpoint + ": unknown host " + endpoint.host(), e);
         } catch (SocketTimeoutException e) {
-            throw new TransportException(Effect.NONE, true, endpoint + " is unreachable: the connection timed out", e);
+            throw new TransportException(
+                    RequestEffect.NONE, true, endpoint + " is unreachable: the connection timed out", e);
         } catch (SSLException e) {
-            throw new UntrustedException(endpoint, e);
+            throw new TlsHandshakeException(endpoint, e);
         } catch (IOException e) {
-            throw new TransportException(Effect.NONE, false, endpoint + " is unreachable: " + e.getMessage(), e);
+            throw new TransportException(RequestEffect.NONE, false, endpoint + " is unreachable: " + e.getMessage(), e);
         }
     }
 
@@ -176,106 +174,6 @@ final class SocketTransport implements Closeable {
         closed = true;
         idle.values().forEach(connections -> connections.forEach(HttpConnection::close));
         idle.clear();
-    }
-
-    /**
-     * One request.
-     *
-     * @param target raw path and query, already percent-encoded
-     * @param body empty for none; shared, not copied
-     */
-    record HttpCall(String method, String target, Map<String, String> headers, byte[] body) {
-        private static final byte[] NOTHING = new byte[0];
-
-        static HttpCall get(String target) {
-            return new HttpCall("GET", target, Map.of(), NOTHING);
-        }
-
-        /** Whether it only reads, so that repeating it changes nothing. */
-        boolean isRead() {
-            return method.equals("GET") || method.equals("HEAD");
-        }
-    }
-
-    /** @param headers by lower-case name */
-    record HttpReply(int status, Map<String, String> headers, byte[] body) {
-        Optional<String> header(String lowerCaseName) {
-            return Optional.ofNullable(headers.get(lowerCaseName));
-        }
-
-        boolean isSuccess() {
-            return status >= 200 && status < 300;
-        }
-    }
-
-    /**
-     * An answer of which the body has yet to come.
-     *
-     * @param head without a body when {@code body} brings it
-     * @param connection to be closed by whoever has read enough
-     */
-    record StreamedReply(HttpReply head, InputStream body, Closeable connection) {
-        /** By lower-case name; empty before the end of the body. */
-        Map<String, String> trailers() {
-            return body instanceof StreamedBody streamed ? streamed.trailers() : Map.of();
-        }
-    }
-
-    /** No answer came. {@link Effect#NONE} when the request certainly never reached an agent. */
-    static class TransportException extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        private final Effect effect;
-        private final boolean timeout;
-
-        TransportException(Effect effect, boolean timeout, String message, Throwable cause) {
-            super(message, cause);
-            this.effect = effect;
-            this.timeout = timeout;
-        }
-
-        Effect effect() {
-            return effect;
-        }
-
-        boolean isTimeout() {
-            return timeout;
-        }
-
-        String remedy() {
-            return "check that the agent is running, and check --endpoints and --context";
-        }
-    }
-
-    /** Somebody answered, but TLS with it failed: the agent runs, and the certificates do not fit. */
-    static final class UntrustedException extends TransportException {
-        private static final long serialVersionUID = 1L;
-
-        private final boolean unknownAuthority;
-
-        UntrustedException(Endpoint endpoint, SSLException cause) {
-            super(Effect.NONE, false, words(endpoint, cause), cause);
-            this.unknownAuthority = isUnknownAuthority(cause);
-        }
-
-        private static String words(Endpoint endpoint, SSLException cause) {
-            return isUnknownAuthority(cause)
-                    ? endpoint + " has a certificate signed by an untrusted CA"
-                    : "TLS with " + endpoint + " failed: " + cause.getMessage();
-        }
-
-        private static boolean isUnknownAuthority(Throwable problem) {
-            return problem != null
-                    && (problem instanceof CertPathBuilderException || isUnknownAuthority(problem.getCause()));
-        }
-
-        @Override
-        String remedy() {
-            return unknownAuthority
-                    ? "specify the cluster's CA certificate: --ca FILE"
-                    : "check --ca, --cert and --key, that the certificate matches this address, and that"
-                            + " the agent has TLS enabled";
-        }
     }
 
     /** One HTTP/1.1 connection, used by one request at a time. */
@@ -382,7 +280,7 @@ final class SocketTransport implements Closeable {
                 return new StreamedReply(whole, new ByteArrayInputStream(whole.body()), this);
             }
             socket.setSoTimeout((int) stall.toMillis());
-            return new StreamedReply(head, new StreamedBody(reader), this);
+            return new StreamedReply(head, new ChunkedResponseStream(reader), this);
         }
 
         boolean isReusable() {

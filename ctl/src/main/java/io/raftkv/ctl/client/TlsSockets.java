@@ -2,7 +2,7 @@ package io.raftkv.ctl.client;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.check.ProblemWords;
-import io.raftkv.ctl.context.Context.TlsFiles;
+import io.raftkv.ctl.context.ClientTlsFiles;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.pem.CertificateChain;
 import io.raftkv.pem.KeyStores;
@@ -23,22 +23,22 @@ import javax.net.ssl.TrustManager;
 
 /** TLS over a connected socket: the server's name is always checked; nothing falls back to plain. */
 public final class TlsSockets {
-    private final TlsFiles files;
+    private final ClientTlsFiles files;
     private final boolean addSystemAuthorities;
     private SSLContext context;
 
     /** Trusts only the CA file if there is one, so that no public CA can vouch for an agent. */
-    TlsSockets(TlsFiles files) {
+    TlsSockets(ClientTlsFiles files) {
         this(files, false);
     }
 
-    private TlsSockets(TlsFiles files, boolean addSystemAuthorities) {
+    private TlsSockets(ClientTlsFiles files, boolean addSystemAuthorities) {
         this.files = files;
         this.addSystemAuthorities = addSystemAuthorities;
     }
 
     /** Trusts the system's CAs as well as the CA file, for servers that are not part of the cluster. */
-    static TlsSockets withSystemAuthorities(TlsFiles files) {
+    static TlsSockets withSystemAuthorities(ClientTlsFiles files) {
         return new TlsSockets(files, true);
     }
 

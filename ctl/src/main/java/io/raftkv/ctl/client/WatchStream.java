@@ -2,10 +2,8 @@ package io.raftkv.ctl.client;
 
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
+import io.raftkv.api.WatchChange;
 import io.raftkv.api.WatchLine;
-import io.raftkv.api.WatchLine.Change;
-import io.raftkv.ctl.client.KeyQuery.KeyPath;
-import io.raftkv.ctl.client.SocketTransport.StreamedReply;
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.EOFException;
@@ -15,7 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 
 /** {@code GET /watch} on one agent, from bookmark to bookmark. */
@@ -35,43 +32,13 @@ public final class WatchStream implements Closeable {
     }
 
     /**
-     * What to watch.
-     *
-     * @param after empty for the changes from now on
-     * @param initial whether the whole content comes first, unless the agent knows all changes after {@code after}
-     */
-    public record Query(String prefix, OptionalLong after, boolean initial, boolean values) {
-        public Query from(OptionalLong revision) {
-            return new Query(prefix, revision, initial, values);
-        }
-
-        String target() {
-            return "/watch?values=" + values
-                    + (prefix.isEmpty() ? "" : "&prefix=" + KeyPath.query(prefix))
-                    + (after.isEmpty() ? "" : "&after=" + after.getAsLong())
-                    + (initial ? "&initial=true" : "");
-        }
-    }
-
-    /**
-     * All that has happened between the last bookmark and this revision.
-     *
-     * @param reset whether the changes are the whole content instead
-     */
-    public record Bookmark(long revision, boolean reset, List<Change> changes) {
-        public Bookmark {
-            changes = List.copyOf(changes);
-        }
-    }
-
-    /**
      * Waits for the next one. What has come of an incomplete one is dropped.
      *
      * @throws AgentException if the agent ends the stream
      * @throws IOException if the connection is lost, or silent for too long
      */
-    public Bookmark next() throws IOException {
-        List<Change> changes = new ArrayList<>();
+    public WatchBookmark next() throws IOException {
+        List<WatchChange> changes = new ArrayList<>();
         boolean reset = false;
         for (String text = lines.readLine(); text != null; text = lines.readLine()) {
             WatchLine line = Json.mapper().readValue(text, WatchLine.class);
@@ -89,7 +56,7 @@ public final class WatchStream implements Closeable {
                 changes.addAll(line.changes());
             }
             if (line.revision() != null) {
-                return new Bookmark(line.revision(), reset, changes);
+                return new WatchBookmark(line.revision(), reset, changes);
             }
         }
         throw new EOFException("the connection was closed");

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.cluster;
 
-import io.raftkv.api.ClusterApi.JoinRequest;
+import io.raftkv.api.JoinRequest;
 import io.raftkv.ctl.context.NodeEntry;
 import java.util.List;
 import java.util.Optional;

@@ -1,15 +1,9 @@
 package io.raftkv.ctl.cluster;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.Problem;
 import io.raftkv.api.Quorum;
-import io.raftkv.ctl.cluster.ClusterStatus.Finding;
-import io.raftkv.ctl.cluster.ClusterStatus.Verdict;
 import io.raftkv.ctl.output.CtlException;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -28,19 +22,19 @@ public record ClusterStatus(
         String name,
         String clusterId,
         Long epoch,
-        Verdict verdict,
+        ClusterVerdict verdict,
         String leader,
         Long term,
         int voters,
         int tolerates,
         List<NodeStatus> nodes,
-        List<Finding> findings) {
+        List<ClusterFinding> findings) {
     public ClusterStatus {
         nodes = List.copyOf(nodes);
         findings = List.copyOf(findings);
     }
 
-    public ClusterStatus with(List<Finding> others) {
+    public ClusterStatus with(List<ClusterFinding> others) {
         return new ClusterStatus(name, clusterId, epoch, verdict, leader, term, voters, tolerates, nodes, others);
     }
 
@@ -104,64 +98,5 @@ public record ClusterStatus(
                                 && node.answersLeader()
                                 && !node.lacksLeader()
                                 && (node.id().equals(leader) || (node.lag() != null && node.lag() <= lagMax)));
-    }
-
-    /**
-     * Something worth knowing about a cluster.
-     *
-     * @param node whom it is about; {@code null} for the whole cluster
-     * @param problem its message is the evidence: what was seen
-     * @param sinceMillis since when it has been so; {@code null} if nobody remembers, or nobody was asked
-     */
-    @JsonPropertyOrder({"severity", "code", "node", "evidence", "remedy"})
-    public record Finding(
-            Severity severity, String node, @JsonIgnore Problem problem, Long sinceMillis) {
-        public Finding(Severity severity, String node, Problem problem) {
-            this(severity, node, problem, null);
-        }
-
-        public Finding since(Instant time) {
-            return new Finding(severity, node, problem, time.toEpochMilli());
-        }
-
-        @JsonProperty("code")
-        public String code() {
-            return problem.code();
-        }
-
-        @JsonProperty("evidence")
-        public String evidence() {
-            return problem.message();
-        }
-
-        /** {@code null} where the evidence says it. */
-        @JsonProperty("remedy")
-        public String remedy() {
-            return problem.remedy();
-        }
-
-        public enum Severity {
-            /** Good to know; the cluster is healthy all the same. */
-            WARNING,
-            /** Makes the cluster degraded, or worse. */
-            FAILURE
-        }
-
-        @JsonIgnore
-        public boolean isFailure() {
-            return severity == Severity.FAILURE;
-        }
-    }
-
-    /** The state of a cluster in one word. */
-    public enum Verdict {
-        /** All members are up, agree, and the cluster can lose what it should be able to lose. */
-        HEALTHY,
-        /** It serves, but something needs attention. */
-        DEGRADED,
-        /** It has no leader: nothing can be written. */
-        UNAVAILABLE,
-        /** No agent answered. */
-        UNREACHABLE
     }
 }

@@ -1,14 +1,12 @@
 package io.raftkv.ctl.cluster;
 
-import io.raftkv.api.ClusterApi.NodesResponse;
-import io.raftkv.api.ClusterApi.NodesResponse.NodeView;
-import io.raftkv.api.ExitCode;
-import io.raftkv.api.NodeApi.HealthResponse;
-import io.raftkv.api.NodeApi.StatsResponse;
+import io.raftkv.api.HealthResponse;
+import io.raftkv.api.NodeView;
+import io.raftkv.api.NodesResponse;
+import io.raftkv.api.StatsResponse;
 import io.raftkv.check.Daemon;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.Endpoint;
-import io.raftkv.ctl.client.Requests.ClusterTag;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.output.CtlException;
@@ -82,7 +80,7 @@ public final class ClusterSurvey {
     public ClusterStatus take() {
         ExecutorService threads = Executors.newFixedThreadPool(THREADS_MAX, Daemon.named("survey"));
         try {
-            Map<String, NodeProbe> probes = new LinkedHashMap<>();
+            Map<String, NodeProbeResult> probes = new LinkedHashMap<>();
             ask(threads, knownEndpoints(), probes);
             ask(threads, endpointsOfOtherMembers(probes), probes);
             probes.forEach((endpoint, probe) -> probe.nodeId().ifPresent(id -> addresses.responded(id, endpoint)));
@@ -102,11 +100,11 @@ public final class ClusterSurvey {
     }
 
     /** A member is found again by its id: it may be listed here as localhost and there by its name. */
-    private static Set<String> endpointsOfOtherMembers(Map<String, NodeProbe> probes) {
+    private static Set<String> endpointsOfOtherMembers(Map<String, NodeProbeResult> probes) {
         Set<String> answered = new LinkedHashSet<>();
         probes.values().forEach(probe -> probe.nodeId().ifPresent(answered::add));
         Set<String> others = new LinkedHashSet<>();
-        for (NodeProbe probe : probes.values()) {
+        for (NodeProbeResult probe : probes.values()) {
             for (NodeView member : probe.nodes().map(NodesResponse::nodes).orElse(List.of())) {
                 if (member.http() != null && !member.http().isBlank() && !answered.contains(member.id())) {
                     others.add(Endpoint.parse(member.http()).toString());
@@ -117,9 +115,9 @@ public final class ClusterSurvey {
         return others;
     }
 
-    private void ask(ExecutorService threads, Set<String> endpoints, Map<String, NodeProbe> probes) {
+    private void ask(ExecutorService threads, Set<String> endpoints, Map<String, NodeProbeResult> probes) {
         List<String> order = List.copyOf(endpoints);
-        List<Future<NodeProbe>> answers = new ArrayList<>();
+        List<Future<NodeProbeResult>> answers = new ArrayList<>();
         for (String endpoint : order) {
             answers.add(threads.submit(() -> probe(endpoint)));
         }
@@ -128,30 +126,31 @@ public final class ClusterSurvey {
         }
     }
 
-    private NodeProbe await(String endpoint, Future<NodeProbe> answer) {
+    private NodeProbeResult await(String endpoint, Future<NodeProbeResult> answer) {
         try {
             return answer.get(2 * perNode.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            return NodeProbe.failed(endpoint, "no response within " + perNode.toMillis() + "ms", null);
+            return NodeProbeResult.failed(endpoint, "no response within " + perNode.toMillis() + "ms", null);
         } catch (ExecutionException e) {
-            return NodeProbe.failed(endpoint, String.valueOf(e.getCause().getMessage()), null);
+            return NodeProbeResult.failed(endpoint, String.valueOf(e.getCause().getMessage()), null);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return NodeProbe.failed(endpoint, "interrupted", null);
+            return NodeProbeResult.failed(endpoint, "interrupted", null);
         }
     }
 
-    private NodeProbe probe(String endpoint) {
+    private NodeProbeResult probe(String endpoint) {
         AgentClient agent = client.at(endpoint).withTimeout(perNode);
         try {
             return withStats(endpoint, agent, agent.health(), agent.nodes());
         } catch (CtlException e) {
-            return NodeProbe.failed(endpoint, e.getMessage(), e);
+            return NodeProbeResult.failed(endpoint, e.getMessage(), e);
         }
     }
 
     /** Figures may need a token that this user does not have; the status then has none. */
-    private static NodeProbe withStats(String endpoint, AgentClient agent, HealthResponse health, NodesResponse nodes) {
+    private static NodeProbeResult withStats(
+            String endpoint, AgentClient agent, HealthResponse health, NodesResponse nodes) {
         Optional<StatsResponse> stats = Optional.empty();
         Optional<CtlException> refusal = Optional.empty();
         try {
@@ -159,55 +158,7 @@ public final class ClusterSurvey {
         } catch (CtlException e) {
             refusal = Optional.of(e);
         }
-        return new NodeProbe(
+        return new NodeProbeResult(
                 endpoint, Optional.of(nodes), stats, Optional.of(health), agent.cluster(), Optional.empty(), refusal);
-    }
-
-    /**
-     * What one agent said, or why it said nothing.
-     *
-     * @param stats empty when it did not answer, or keeps its figures to itself
-     * @param failure in words, empty when it answered
-     * @param refusal why it did not answer, or kept its figures to itself
-     */
-    record NodeProbe(
-            String endpoint,
-            Optional<NodesResponse> nodes,
-            Optional<StatsResponse> stats,
-            Optional<HealthResponse> health,
-            Optional<ClusterTag> tag,
-            Optional<String> failure,
-            Optional<CtlException> refusal) {
-        /** @param refusal {@code null} where it said nothing at all */
-        static NodeProbe failed(String endpoint, String reason, CtlException refusal) {
-            return new NodeProbe(
-                    endpoint,
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.of(reason),
-                    Optional.ofNullable(refusal));
-        }
-
-        /** The node's own id, where it told it. */
-        Optional<String> nodeId() {
-            return health.map(HealthResponse::nodeId)
-                    .or(() -> stats.map(answer -> answer.node().id()));
-        }
-    }
-
-    /** A node runs, and its HTTP port was never reached from here: clients elsewhere may be served by it. */
-    public static final class OutOfSightException extends CtlException {
-        private static final long serialVersionUID = 1L;
-
-        /** @param url that was tried */
-        public OutOfSightException(String node, String url) {
-            super(
-                    ExitCode.TIMEOUT,
-                    node + " is running, but does not respond at " + url
-                            + ". It was left running because it may be serving clients",
-                    "make sure that this machine can reach that address, then resume");
-        }
     }
 }

@@ -5,9 +5,6 @@ import io.raftkv.api.Quorum;
 import io.raftkv.ctl.client.Endpoint;
 import io.raftkv.ctl.client.Readmission;
 import io.raftkv.ctl.client.Requests;
-import io.raftkv.ctl.cluster.ClusterStatus.Finding;
-import io.raftkv.ctl.cluster.ClusterStatus.Finding.Severity;
-import io.raftkv.ctl.cluster.ClusterStatus.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +15,7 @@ import java.util.stream.Collectors;
 /** Judges the status of a cluster: what is wrong, what is only remarkable, and the verdict that follows. */
 final class Diagnosis {
     private final ClusterStatus status;
-    private final List<Finding> findings = new ArrayList<>();
+    private final List<ClusterFinding> findings = new ArrayList<>();
 
     private Diagnosis(ClusterStatus status) {
         this.status = status;
@@ -41,14 +38,14 @@ final class Diagnosis {
                 diagnosis.findings);
     }
 
-    private Verdict verdict(boolean answered) {
+    private ClusterVerdict verdict(boolean answered) {
         if (!answered) {
-            return Verdict.UNREACHABLE;
+            return ClusterVerdict.UNREACHABLE;
         }
         if (status.leader().isEmpty()) {
-            return Verdict.UNAVAILABLE;
+            return ClusterVerdict.UNAVAILABLE;
         }
-        return findings.stream().anyMatch(Finding::isFailure) ? Verdict.DEGRADED : Verdict.HEALTHY;
+        return findings.stream().anyMatch(ClusterFinding::isFailure) ? ClusterVerdict.DEGRADED : ClusterVerdict.HEALTHY;
     }
 
     private void examine(boolean answered) {
@@ -213,10 +210,10 @@ final class Diagnosis {
     }
 
     private void fail(String code, String node, String evidence, String remedy) {
-        findings.add(new Finding(Severity.FAILURE, node, new Problem(code, evidence, remedy)));
+        findings.add(new ClusterFinding(FindingSeverity.FAILURE, node, new Problem(code, evidence, remedy)));
     }
 
     private void warn(String code, String node, String evidence, String remedy) {
-        findings.add(new Finding(Severity.WARNING, node, new Problem(code, evidence, remedy)));
+        findings.add(new ClusterFinding(FindingSeverity.WARNING, node, new Problem(code, evidence, remedy)));
     }
 }

@@ -1,9 +1,8 @@
 package io.raftkv.ctl.cluster;
 
-import io.raftkv.api.ClusterApi.LeaderResponse;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.LeaseApi.LeaseRequest;
-import io.raftkv.api.LeaseApi.LeaseResponse;
+import io.raftkv.api.LeaseRequest;
+import io.raftkv.api.LeaseResponse;
 import io.raftkv.check.Daemon;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.AgentException;
@@ -218,48 +217,6 @@ public final class HeldLease implements AutoCloseable {
             } catch (UnknownHostException e) {
                 return "unknown-host";
             }
-        }
-    }
-
-    /** The lease as it stands, whoever holds it. */
-    public static final class StandingLease {
-        private static final String BREAKING = "lease break";
-
-        private StandingLease() {}
-
-        /** From the leader if one is known: only the leader can tell when the lease expires. */
-        public static LeaseResponse read(AgentClient client) {
-            try {
-                LeaderResponse leader = client.leader();
-                if (leader.leaderHttp() != null && !leader.leaderHttp().isEmpty()) {
-                    return client.at(leader.leaderHttp()).lease();
-                }
-            } catch (CtlException leaderDoesNotAnswer) {
-                // Every other agent has the record as well.
-            }
-            return client.lease();
-        }
-
-        /** For people. */
-        public static String until(LeaseResponse lease) {
-            if (lease.expiresInMs() == null) {
-                return "unknown, because no leader is reachable";
-            }
-            long seconds = Duration.ofMillis(lease.expiresInMs()).toSeconds();
-            return lease.expiresInMs() == 0
-                    ? "the lease has expired, so the next operation can acquire it"
-                    : "the lease expires in " + seconds + "s unless its holder renews it";
-        }
-
-        /**
-         * Ends exactly this lease: its number never holds again, and every change that names it is refused.
-         *
-         * @throws CtlException exit code 9 when it has changed hands meanwhile
-         */
-        public static void end(AgentClient client, LeaseResponse lease) {
-            LeaseRequest over = new LeaseRequest(LeaseHolder.self(), BREAKING, HeldLease.TTL.toMillis(), lease.lease());
-            long taken = client.acquireLease(over).lease();
-            client.underLease(taken).releaseLease();
         }
     }
 }

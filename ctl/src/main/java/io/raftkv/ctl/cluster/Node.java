@@ -1,6 +1,6 @@
 package io.raftkv.ctl.cluster;
 
-import io.raftkv.api.NodeApi.DrainResponse;
+import io.raftkv.api.DrainResponse;
 import io.raftkv.ctl.hosts.NodeFiles;
 import io.raftkv.ctl.hosts.Service;
 import io.raftkv.ctl.hosts.Software;
@@ -40,15 +40,7 @@ public interface Node {
     boolean isReady();
 
     /** How far it is, whatever cluster it belongs to by now; empty when it does not answer. */
-    Optional<Progress> progress();
-
-    /**
-     * What a node says of itself.
-     *
-     * @param epoch empty when it belongs to no cluster
-     * @param applied entries of its log, of all that it has; 0 when it does not tell
-     */
-    record Progress(Optional<Long> epoch, long applied, long last) {}
+    Optional<NodeProgress> progress();
 
     /**
      * Refuses data requests on the node and returns when those under way were answered, or the time is over.

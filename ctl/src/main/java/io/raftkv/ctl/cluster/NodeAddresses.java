@@ -1,7 +1,7 @@
 package io.raftkv.ctl.cluster;
 
 import io.raftkv.ctl.client.AgentClient;
-import io.raftkv.ctl.client.Requests.ClusterTag;
+import io.raftkv.ctl.client.ClusterTag;
 import io.raftkv.ctl.output.CtlException;
 import java.time.Duration;
 import java.util.Map;

@@ -37,17 +37,6 @@ public record Patience(
         return new Patience(start, stop, progress, agreement, look, false);
     }
 
-    /**
-     * What is still missing.
-     *
-     * @param reached a number that grows as long as it gets on
-     */
-    public record Missing(String words, long reached) {
-        public Missing(String words) {
-            this(words, 0);
-        }
-    }
-
     /** @param late says what is wrong when there is no answer in that time */
     public <T> T answer(Duration time, Supplier<Optional<T>> question, Supplier<CtlException> late) {
         Deadline deadline = Deadline.in(time);
@@ -72,13 +61,13 @@ public record Patience(
      */
     public void until(
             Duration time,
-            Supplier<Optional<Missing>> question,
+            Supplier<Optional<UnmetCondition>> question,
             Consumer<String> listener,
             Function<String, CtlException> late) {
         Deadline deadline = Deadline.in(time);
         long reached = Long.MIN_VALUE;
         while (true) {
-            Optional<Missing> missing = question.get();
+            Optional<UnmetCondition> missing = question.get();
             if (missing.isEmpty()) {
                 return;
             }

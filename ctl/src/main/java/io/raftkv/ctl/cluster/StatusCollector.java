@@ -1,15 +1,14 @@
 package io.raftkv.ctl.cluster;
 
-import io.raftkv.api.ClusterApi.NodesResponse;
-import io.raftkv.api.ClusterApi.NodesResponse.NodeView;
-import io.raftkv.api.NodeApi.HealthResponse;
-import io.raftkv.api.NodeApi.StatsResponse;
+import io.raftkv.api.DiskStats;
+import io.raftkv.api.HealthResponse;
+import io.raftkv.api.NodeView;
+import io.raftkv.api.NodesResponse;
 import io.raftkv.api.Problem;
 import io.raftkv.api.Quorum;
+import io.raftkv.api.StatsResponse;
+import io.raftkv.ctl.client.ClusterTag;
 import io.raftkv.ctl.client.EarlierAgents;
-import io.raftkv.ctl.client.Requests.ClusterTag;
-import io.raftkv.ctl.cluster.ClusterStatus.Verdict;
-import io.raftkv.ctl.cluster.ClusterSurvey.NodeProbe;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.context.NodeEntry;
 import java.util.ArrayList;
@@ -24,35 +23,35 @@ import java.util.Optional;
 /** Puts the answers of all nodes together. */
 final class StatusCollector {
     private final Context context;
-    private final List<NodeProbe> probes;
-    private final Map<String, NodeProbe> byNode = new HashMap<>();
-    private final Optional<NodeProbe> authority;
+    private final List<NodeProbeResult> probes;
+    private final Map<String, NodeProbeResult> byNode = new HashMap<>();
+    private final Optional<NodeProbeResult> authority;
 
-    StatusCollector(Context context, List<NodeProbe> probes) {
+    StatusCollector(Context context, List<NodeProbeResult> probes) {
         this.context = context;
         this.probes = probes;
-        for (NodeProbe probe : probes) {
+        for (NodeProbeResult probe : probes) {
             probe.nodeId().ifPresent(id -> byNode.put(id, probe));
         }
         authority = authority();
     }
 
     ClusterStatus collect() {
-        Optional<StatsResponse> leading = authority.flatMap(NodeProbe::stats);
+        Optional<StatsResponse> leading = authority.flatMap(NodeProbeResult::stats);
         String leader = leading.map(stats -> stats.raft().leader())
-                .or(() -> authority.flatMap(NodeProbe::nodes).flatMap(StatusCollector::leaderOf))
+                .or(() -> authority.flatMap(NodeProbeResult::nodes).flatMap(StatusCollector::leaderOf))
                 .orElse("");
         Optional<Long> leaderApplied = Optional.ofNullable(byNode.get(leader))
-                .flatMap(NodeProbe::stats)
+                .flatMap(NodeProbeResult::stats)
                 .map(stats -> stats.raft().appliedIndex());
         List<NodeStatus> nodes = nodes(leaderApplied);
-        Optional<ClusterTag> tag = authority.flatMap(NodeProbe::tag);
+        Optional<ClusterTag> tag = authority.flatMap(NodeProbeResult::tag);
         int voters = (int) nodes.stream().filter(NodeStatus::isVoter).count();
         ClusterStatus undiagnosed = new ClusterStatus(
                 context.name(),
                 tag.map(ClusterTag::clusterId).orElse(null),
                 tag.map(ClusterTag::epoch).orElse(null),
-                Verdict.HEALTHY,
+                ClusterVerdict.HEALTHY,
                 leader,
                 leading.map(stats -> stats.raft().term()).orElse(null),
                 voters,
@@ -76,10 +75,10 @@ final class StatusCollector {
      * Whose word counts: the node that leads in the highest epoch and term, else one that at least answered. Of two
      * clusters in one epoch, the one with more nodes is meant.
      */
-    private Optional<NodeProbe> authority() {
+    private Optional<NodeProbeResult> authority() {
         return probes.stream()
                 .filter(probe -> probe.failure().isEmpty())
-                .max(Comparator.<NodeProbe>comparingLong(
+                .max(Comparator.<NodeProbeResult>comparingLong(
                                 probe -> probe.tag().map(ClusterTag::epoch).orElse(0L))
                         .thenComparingLong(probe -> probes.stream()
                                 .filter(other -> other.tag().equals(probe.tag()))
@@ -90,7 +89,7 @@ final class StatusCollector {
     }
 
     /** Who keeps its figures to itself still lists the members, and itself as their leader. */
-    private static boolean leads(NodeProbe probe) {
+    private static boolean leads(NodeProbeResult probe) {
         return probe.stats()
                 .map(stats -> "Leader".equalsIgnoreCase(stats.raft().state()))
                 .orElseGet(() -> probe.nodes()
@@ -108,14 +107,16 @@ final class StatusCollector {
 
     private List<NodeStatus> nodes(Optional<Long> leaderApplied) {
         Map<String, NodeStatus> collected = new LinkedHashMap<>();
-        for (NodeView member :
-                authority.flatMap(NodeProbe::nodes).map(NodesResponse::nodes).orElse(List.of())) {
+        for (NodeView member : authority
+                .flatMap(NodeProbeResult::nodes)
+                .map(NodesResponse::nodes)
+                .orElse(List.of())) {
             collected.put(member.id(), status(member, leaderApplied));
         }
         for (NodeEntry entry : context.nodes()) {
             collected.computeIfAbsent(entry.id(), id -> stranger(id, entry.http()));
         }
-        for (NodeProbe probe : probes) {
+        for (NodeProbeResult probe : probes) {
             if (probe.nodeId().isPresent()) {
                 collected.computeIfAbsent(probe.nodeId().get(), id -> stranger(id, probe.endpoint()));
             } else if (collected.values().stream()
@@ -132,19 +133,19 @@ final class StatusCollector {
     }
 
     private NodeStatus status(NodeView member, Optional<Long> leaderApplied) {
-        Optional<NodeProbe> probe = Optional.ofNullable(byNode.get(member.id()))
+        Optional<NodeProbeResult> probe = Optional.ofNullable(byNode.get(member.id()))
                 .or(() -> probes.stream()
                         .filter(each -> each.endpoint().equals(member.http()))
                         .findFirst());
-        Optional<StatsResponse> stats = probe.flatMap(NodeProbe::stats);
-        Optional<HealthResponse> health = probe.flatMap(NodeProbe::health);
+        Optional<StatsResponse> stats = probe.flatMap(NodeProbeResult::stats);
+        Optional<HealthResponse> health = probe.flatMap(NodeProbeResult::health);
         Long applied = stats.map(each -> each.raft().appliedIndex()).orElse(null);
         Long lag = applied != null && leaderApplied.isPresent()
                 ? Long.valueOf(Math.max(0, leaderApplied.get() - applied))
                 : member.lag();
         List<Problem> problems =
                 new ArrayList<>(health.map(EarlierAgents::problems).orElse(List.of()));
-        probe.flatMap(NodeProbe::failure).ifPresent(why -> problems.add(new Problem("NO_ANSWER", why)));
+        probe.flatMap(NodeProbeResult::failure).ifPresent(why -> problems.add(new Problem("NO_ANSWER", why)));
         return new NodeStatus(
                 member.id(),
                 role(member, stats),
@@ -167,9 +168,9 @@ final class StatusCollector {
                 answersLeader(member, health),
                 member.address(),
                 member.http(),
-                probe.flatMap(NodeProbe::tag).map(ClusterTag::toString).orElse(null),
+                probe.flatMap(NodeProbeResult::tag).map(ClusterTag::toString).orElse(null),
                 problems,
-                probe.flatMap(NodeProbe::refusal).orElse(null));
+                probe.flatMap(NodeProbeResult::refusal).orElse(null));
     }
 
     /**
@@ -177,13 +178,13 @@ final class StatusCollector {
      * of version 1.0.0: such a one votes as long as the leader hears it. That counts for the others, too: a voter may
      * be cut off.
      */
-    private boolean votes(NodeView member, Optional<NodeProbe> probe) {
-        Optional<HealthResponse> health = probe.flatMap(NodeProbe::health);
-        Optional<ClusterTag> cluster = authority.flatMap(NodeProbe::tag);
+    private boolean votes(NodeView member, Optional<NodeProbeResult> probe) {
+        Optional<HealthResponse> health = probe.flatMap(NodeProbeResult::health);
+        Optional<ClusterTag> cluster = authority.flatMap(NodeProbeResult::tag);
         return "Voter".equals(member.suffrage())
                 && health.filter(own -> !Boolean.FALSE.equals(own.votes())).isPresent()
                 && answersLeader(member, health)
-                && probe.flatMap(NodeProbe::tag).equals(cluster);
+                && probe.flatMap(NodeProbeResult::tag).equals(cluster);
     }
 
     /** A member is up or down as far as the agent knows that lists it, and only a leader calls one down. */
@@ -212,7 +213,7 @@ final class StatusCollector {
         return stats.map(each -> each.node().draining()).orElse(false) ? "drained" : "up";
     }
 
-    private static Integer usedPercent(StatsResponse.DiskStats disk) {
+    private static Integer usedPercent(DiskStats disk) {
         return disk.totalBytes() <= 0
                 ? null
                 : (int) Math.round(100.0 * (disk.totalBytes() - disk.freeBytes()) / disk.totalBytes());

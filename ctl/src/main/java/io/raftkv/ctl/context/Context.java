@@ -1,7 +1,6 @@
 package io.raftkv.ctl.context;
 
 import io.raftkv.check.Check;
-import io.raftkv.ctl.context.Context.TlsFiles;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -26,9 +25,9 @@ public record Context(
         Optional<String> clusterId,
         List<String> endpoints,
         Optional<Path> tokenFile,
-        TlsFiles tls,
+        ClientTlsFiles tls,
         List<NodeEntry> nodes,
-        Optional<Prometheus> prometheus) {
+        Optional<PrometheusEndpoint> prometheus) {
     /** The context of an agent on this machine, when nothing else is configured. */
     public static final Context LOCAL = of("local", List.of("http://localhost:8080"));
 
@@ -38,7 +37,7 @@ public record Context(
         nodes = List.copyOf(nodes);
         Check.argument(!endpoints.isEmpty(), "context %s has no endpoints", name);
         Check.argument(
-                prometheus.filter(Prometheus::hasPassword).isEmpty(),
+                prometheus.filter(PrometheusEndpoint::hasPassword).isEmpty(),
                 "context %s has a password in its Prometheus URL; put USER:PASSWORD into a login file",
                 name);
         clusterId = clusterId.map(Context::clusterId);
@@ -62,7 +61,14 @@ public record Context(
 
     public static Context of(String name, List<String> endpoints) {
         return new Context(
-                name, false, Optional.empty(), endpoints, Optional.empty(), TlsFiles.NONE, List.of(), Optional.empty());
+                name,
+                false,
+                Optional.empty(),
+                endpoints,
+                Optional.empty(),
+                ClientTlsFiles.NONE,
+                List.of(),
+                Optional.empty());
     }
 
     public Context withEndpoints(List<String> urls) {
@@ -74,7 +80,7 @@ public record Context(
         return new Context(name, isProtected, Optional.empty(), endpoints, tokenFile, tls, nodes, prometheus);
     }
 
-    public Context withTls(TlsFiles files) {
+    public Context withTls(ClientTlsFiles files) {
         return new Context(name, isProtected, clusterId, endpoints, tokenFile, files, nodes, prometheus);
     }
 
@@ -88,23 +94,5 @@ public record Context(
 
     public Optional<NodeEntry> node(String id) {
         return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
-    }
-
-    /** @param loginFile holds {@code USER:PASSWORD} */
-    public record Prometheus(String url, Optional<Path> loginFile) {
-        public boolean hasPassword() {
-            return url.matches("(?:\\w+://)?+[^/]*:.*@.*");
-        }
-    }
-
-    /** PEM files for HTTPS: whom to trust, and who we are. */
-    public record TlsFiles(Optional<Path> ca, Optional<Path> certificate, Optional<Path> key) {
-        public static final TlsFiles NONE = new TlsFiles(Optional.empty(), Optional.empty(), Optional.empty());
-
-        /** For a context file: who reads it stands somewhere else. */
-        public TlsFiles absolute() {
-            return new TlsFiles(
-                    ca.map(Path::toAbsolutePath), certificate.map(Path::toAbsolutePath), key.map(Path::toAbsolutePath));
-        }
     }
 }

@@ -1,12 +1,10 @@
 package io.raftkv.ctl.context;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.check.Check;
 import io.raftkv.check.ProblemWords;
-import io.raftkv.ctl.context.ContextFile.NamedRepository;
 import io.raftkv.ctl.output.CtlException;
+import io.raftkv.disk.TextEncodingException;
 import io.raftkv.disk.TextFile;
-import io.raftkv.disk.TextFile.EncodingException;
 import java.io.IOException;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.FileSystemException;
@@ -37,7 +35,7 @@ public record ContextFile(
     public static ContextFile load(Path path) {
         try {
             return ContextYaml.parse(path, TextFile.read(path));
-        } catch (EncodingException e) {
+        } catch (TextEncodingException e) {
             throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
         } catch (IOException e) {
             throw new CtlException(
@@ -124,24 +122,6 @@ public record ContextFile(
             Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
         } catch (AtomicMoveNotSupportedException e) {
             Files.move(temporary, target, StandardCopyOption.REPLACE_EXISTING);
-        }
-    }
-
-    /**
-     * A repository of backups, as the operator named it.
-     *
-     * @param address may be a path that is relative to the working directory
-     * @param keyFile with which its archives are encrypted
-     */
-    public record NamedRepository(String name, RepositoryAddress address, Optional<Path> keyFile) {
-        public NamedRepository {
-            Check.argument(
-                    name.matches("[A-Za-z0-9][A-Za-z0-9._-]*"), "'%s' is not a valid name for a repository", name);
-        }
-
-        /** Whether all of its archives are, as this machine knows without asking the repository itself. */
-        public boolean isEncrypted() {
-            return keyFile.isPresent();
         }
     }
 }

@@ -1,7 +1,6 @@
 package io.raftkv.ctl.context;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.context.ContextFile.NamedRepository;
 import io.raftkv.ctl.output.CtlException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -141,40 +140,12 @@ public final class ContextStore {
             return require(name.get());
         }
         if (all.size() > 1) {
-            throw new NoContextChosenException();
+            throw new NoContextSelectedException();
         }
         return all.isEmpty() ? Context.LOCAL : all.get(0);
     }
 
     private static Optional<String> value(Map<String, String> environment, String name) {
         return Optional.ofNullable(environment.get(name)).filter(text -> !text.isBlank());
-    }
-
-    /**
-     * Where raftkvctl remembers things for this user: {@code $XDG_STATE_HOME/raftkvctl}, by default below {@code
-     * ~/.local/state}.
-     */
-    public static final class StateDirectory {
-        private StateDirectory() {}
-
-        /** @param environment read for {@code XDG_STATE_HOME} and {@code HOME} */
-        public static Path of(Map<String, String> environment) {
-            String stateHome = environment.getOrDefault("XDG_STATE_HOME", "");
-            Path base =
-                    stateHome.isBlank() ? HomeDirectory.of(environment).resolve(".local/state") : Path.of(stateHome);
-            return base.resolve("raftkvctl");
-        }
-    }
-
-    /** Several contexts are configured, and nobody said which one is meant. */
-    public static final class NoContextChosenException extends CtlException {
-        private static final long serialVersionUID = 1L;
-
-        NoContextChosenException() {
-            super(
-                    ExitCode.USAGE,
-                    "there are several contexts, and none is selected",
-                    "raftkvctl context use NAME, or --context NAME");
-        }
     }
 }

@@ -4,9 +4,6 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.check.Check;
 import io.raftkv.check.InvisibleCharacters;
 import io.raftkv.config.Values;
-import io.raftkv.ctl.context.Context.Prometheus;
-import io.raftkv.ctl.context.Context.TlsFiles;
-import io.raftkv.ctl.context.ContextFile.NamedRepository;
 import io.raftkv.ctl.output.CtlException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -159,17 +156,18 @@ final class ContextYaml {
                 fields.text("cluster_id"),
                 endpoints,
                 fields.text("token_file").map(HomePath::of),
-                fields.has("tls") ? tls(fields.get("tls")) : TlsFiles.NONE,
+                fields.has("tls") ? tls(fields.get("tls")) : ClientTlsFiles.NONE,
                 nodes,
                 Optional.ofNullable(fields.get("prometheus")).map(ContextYaml::prometheus));
     }
 
-    private static Prometheus prometheus(Object item) {
+    private static PrometheusEndpoint prometheus(Object item) {
         if (item instanceof String url) {
-            return new Prometheus(url, Optional.empty());
+            return new PrometheusEndpoint(url, Optional.empty());
         }
         Fields fields = new Fields(item, "prometheus", "url", "login_file");
-        return new Prometheus(fields.required("url"), fields.text("login_file").map(HomePath::of));
+        return new PrometheusEndpoint(
+                fields.required("url"), fields.text("login_file").map(HomePath::of));
     }
 
     private static NamedRepository repository(Object item) {
@@ -180,9 +178,9 @@ final class ContextYaml {
                 fields.text("key_file").map(HomePath::of));
     }
 
-    private static TlsFiles tls(Object item) {
+    private static ClientTlsFiles tls(Object item) {
         Fields fields = new Fields(item, "tls", "ca", "certificate", "key");
-        return new TlsFiles(
+        return new ClientTlsFiles(
                 fields.text("ca").map(HomePath::of),
                 fields.text("certificate").map(HomePath::of),
                 fields.text("key").map(HomePath::of));
@@ -237,7 +235,7 @@ final class ContextYaml {
         context.clusterId().ifPresent(id -> map.put("cluster_id", id));
         map.put("endpoints", context.endpoints());
         context.tokenFile().ifPresent(file -> map.put("token_file", file.toString()));
-        if (!context.tls().equals(TlsFiles.NONE)) {
+        if (!context.tls().equals(ClientTlsFiles.NONE)) {
             Map<String, Object> tls = new LinkedHashMap<>();
             context.tls().ca().ifPresent(file -> tls.put("ca", file.toString()));
             context.tls().certificate().ifPresent(file -> tls.put("certificate", file.toString()));

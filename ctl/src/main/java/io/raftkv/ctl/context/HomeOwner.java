@@ -1,6 +1,5 @@
 package io.raftkv.ctl.context;
 
-import io.raftkv.ctl.context.ContextStore.StateDirectory;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;

@@ -109,5 +109,4 @@ public record RepositoryAddress(String text) {
         String last = String.valueOf(Path.of(place()).getFileName()).replaceAll("[^A-Za-z0-9._-]", "-");
         return last.matches("[A-Za-z0-9].*") ? last : "r" + last;
     }
-
 }

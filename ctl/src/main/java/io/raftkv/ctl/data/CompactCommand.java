@@ -9,14 +9,14 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
+import io.raftkv.ctl.output.Column;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.ctl.output.HumanSize;
+import io.raftkv.ctl.output.InterruptHook;
 import io.raftkv.ctl.output.Progress;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Table;
-import io.raftkv.ctl.output.Report.Table.Column;
-import io.raftkv.ctl.output.StopRequest.Interruption;
+import io.raftkv.ctl.output.Table;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,7 +102,7 @@ public final class CompactCommand extends CtlCommand {
             throw new CtlException(ExitCode.REFUSED, node.id() + " is down", "raftkvctl node start " + node.id());
         }
         CompactResponse result;
-        try (Interruption ignored = Interruption.tell(
+        try (InterruptHook ignored = InterruptHook.tell(
                         invocation.output(),
                         () -> "interrupted; " + node.id() + " continues compacting in the background");
                 Progress progress = invocation.output().waiting("compacting " + node.id())) {

@@ -1,28 +1,14 @@
 package io.raftkv.ctl.data;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.raftkv.api.ExitCode;
-import io.raftkv.api.Json;
-import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
-import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument.StoppedNode;
+import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.data.DataCommand.DataHashCommand;
 import io.raftkv.ctl.data.DataCommand.DataRepairCommand;
 import io.raftkv.ctl.data.DataCommand.DataVerifyCommand;
 import io.raftkv.ctl.data.DataCommand.DataWalDumpCommand;
-import io.raftkv.ctl.hosts.OfflineAgent;
-import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.output.Output;
-import io.raftkv.ctl.output.Output.OutputFormat;
-import io.raftkv.ctl.output.Report;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code raftkvctl data}. */
@@ -41,7 +27,7 @@ public final class DataCommand extends GroupCommand {
                         + " If two members have the same hash at the same index, they hold the same data."
             },
             footer = {"raftkvctl data hash /var/lib/raftkv", "raftkvctl data hash --node node2 --at-index 48211"})
-    static final class DataHashCommand extends OfflineCommand {
+    static final class DataHashCommand extends OfflineDataCommand {
         @Option(
                 names = "--at-index",
                 paramLabel = "N",
@@ -73,7 +59,7 @@ public final class DataCommand extends GroupCommand {
                 "raftkvctl data repair /var/lib/raftkv --to /var/tmp/salvaged --dry-run",
                 "raftkvctl data repair --node node1 --to /var/tmp/salvaged"
             })
-    static final class DataRepairCommand extends OfflineCommand {
+    static final class DataRepairCommand extends OfflineDataCommand {
         @Option(
                 names = "--to",
                 paramLabel = "DIR",
@@ -106,7 +92,7 @@ public final class DataCommand extends GroupCommand {
                         + " harmless and counts as intact."
             },
             footer = {"raftkvctl data verify /var/lib/raftkv", "raftkvctl data verify --node node2"})
-    static final class DataVerifyCommand extends OfflineCommand {
+    static final class DataVerifyCommand extends OfflineDataCommand {
         @Override
         List<String> arguments() {
             return List.of("check");
@@ -126,7 +112,7 @@ public final class DataCommand extends GroupCommand {
                 "raftkvctl data wal-dump --node node2 --from 9000",
                 "raftkvctl data wal-dump /var/lib/raftkv --from 9000 --to 9010 --values"
             })
-    static final class DataWalDumpCommand extends OfflineCommand {
+    static final class DataWalDumpCommand extends OfflineDataCommand {
         @Option(names = "--from", paramLabel = "N", description = "Start at this log index.")
         private Long from;
 
@@ -157,68 +143,6 @@ public final class DataCommand extends GroupCommand {
         @Override
         boolean isStream() {
             return true;
-        }
-    }
-
-    /** A command that the agent's program carries out on a stopped node's data. */
-    abstract static class OfflineCommand extends CtlCommand {
-        @Mixin
-        private StoppedNode stopped;
-
-        /** Of {@code raftkv-agent offline}, without format and directory. */
-        abstract List<String> arguments();
-
-        /** Whether the result is many objects, one a line. */
-        boolean isStream() {
-            return false;
-        }
-
-        @Override
-        protected final ExitCode run(Invocation invocation) {
-            StoppedNode.Place place = stopped.place(invocation);
-            return show(invocation.output(), place.agent(), arguments(), List.of(place.directory()), isStream());
-        }
-
-        /**
-         * Has the agent's program do it, and hands its result on in the format that was asked for.
-         *
-         * @param stream whether the result is many objects, one a line
-         */
-        static ExitCode show(
-                Output output, OfflineAgent agent, List<String> options, List<String> paths, boolean stream) {
-            boolean structured = output.format() == OutputFormat.JSON || output.format() == OutputFormat.YAML;
-            List<String> arguments = new ArrayList<>(options);
-            arguments.addAll(List.of("-o", structured ? "json" : "table", "--"));
-            arguments.addAll(paths);
-            StringBuilder whole = new StringBuilder();
-            OfflineAgent.Result result = agent.run(arguments, line -> {
-                if (!structured) {
-                    output.printLine(line);
-                } else if (stream) {
-                    output.printNext(report(line));
-                } else {
-                    whole.append(line).append('\n');
-                }
-            });
-            if (!whole.isEmpty()) {
-                output.print(report(whole.toString()));
-            }
-            result.remarks().forEach(output::say);
-            return result.exitCode();
-        }
-
-        private static Report report(String json) {
-            try {
-                ObjectNode data = (ObjectNode) Json.mapper().readTree(json);
-                JsonNode kind = data.remove("kind");
-                return Report.of(kind.asText(), data);
-            } catch (JsonProcessingException | ClassCastException e) {
-                throw new CtlException(
-                        ExitCode.FAILURE,
-                        "raftkv-agent on that host did not return JSON: " + json.strip(),
-                        "check that the CLI and the agent have the same version: raftkv-agent --version",
-                        e);
-            }
         }
     }
 }

@@ -1,35 +1,34 @@
 package io.raftkv.ctl.data;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.NodeApi.SnapshotResponse;
+import io.raftkv.api.SnapshotResponse;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
+import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.cluster.AtOnce;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.SourceNode;
 import io.raftkv.ctl.context.NodeEntry;
-import io.raftkv.ctl.data.DataCommand.OfflineCommand;
 import io.raftkv.ctl.data.SnapshotCommand.SnapshotCreateCommand;
 import io.raftkv.ctl.data.SnapshotCommand.SnapshotDiffCommand;
 import io.raftkv.ctl.data.SnapshotCommand.SnapshotInspectCommand;
 import io.raftkv.ctl.data.SnapshotCommand.SnapshotListCommand;
+import io.raftkv.ctl.hosts.AgentBinaryLocator;
 import io.raftkv.ctl.hosts.Host;
 import io.raftkv.ctl.hosts.HostCommand;
 import io.raftkv.ctl.hosts.OfflineAgent;
-import io.raftkv.ctl.hosts.OfflineAgent.AgentProgram;
+import io.raftkv.ctl.output.Cell;
+import io.raftkv.ctl.output.Column;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.ctl.output.HumanSize;
-import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.Progress;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Cell;
-import io.raftkv.ctl.output.Report.Table;
-import io.raftkv.ctl.output.Report.Table.Column;
+import io.raftkv.ctl.output.Table;
+import io.raftkv.ctl.output.TextStyle;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.snapshot.FoundSnapshot;
 import io.raftkv.snapshot.ManifestFile;
@@ -159,9 +158,9 @@ public final class SnapshotCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) {
-            String program = AgentProgram.find(invocation.environment()).toString();
+            String program = AgentBinaryLocator.find(invocation.environment()).toString();
             OfflineAgent agent = new OfflineAgent(invocation.hosts().thisMachine(), program, false);
-            return OfflineCommand.show(
+            return OfflineDataCommand.show(
                     invocation.output(),
                     agent.throwaway(),
                     List.of("snapshot-diff", "--keys=" + keys),
@@ -394,7 +393,7 @@ public final class SnapshotCommand extends GroupCommand {
                     item.keys(),
                     item.sizeBytes() == null ? null : HumanSize.of(item.sizeBytes()),
                     age == null ? null : HumanDuration.of(age),
-                    item.problem() == null ? Cell.of("usable", Style.GOOD) : Cell.of(item.problem(), Style.BAD),
+                    item.problem() == null ? Cell.of("usable", TextStyle.GOOD) : Cell.of(item.problem(), TextStyle.BAD),
                     item.path());
         }
     }

@@ -1,12 +1,11 @@
 package io.raftkv.ctl.doctor;
 
-import io.raftkv.api.NodeApi.ConfigResponse;
+import io.raftkv.api.ConfigResponse;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.CertificateExpiry;
-import io.raftkv.ctl.client.CertificateExpiry.Threshold;
+import io.raftkv.ctl.client.CertificateExpiryThreshold;
 import io.raftkv.ctl.client.MetricsSample;
-import io.raftkv.ctl.cluster.ClusterStatus.Finding.Severity;
-import io.raftkv.ctl.doctor.Examination.NodeFacts;
+import io.raftkv.ctl.cluster.FindingSeverity;
 import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.ctl.output.HumanSize;
 import java.time.Duration;
@@ -278,9 +277,11 @@ final class AgentChecks {
     private void certificate(CertificateExpiry expiry) {
         Instant now = Instant.now();
         Duration left = expiry.remaining(now);
-        if (expiry.isWithin(Threshold.WARNING, now)) {
+        if (expiry.isWithin(CertificateExpiryThreshold.WARNING, now)) {
             complaints.add(Complaint.of(
-                    expiry.isWithin(Threshold.CRITICAL, now) ? Severity.FAILURE : Severity.WARNING,
+                    expiry.isWithin(CertificateExpiryThreshold.CRITICAL, now)
+                            ? FindingSeverity.FAILURE
+                            : FindingSeverity.WARNING,
                     "CERTIFICATE",
                     id,
                     "the certificate " + expiry.file()

@@ -1,22 +1,21 @@
 package io.raftkv.ctl.doctor;
 
-import io.raftkv.ctl.backup.ScheduledRuns;
 import io.raftkv.api.Json;
 import io.raftkv.check.ProblemWords;
 import io.raftkv.ctl.backup.RepositoryOption;
-import io.raftkv.ctl.backup.ScheduledCopies;
+import io.raftkv.ctl.backup.ScheduledRuns;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.Operations;
+import io.raftkv.ctl.cluster.ClusterFinding;
 import io.raftkv.ctl.cluster.ClusterStatus;
-import io.raftkv.ctl.cluster.ClusterStatus.Finding;
-import io.raftkv.ctl.cluster.ClusterStatus.Verdict;
+import io.raftkv.ctl.cluster.ClusterVerdict;
 import io.raftkv.ctl.cluster.NodeStatus;
-import io.raftkv.ctl.context.ContextFile.NamedRepository;
-import io.raftkv.ctl.doctor.Examination.NodeFacts;
+import io.raftkv.ctl.context.NamedRepository;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.ctl.repository.CatalogueEntry;
 import io.raftkv.ctl.repository.Repository;
+import io.raftkv.ctl.setup.ComparedSettingValue;
 import io.raftkv.ctl.setup.ConfigTable;
 import io.raftkv.ctl.setup.KeyDifference;
 import java.io.IOException;
@@ -99,7 +98,7 @@ final class ClusterChecks {
                 || examination.nodes().stream().anyMatch(node -> node.id().equals(id));
     }
 
-    private static Complaint complaint(Invocation invocation, Finding finding, Examination examination) {
+    private static Complaint complaint(Invocation invocation, ClusterFinding finding, Examination examination) {
         boolean down = finding.code().equals("NODE_DOWN");
         if (down && finding.evidence().contains(EXPIRED)) {
             return expired(finding.node());
@@ -143,12 +142,12 @@ final class ClusterChecks {
 
     /** Whether it hangs together with all others, so that no restart can be proven safe. */
     private static boolean isHung(String node, Examination examination) {
-        return examination.status().verdict() == Verdict.UNREACHABLE
+        return examination.status().verdict() == ClusterVerdict.UNREACHABLE
                 && examination.status().node(node).filter(NodeStatus::isHung).isPresent()
                 && !isStarting(node, examination);
     }
 
-    private static Complaint hung(Finding finding) {
+    private static Complaint hung(ClusterFinding finding) {
         return Complaint.failure(
                 finding.code(),
                 finding.node(),
@@ -164,7 +163,7 @@ final class ClusterChecks {
     }
 
     /** Where the evidence is enough for {@code raftkvctl status}, and not for who looks for help. */
-    private static String remedy(Finding finding, Examination examination) {
+    private static String remedy(ClusterFinding finding, Examination examination) {
         return switch (finding.code()) {
             case "NODE_DOWN" -> "raftkvctl wait --for=healthy --timeout 15m";
             case "LAG" -> "raftkvctl wait --for=caught-up --timeout 30m";
@@ -178,7 +177,7 @@ final class ClusterChecks {
     }
 
     /** A command that tries the way that the leader's messages take. */
-    private static String askLeader(Finding finding, Examination examination) {
+    private static String askLeader(ClusterFinding finding, Examination examination) {
         ClusterStatus status = examination.status();
         String address = status.node(finding.node()).orElseThrow().address();
         String attempt = "timeout 5 bash -c ': </dev/tcp/" + address.replaceFirst(":(\\d+)$", "/$1")
@@ -279,7 +278,7 @@ final class ClusterChecks {
                 .toList();
     }
 
-    private static String text(KeyDifference.Value value) {
+    private static String text(ComparedSettingValue value) {
         return value == null || value.value() == null ? "" : value.value();
     }
 

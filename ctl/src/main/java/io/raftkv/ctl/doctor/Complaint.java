@@ -3,8 +3,8 @@ package io.raftkv.ctl.doctor;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.raftkv.api.Problem;
-import io.raftkv.ctl.cluster.ClusterStatus.Finding;
-import io.raftkv.ctl.cluster.ClusterStatus.Finding.Severity;
+import io.raftkv.ctl.cluster.ClusterFinding;
+import io.raftkv.ctl.cluster.FindingSeverity;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -17,29 +17,33 @@ import java.util.Optional;
  * @param cure what {@code --fix} may do by itself
  */
 record Complaint(
-        @JsonUnwrapped Finding finding,
+        @JsonUnwrapped ClusterFinding finding,
         String meaning,
         String page,
-        @JsonIgnore Optional<Cure> cure) {
-    /** A change that takes nothing from anybody, and can be repeated. */
-    record Cure(String words, Runnable action) {}
+        @JsonIgnore Optional<AutomaticFix> cure) {
 
     static Complaint failure(String code, String node, String evidence, String meaning, String remedy, String page) {
-        return of(Severity.FAILURE, code, node, evidence, meaning, remedy, page);
+        return of(FindingSeverity.FAILURE, code, node, evidence, meaning, remedy, page);
     }
 
     static Complaint warning(String code, String node, String evidence, String meaning, String remedy, String page) {
-        return of(Severity.WARNING, code, node, evidence, meaning, remedy, page);
+        return of(FindingSeverity.WARNING, code, node, evidence, meaning, remedy, page);
     }
 
     static Complaint of(
-            Severity severity, String code, String node, String evidence, String meaning, String remedy, String page) {
-        Finding finding = new Finding(severity, node, new Problem(code, evidence, remedy));
+            FindingSeverity severity,
+            String code,
+            String node,
+            String evidence,
+            String meaning,
+            String remedy,
+            String page) {
+        ClusterFinding finding = new ClusterFinding(severity, node, new Problem(code, evidence, remedy));
         return new Complaint(finding, meaning, page, Optional.empty());
     }
 
     Complaint curedBy(String words, Runnable action) {
-        return new Complaint(finding, meaning, page, Optional.of(new Cure(words, action)));
+        return new Complaint(finding, meaning, page, Optional.of(new AutomaticFix(words, action)));
     }
 
     Complaint since(Instant time) {
@@ -48,10 +52,11 @@ record Complaint(
 
     Complaint adding(String moreEvidence) {
         Problem problem = new Problem(code(), evidence() + "; " + moreEvidence, remedy());
-        return new Complaint(new Finding(severity(), node(), problem, finding.sinceMillis()), meaning, page, cure);
+        return new Complaint(
+                new ClusterFinding(severity(), node(), problem, finding.sinceMillis()), meaning, page, cure);
     }
 
-    Severity severity() {
+    FindingSeverity severity() {
         return finding.severity();
     }
 

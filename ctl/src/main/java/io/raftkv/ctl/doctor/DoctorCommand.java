@@ -1,22 +1,20 @@
 package io.raftkv.ctl.doctor;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.LeaseApi.LeaseResponse;
+import io.raftkv.api.LeaseResponse;
 import io.raftkv.api.Problem;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.Plan;
-import io.raftkv.ctl.cluster.ClusterStatus.Finding.Severity;
+import io.raftkv.ctl.cluster.FindingSeverity;
 import io.raftkv.ctl.cluster.NodeStatus;
-import io.raftkv.ctl.doctor.Complaint.Cure;
-import io.raftkv.ctl.doctor.Examination.NodeFacts;
+import io.raftkv.ctl.output.Cell;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.Progress;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Cell;
+import io.raftkv.ctl.output.TextStyle;
 import io.raftkv.ctl.past.Onsets;
 import io.raftkv.ctl.status.Note;
 import java.io.IOException;
@@ -102,13 +100,17 @@ public final class DoctorCommand extends CtlCommand {
                 examination = examine(invocation);
                 complaints = complaints(invocation, examination);
             }
-            HistoryChecks.Result past = HistoryChecks.of(
+            HistoryCheckResult past = HistoryChecks.of(
                     examination, Memories.of(invocation, examination), complaints, ZoneId.systemDefault());
             complaints = past.complaints();
             remarks = Stream.concat(examination.remarks().stream(), past.remarks().stream())
                     .toList();
         }
-        invocation.print(report(examination, complaints, remarks, Note.of(invocation.context(), invocation.hosts(), invocation::agentOf, examination.status())));
+        invocation.print(report(
+                examination,
+                complaints,
+                remarks,
+                Note.of(invocation.context(), invocation.hosts(), invocation::agentOf, examination.status())));
         if (fix && !complaints.isEmpty()) {
             cure(invocation, complaints);
         } else if (!cures(complaints).isEmpty()) {
@@ -141,7 +143,7 @@ public final class DoctorCommand extends CtlCommand {
                 .map(complaint -> complaint.code() + complaint.node())
                 .collect(Collectors.toSet());
         all.removeIf(complaint -> isExplained(complaint, examination, found));
-        all.sort(Comparator.comparing(complaint -> complaint.severity() == Severity.FAILURE ? 0 : 1));
+        all.sort(Comparator.comparing(complaint -> complaint.severity() == FindingSeverity.FAILURE ? 0 : 1));
         return all;
     }
 
@@ -183,29 +185,29 @@ public final class DoctorCommand extends CtlCommand {
                 "DoctorReport",
                 new Verdict(healthy, examination.nodes().size(), complaints, remarks, examination.silences(), notes));
         for (Complaint complaint : complaints) {
-            boolean failure = complaint.severity() == Severity.FAILURE;
+            boolean failure = complaint.severity() == FindingSeverity.FAILURE;
             report.sentence(
                     INDENT,
-                    failure ? Cell.of("FAIL ", Style.BAD) : Cell.of("WARN ", Style.WARNING),
+                    failure ? Cell.of("FAIL ", TextStyle.BAD) : Cell.of("WARN ", TextStyle.WARNING),
                     complaint.code(),
                     complaint.node() == null ? "" : " " + complaint.node(),
                     ": ",
                     complaint.evidence());
             Onsets.inWords(complaint.finding())
                     .filter(since -> !complaint.evidence().contains(since))
-                    .ifPresent(since -> report.line(Cell.of("     since: ", Style.FAINT), since));
+                    .ifPresent(since -> report.line(Cell.of("     since: ", TextStyle.FAINT), since));
             if (complaint.meaning() != null) {
                 report.sentence(INDENT, "     " + complaint.meaning());
             }
             if (complaint.remedy() != null) {
-                report.line(Cell.of("     try: ", Style.FAINT), complaint.remedy());
+                report.line(Cell.of("     try: ", TextStyle.FAINT), complaint.remedy());
             }
-            report.line(Cell.of("     more: ", Style.FAINT), "raftkvctl runbook show " + complaint.page())
+            report.line(Cell.of("     more: ", TextStyle.FAINT), "raftkvctl runbook show " + complaint.page())
                     .name(complaint.code());
         }
         notes.forEach(note -> note.addTo(report));
         Stream.concat(remarks.stream(), examination.silences().stream())
-                .forEach(line -> report.sentence(INDENT, Cell.of("     " + line, Style.FAINT)));
+                .forEach(line -> report.sentence(INDENT, Cell.of("     " + line, TextStyle.FAINT)));
         String nodes = examination.nodes().size() + (examination.nodes().size() == 1 ? " node" : " nodes");
         return report.line(
                 healthy ? health(examination) : complaints.size() + " found",
@@ -214,35 +216,35 @@ public final class DoctorCommand extends CtlCommand {
 
     private static Cell health(Examination examination) {
         return examination.silences().isEmpty()
-                ? Cell.of("no problems found", Style.GOOD)
-                : Cell.of("no problems found, but some checks were skipped", Style.WARNING);
+                ? Cell.of("no problems found", TextStyle.GOOD)
+                : Cell.of("no problems found, but some checks were skipped", TextStyle.WARNING);
     }
 
     /** Whoever drained a node that something else is wrong with had a reason. */
-    private static List<Cure> cures(List<Complaint> complaints) {
+    private static List<AutomaticFix> cures(List<Complaint> complaints) {
         return complaints.stream()
                 .filter(complaint -> !complaint.code().equals("NODE_DRAINED")
                         || complaints.stream()
-                                .noneMatch(other -> other.severity() == Severity.FAILURE
+                                .noneMatch(other -> other.severity() == FindingSeverity.FAILURE
                                         && Objects.equals(other.node(), complaint.node())))
                 .flatMap(complaint -> complaint.cure().stream())
                 .toList();
     }
 
     private void cure(Invocation invocation, List<Complaint> complaints) throws IOException {
-        List<Cure> cures = cures(complaints);
+        List<AutomaticFix> cures = cures(complaints);
         if (cures.isEmpty()) {
             invocation.say("none of these problems can be repaired automatically");
             return;
         }
         requireNobodyAtWork(invocation);
-        List<String> steps = cures.stream().map(Cure::words).distinct().toList();
+        List<String> steps = cures.stream().map(AutomaticFix::words).distinct().toList();
         Plan plan = new Plan("Repair " + invocation.context().name(), steps, List.of());
         if (!new Confirmation(invocation, change).permits(plan)) {
             return;
         }
         for (String step : steps) {
-            Cure cure = cures.stream()
+            AutomaticFix cure = cures.stream()
                     .filter(each -> each.words().equals(step))
                     .findFirst()
                     .orElseThrow();

@@ -1,7 +1,7 @@
 package io.raftkv.ctl.doctor;
 
-import io.raftkv.api.LeaseApi.LeaseResponse;
-import io.raftkv.api.NodeApi.ConfigResponse;
+import io.raftkv.api.ConfigResponse;
+import io.raftkv.api.LeaseResponse;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.Endpoint;
@@ -12,8 +12,8 @@ import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.ExitReason;
 import io.raftkv.ctl.hosts.Service;
-import io.raftkv.ctl.hosts.Service.ServiceStatus;
-import io.raftkv.ctl.hosts.Service.ServiceStatus.State;
+import io.raftkv.ctl.hosts.ServiceState;
+import io.raftkv.ctl.hosts.ServiceStatus;
 import io.raftkv.ctl.output.CtlException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,57 +30,6 @@ import java.util.function.Supplier;
 record Examination(ClusterStatus status, List<NodeFacts> nodes, Optional<LeaseResponse> work, List<String> silences) {
     /** An agent that does not answer by then is not waited for. */
     private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
-
-    /**
-     * What is known of one node. Each part may be missing: the node is down, its host is not in the inventory, or this
-     * user may not ask.
-     *
-     * @param figures of now
-     * @param recent counted between two moments
-     * @param lastWords of an agent that does not run
-     */
-    record NodeFacts(
-            NodeStatus status,
-            Optional<MetricsSample> figures,
-            Optional<MetricsSample> recent,
-            Optional<ConfigResponse> config,
-            Optional<ServiceStatus> service,
-            Optional<ExitReason> lastWords,
-            Optional<HostFacts> host) {
-        String id() {
-            return status.id();
-        }
-
-        /** As a remedy, like {@link #whatTakesTheSpace}. */
-        String whoUsesTheDisk() {
-            return host.map(look -> look.byHand().apply("iostat -x 1 10")
-                            + "   # shows the disk load; requires the sysstat package")
-                    .orElse("check which other processes use the disk of " + id());
-        }
-
-        String whatTakesTheSpace() {
-            return host.map(look ->
-                            look.byHand().apply("du -axh " + look.fact("mount").orElse("/") + " | sort -h | tail")
-                                    + "   # shows the largest files and directories")
-                    .orElse("free disk space on " + id());
-        }
-
-        /** Whether its service is being started, and did not fail to start just before. */
-        boolean isStarting() {
-            return service.filter(status -> status.state() == State.STARTING).isPresent() && !endsAtEachStart();
-        }
-
-        /** Whether systemd starts it again and again: it is between two starts, or in one of them. */
-        boolean endsAtEachStart() {
-            boolean failedBefore = lastWords.isPresent()
-                    && host.flatMap(look -> look.number("NRestarts"))
-                            .filter(restarts -> restarts > 0)
-                            .isPresent();
-            return service.filter(
-                            status -> status.isBetweenStarts() || status.state() == State.STARTING && failedBefore)
-                    .isPresent();
-        }
-    }
 
     Optional<NodeFacts> node(String id) {
         return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
@@ -135,7 +84,7 @@ record Examination(ClusterStatus status, List<NodeFacts> nodes, Optional<LeaseRe
             try {
                 Service found = invocation.hosts().service(entry.get());
                 service = Optional.of(found.status());
-                lastWords = service.filter(status -> status.isDown() || status.state() == State.STARTING)
+                lastWords = service.filter(status -> status.isDown() || status.state() == ServiceState.STARTING)
                         .flatMap(down -> ExitReason.of(found));
                 host = Optional.of(HostFacts.at(invocation.hosts(), entry.get(), ports(entry.get(), node)));
             } catch (CtlException e) {

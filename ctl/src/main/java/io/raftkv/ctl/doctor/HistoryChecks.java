@@ -1,13 +1,12 @@
 package io.raftkv.ctl.doctor;
 
-import io.raftkv.api.HistoryApi.Measure;
-import io.raftkv.api.HistoryApi.Sample;
+import io.raftkv.api.HistoryMetric;
+import io.raftkv.api.HistorySample;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
-import io.raftkv.ctl.doctor.Examination.NodeFacts;
+import io.raftkv.ctl.past.Anomaly;
+import io.raftkv.ctl.past.AnomalyClassification;
 import io.raftkv.ctl.past.Course;
-import io.raftkv.ctl.past.Course.Spell;
-import io.raftkv.ctl.past.Course.Standing;
 import io.raftkv.ctl.past.Forecast;
 import io.raftkv.ctl.past.Forecast.Full;
 import io.raftkv.ctl.past.NodePast;
@@ -42,11 +41,8 @@ final class HistoryChecks {
     private final List<Complaint> complaints = new ArrayList<>();
     private final List<String> remarks = new ArrayList<>();
 
-    /** @param complaints those that were given, each with its since when, and the new ones */
-    record Result(List<Complaint> complaints, List<String> remarks) {}
-
     /** @param node {@code null} for the whole cluster */
-    private record Rise(String node, Spell spell, Standing standing) {
+    private record Rise(String node, Anomaly spell, AnomalyClassification standing) {
         Vital vital() {
             return spell.vital();
         }
@@ -62,7 +58,7 @@ final class HistoryChecks {
         this.zone = zone;
     }
 
-    static Result of(Examination examination, Memories memories, List<Complaint> found, ZoneId zone) {
+    static HistoryCheckResult of(Examination examination, Memories memories, List<Complaint> found, ZoneId zone) {
         HistoryChecks checks = new HistoryChecks(examination, memories, zone);
         checks.findRises();
         checks.date(found);
@@ -70,7 +66,7 @@ final class HistoryChecks {
         checks.disks();
         checks.heaps();
         checks.missing();
-        return new Result(checks.complaints, checks.remarks);
+        return new HistoryCheckResult(checks.complaints, checks.remarks);
     }
 
     /** Effects come before their causes. */
@@ -123,10 +119,10 @@ final class HistoryChecks {
                         .anyMatch(effect -> effect.standing() == rise.standing()
                                 && causes(effect).contains(rise)
                                 && !has("WRITE_LATENCY", null));
-        if (told || rise.standing() == Standing.USUAL) {
+        if (told || rise.standing() == AnomalyClassification.USUAL) {
             return;
         }
-        if (rise.standing() == Standing.NEW) {
+        if (rise.standing() == AnomalyClassification.NEW) {
             remarks.add((rise.node() == null ? "" : rise.node() + ": ") + story(rise)
                     + "; there is not enough history to determine whether this is normal");
         } else {
@@ -195,7 +191,7 @@ final class HistoryChecks {
     }
 
     private String story(Rise rise) {
-        Spell spell = rise.spell();
+        Anomaly spell = rise.spell();
         String level = spell.vital().inWords(spell.level());
         String present = switch (spell.vital()) {
             case PUTS -> "p99 put latency is " + level;
@@ -209,14 +205,14 @@ final class HistoryChecks {
     }
 
     private String aside(Rise cause, Rise effect) {
-        Spell spell = cause.spell();
+        Anomaly spell = cause.spell();
         return (cause.node() == null ? "the network" : cause.node() + "'s disk") + " has been slow since "
                 + (apart(cause, effect).isZero() ? "the same minute" : when(spell)) + " ("
                 + spell.vital().inWords(spell.level()) + ", was "
                 + spell.vital().inWords(spell.before()) + ")";
     }
 
-    private String when(Spell spell) {
+    private String when(Anomaly spell) {
         return Onsets.inWords(spell.since(), now, zone);
     }
 
@@ -246,13 +242,13 @@ final class HistoryChecks {
     private void heaps() {
         List<Filling> later = new ArrayList<>();
         for (NodeFacts node : examination.nodes()) {
-            List<Sample> hours = hours(node);
+            List<HistorySample> hours = hours(node);
             if (!(Forecast.ofMemory(hours) instanceof Full full)) {
                 continue;
             }
-            Sample last = hours.get(hours.size() - 1);
-            long heapMax = last.get(Measure.HEAP_MAX_BYTES);
-            if (full.isSoon(now) && 2 * last.get(Measure.HEAP_BYTES) > heapMax) {
+            HistorySample last = hours.get(hours.size() - 1);
+            long heapMax = last.get(HistoryMetric.HEAP_MAX_BYTES);
+            if (full.isSoon(now) && 2 * last.get(HistoryMetric.HEAP_BYTES) > heapMax) {
                 // The heap is half of limits.memory, so this doubles it.
                 complaints.add(Complaint.warning(
                         "MEMORY_FILLS",
@@ -302,7 +298,7 @@ final class HistoryChecks {
                         complaint -> complaint.code().equals(code) && (node == null || node.equals(complaint.node())));
     }
 
-    private List<Sample> hours(NodeFacts node) {
+    private List<HistorySample> hours(NodeFacts node) {
         return memories.hours().stream()
                 .filter(past -> past.id().equals(node.id()))
                 .findFirst()

@@ -2,11 +2,10 @@ package io.raftkv.ctl.doctor;
 
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.context.NodeEntry;
-import io.raftkv.ctl.doctor.Examination.NodeFacts;
 import io.raftkv.ctl.hosts.ExitReason;
 import io.raftkv.ctl.hosts.Host;
 import io.raftkv.ctl.hosts.HostCommand;
-import io.raftkv.ctl.hosts.Service.ServiceStatus;
+import io.raftkv.ctl.hosts.ServiceStatus;
 import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.ctl.output.HumanSize;
 import java.time.Duration;

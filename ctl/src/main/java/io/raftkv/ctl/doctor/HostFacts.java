@@ -1,8 +1,8 @@
 package io.raftkv.ctl.doctor;
 
 import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.hosts.ClockOffset;
 import io.raftkv.ctl.hosts.Host;
-import io.raftkv.ctl.hosts.Host.ClockOffset;
 import io.raftkv.ctl.hosts.HostCommand;
 import io.raftkv.ctl.hosts.Hosts;
 import java.time.Duration;

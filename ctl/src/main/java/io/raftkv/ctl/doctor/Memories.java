@@ -1,13 +1,12 @@
 package io.raftkv.ctl.doctor;
 
-import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.api.HistoryResolution;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cluster.NodeStatus;
-import io.raftkv.ctl.doctor.Examination.NodeFacts;
 import io.raftkv.ctl.past.Forecast;
+import io.raftkv.ctl.past.NodeHistoryQuery;
 import io.raftkv.ctl.past.NodePast;
 import io.raftkv.ctl.past.Recall;
-import io.raftkv.ctl.past.Recall.Question;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -30,13 +29,13 @@ record Memories(List<NodePast> minutes, List<NodePast> hours, Instant now) {
                                         .flatMap(NodeFacts::host)
                                         .isPresent())
                         .toList(),
-                new Question(Step.MINUTE, now.minus(Step.MINUTE.kept()), until));
+                new NodeHistoryQuery(HistoryResolution.MINUTE, now.minus(HistoryResolution.MINUTE.kept()), until));
         // Whoever has refused or kept silent once is not asked again.
         List<NodePast> hours = recall.of(
                 nodes.stream()
                         .filter(node -> node.isUp() && hasTold(node, minutes))
                         .toList(),
-                new Question(Step.HOUR, now.minus(Forecast.LOOKS_BACK), until));
+                new NodeHistoryQuery(HistoryResolution.HOUR, now.minus(Forecast.LOOKS_BACK), until));
         return new Memories(minutes, hours, now);
     }
 

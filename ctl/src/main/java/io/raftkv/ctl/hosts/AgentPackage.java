@@ -1,7 +1,6 @@
 package io.raftkv.ctl.hosts;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.hosts.FileCopy.CopySource;
 import io.raftkv.ctl.output.CtlException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,7 +16,7 @@ import java.util.Locale;
  *
  * @param path absolute
  */
-public record AgentPackage(Path path, Kind kind) {
+public record AgentPackage(Path path, AgentPackage.Kind kind) {
     /** In which form it comes. */
     public enum Kind {
         DEB("!<arch>\ndebian"),

@@ -1,19 +1,10 @@
 package io.raftkv.ctl.hosts;
 
 import io.raftkv.check.Daemon;
-import io.raftkv.ctl.hosts.CommandRunner.CommandInput;
-import io.raftkv.ctl.hosts.Host.Redaction;
-import io.raftkv.ctl.hosts.HostException.HostProblem;
-import io.raftkv.ctl.hosts.LocalCommands.EnglishInUtf8;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +18,7 @@ public final class ChildProcess {
     private static final Duration DRAIN_MAX = Duration.ofSeconds(2);
 
     private final Process process;
-    private final BoundedOutput errors = new BoundedOutput(ERROR_BYTES_MAX);
+    private final BoundedOutputStream errors = new BoundedOutputStream(ERROR_BYTES_MAX);
     private volatile Throwable outputFailure;
 
     private ChildProcess(Process process) {
@@ -39,10 +30,10 @@ public final class ChildProcess {
      * @return empty when time ran out; the process and its children are gone then, unless they belong to another user
      * @throws IOException when the program cannot be started
      */
-    static Optional<CommandRunner.Ending> run(
-            List<String> arguments, CommandInput input, OutputStream output, Duration timeout) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(OwnSession.of(arguments));
-        EnglishInUtf8.putInto(builder.environment());
+    static Optional<CommandExit> run(List<String> arguments, CommandInput input, OutputStream output, Duration timeout)
+            throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(DetachedSession.of(arguments));
+        CommandLocale.putInto(builder.environment());
         ChildProcess child = new ChildProcess(builder.start());
         Thread stop = new Thread(child::kill, "stop child process");
         Runtime.getRuntime().addShutdownHook(stop);
@@ -62,7 +53,7 @@ public final class ChildProcess {
         }
     }
 
-    private Optional<CommandRunner.Ending> finish(CommandInput input, OutputStream output, Duration timeout) {
+    private Optional<CommandExit> finish(CommandInput input, OutputStream output, Duration timeout) {
         Thread feeder = Daemon.start("feed child process", () -> feed(input));
         Thread reader = Daemon.start("read child process", () -> pump(process.getInputStream(), output, true));
         Thread errorReader =
@@ -76,9 +67,7 @@ public final class ChildProcess {
             reader.join(DRAIN_MAX.toMillis());
             errorReader.join(DRAIN_MAX.toMillis());
             rethrow();
-            return ended
-                    ? Optional.of(new CommandRunner.Ending(process.exitValue(), errors.redactedText()))
-                    : Optional.empty();
+            return ended ? Optional.of(new CommandExit(process.exitValue(), errors.redactedText())) : Optional.empty();
         } catch (InterruptedException e) {
             kill();
             Thread.currentThread().interrupt();
@@ -147,62 +136,6 @@ public final class ChildProcess {
         } catch (InterruptedException e) {
             process.destroyForcibly();
             Thread.currentThread().interrupt();
-        }
-    }
-
-    /** Keeps the first bytes of a stream and remembers whether there were more. Thread-safe. */
-    static final class BoundedOutput extends OutputStream {
-        private final ByteArrayOutputStream kept = new ByteArrayOutputStream();
-        private final int bytesMax;
-        private boolean overflow;
-
-        BoundedOutput(int bytesMax) {
-            this.bytesMax = bytesMax;
-        }
-
-        @Override
-        public synchronized void write(int single) {
-            write(new byte[] {(byte) single}, 0, 1);
-        }
-
-        @Override
-        public synchronized void write(byte[] bytes, int offset, int length) {
-            int room = Math.min(length, bytesMax - kept.size());
-            kept.write(bytes, offset, room);
-            overflow |= room < length;
-        }
-
-        synchronized boolean isOverflow() {
-            return overflow;
-        }
-
-        synchronized byte[] bytes() {
-            return kept.toByteArray();
-        }
-
-        /** For a person. */
-        String redactedText() {
-            return Redaction.of(new String(bytes(), StandardCharsets.UTF_8)).strip();
-        }
-    }
-
-    /**
-     * Processes that neither Ctrl-C nor the end of this terminal reaches. Those signals go to everything in the
-     * foreground, but a command that stops after the running step must not lose the processes of that step.
-     */
-    public static final class OwnSession {
-        private static final Path SESSION_LEADER = Path.of("/usr/bin/setsid");
-
-        private OwnSession() {}
-
-        /** @return the command line that starts it so, with the same pid; where that cannot be, as it was */
-        public static List<String> of(List<String> command) {
-            if (!Files.isExecutable(SESSION_LEADER)) {
-                return command;
-            }
-            List<String> words = new ArrayList<>(List.of(SESSION_LEADER.toString()));
-            words.addAll(command);
-            return words;
         }
     }
 }

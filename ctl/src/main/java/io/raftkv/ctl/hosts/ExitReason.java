@@ -1,6 +1,5 @@
 package io.raftkv.ctl.hosts;
 
-import io.raftkv.ctl.hosts.Service.LogQuery;
 import io.raftkv.ctl.output.CtlException;
 import java.util.Optional;
 import java.util.regex.Matcher;

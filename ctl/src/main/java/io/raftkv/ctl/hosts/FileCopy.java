@@ -1,15 +1,11 @@
 package io.raftkv.ctl.hosts;
 
-import io.raftkv.check.Check;
 import io.raftkv.check.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * A file that is on the host whole or not at all: written beside its place, proven by its SHA-256, forced, renamed. Not
@@ -70,34 +66,6 @@ public final class FileCopy {
                 digest.update(buffer, length);
             }
             return digest.hex();
-        }
-    }
-
-    /** The bytes of a file for a host. They are read twice, and must be the same: once for their hash, once to be sent. */
-    @FunctionalInterface
-    public interface CopySource {
-        InputStream open() throws IOException;
-
-        static CopySource of(Path file) {
-            return () -> Files.newInputStream(file);
-        }
-    }
-
-    /**
-     * A file on a host, as it shall be.
-     *
-     * @param path absolute
-     * @param mode octal, as {@code chmod} takes it
-     * @param owner {@code user:group}; whoever writes it when empty
-     */
-    public record HostFile(String path, String mode, Optional<String> owner) {
-        public HostFile {
-            Check.argument(path.startsWith("/") && !path.endsWith("/"), "'%s' is not an absolute path of a file", path);
-            Check.argument(mode.matches("[0-7]{3,4}"), "'%s' is not a valid file mode", mode);
-        }
-
-        public static HostFile of(String path, String mode) {
-            return new HostFile(path, mode, Optional.empty());
         }
     }
 }

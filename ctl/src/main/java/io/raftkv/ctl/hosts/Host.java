@@ -1,11 +1,5 @@
 package io.raftkv.ctl.hosts;
 
-import io.raftkv.ctl.hosts.ChildProcess.BoundedOutput;
-import io.raftkv.ctl.hosts.CommandRunner.CommandOutcome;
-import io.raftkv.ctl.hosts.FileCopy.CopySource;
-import io.raftkv.ctl.hosts.FileCopy.HostFile;
-import io.raftkv.ctl.hosts.HostException.CommandFailure;
-import io.raftkv.ctl.hosts.HostException.HostProblem;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanSize;
 import java.io.ByteArrayOutputStream;
@@ -15,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 
 /**
  * The machine of one node, for what only it can do. Every method throws {@link HostException} with the reason and the
@@ -70,8 +63,8 @@ public final class Host {
     }
 
     private CommandOutcome run(HostCommand command, int outputBytesMax) {
-        BoundedOutput output = new BoundedOutput(outputBytesMax);
-        CommandRunner.Ending ending = finish(command, output);
+        BoundedOutputStream output = new BoundedOutputStream(outputBytesMax);
+        CommandExit ending = finish(command, output);
         if (output.isOverflow()) {
             throw new HostException(
                     HostProblem.HOST_COMMAND_FAILED,
@@ -90,12 +83,6 @@ public final class Host {
         return new ClockOffset(there - (before + after) / 2, (after - before + 1) / 2);
     }
 
-    /**
-     * @param millis how far it is ahead
-     * @param errorMillis how wrong that may be, because asking took time
-     */
-    public record ClockOffset(long millis, long errorMillis) {}
-
     /** Runs a program and hands on each line of its output as it comes. */
     public CommandOutcome stream(HostCommand command, Consumer<String> lines) {
         LineOutput output = new LineOutput(lines);
@@ -106,21 +93,21 @@ public final class Host {
 
     /** Runs a program and hands on its output as it is, however much it is. */
     public CommandOutcome pipe(HostCommand command, OutputStream output) {
-        CommandRunner.Ending ending = finish(command, output);
+        CommandExit ending = finish(command, output);
         return new CommandOutcome(ending.exitStatus(), new byte[0], ending.errors());
     }
 
     /** As {@link #stream}, redacted for a person, of a program that must succeed. */
     public void read(HostCommand command, Consumer<String> lines) {
-        CommandOutcome outcome = stream(command, line -> lines.accept(Redaction.of(line)));
+        CommandOutcome outcome = stream(command, line -> lines.accept(HostOutputRedactor.of(line)));
         if (!outcome.isSuccess()) {
             throw failed(command, outcome);
         }
     }
 
-    private CommandRunner.Ending finish(HostCommand command, OutputStream output) {
-        CommandRunner.Ending ending = runner.run(command, output);
-        CommandFailure.of(node, command, ending).ifPresent(problem -> {
+    private CommandExit finish(HostCommand command, OutputStream output) {
+        CommandExit ending = runner.run(command, output);
+        HostFailureClassifier.of(node, command, ending).ifPresent(problem -> {
             throw problem;
         });
         return ending;
@@ -139,7 +126,7 @@ public final class Host {
         return new HostException(
                 HostProblem.HOST_COMMAND_FAILED,
                 node + ": " + command.words() + " exited with code " + outcome.exitStatus() + ": "
-                        + CommandFailure.lastLine(outcome.errors()),
+                        + HostFailureClassifier.lastLine(outcome.errors()),
                 null);
     }
 
@@ -222,32 +209,6 @@ public final class Host {
             String text = line.toString(StandardCharsets.UTF_8);
             line.reset();
             lines.accept(text);
-        }
-    }
-
-    /** Takes secrets out of what hosts say before a person, a log or a support archive sees it. */
-    public static final class Redaction {
-        private static final String MASK = "[redacted]";
-        private static final Pattern KEY_BLOCK =
-                Pattern.compile("-----BEGIN ([A-Z ]*PRIVATE KEY)-----.*?(-----END \\1-----|\\z)", Pattern.DOTALL);
-        /** RFC 6750; and the JWTs themselves (RFC 7519), wherever they stand. */
-        private static final Pattern BEARER = Pattern.compile("(?i)(\\b(?:bearer|basic)\\s+)[A-Za-z0-9._~+/=-]{8,}");
-
-        private static final Pattern TOKEN =
-                Pattern.compile("\\beyJ[A-Za-z0-9_-]+\\.[A-Za-z0-9_-]+\\.[A-Za-z0-9_-]*|\\braftkv_[0-9A-Za-z]{30,}");
-        private static final Pattern ASSIGNMENT = Pattern.compile(
-                "(?i)([A-Z0-9_.-]*(?:secret|password|passwd|token|api_?key)[A-Z0-9_.-]*[\"']?\\s*[=:]\\s*)"
-                        + "(\"[^\"]*\"|'[^']*'|[^\\s,;]+)");
-        private static final Pattern IN_ADDRESS = Pattern.compile("(://[^\\s/:@]*:)[^\\s/@]+(@)");
-
-        private Redaction() {}
-
-        public static String of(String text) {
-            String safe = KEY_BLOCK.matcher(text).replaceAll(MASK);
-            safe = BEARER.matcher(safe).replaceAll("$1" + MASK);
-            safe = TOKEN.matcher(safe).replaceAll(MASK);
-            safe = ASSIGNMENT.matcher(safe).replaceAll("$1" + MASK);
-            return IN_ADDRESS.matcher(safe).replaceAll("$1" + MASK + "$2");
         }
     }
 }

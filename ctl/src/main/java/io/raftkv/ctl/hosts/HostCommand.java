@@ -3,9 +3,6 @@ package io.raftkv.ctl.hosts;
 import io.raftkv.api.ExitCode;
 import io.raftkv.check.Check;
 import io.raftkv.check.UnreadableText;
-import io.raftkv.ctl.hosts.CommandRunner.CommandInput;
-import io.raftkv.ctl.hosts.Host.Redaction;
-import io.raftkv.ctl.hosts.OpenSsh.PosixQuoting;
 import io.raftkv.ctl.output.CtlException;
 import java.time.Duration;
 import java.util.List;
@@ -63,6 +60,6 @@ public record HostCommand(List<String> arguments, boolean asRoot, CommandInput i
                 ? String.join(
                         " ", arguments.subList(3, arguments.size())) // the script is ours, its name says what it does
                 : String.join(" ", arguments);
-        return Redaction.of(joined.replace('\n', ' '));
+        return HostOutputRedactor.of(joined.replace('\n', ' '));
     }
 }

@@ -1,9 +1,6 @@
 package io.raftkv.ctl.hosts;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.output.CtlException;
-import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** Something could not be done on a host. */
 public final class HostException extends CtlException {
@@ -28,112 +25,5 @@ public final class HostException extends CtlException {
     @Override
     public String code() {
         return problem.name();
-    }
-
-    /** What can be wrong with a host, told apart because what to do about it differs. The names are for programs. */
-    public enum HostProblem {
-        HOST_UNREACHABLE(ExitCode.UNREACHABLE),
-        HOST_KEY_UNKNOWN(ExitCode.HOST_NOT_TRUSTED),
-        HOST_KEY_CHANGED(ExitCode.HOST_NOT_TRUSTED),
-        HOST_ACCESS_DENIED(ExitCode.ACCESS_DENIED),
-        SUDO_REFUSED(ExitCode.SUDO_REFUSED),
-        COMMAND_NOT_FOUND(ExitCode.NOT_FOUND),
-        SERVICE_UNKNOWN(ExitCode.NOT_FOUND),
-        HOST_FILE_NOT_FOUND(ExitCode.NOT_FOUND),
-        HOST_TIMEOUT(ExitCode.TIMEOUT),
-        HOST_DISK_FULL(ExitCode.REFUSED),
-        SERVICE_FAILED(ExitCode.FAILURE),
-        /** A program for the agent that would not run there, or cannot be installed. */
-        SOFTWARE_REFUSED(ExitCode.REFUSED),
-        COPY_INCOMPLETE(ExitCode.FAILURE),
-        HOST_COMMAND_FAILED(ExitCode.FAILURE);
-
-        private final ExitCode exitCode;
-
-        HostProblem(ExitCode exitCode) {
-            this.exitCode = exitCode;
-        }
-
-        public ExitCode exitCode() {
-            return exitCode;
-        }
-    }
-
-    /** Why a program on a host failed, if the cause is the host and not the program itself. */
-    static final class CommandFailure {
-        static final int NOT_FOUND_STATUS = 127;
-        private static final Pattern SUDO_REFUSED =
-                Pattern.compile("(?m)^sudo: .*(password is required|terminal is required"
-                        + "|no tty present|must have a tty|unable to (read|stat)|no valid sudoers|effective uid)"
-                        + "|is not in the sudoers file|^Sorry, user .* is not allowed to execute|may not run sudo on");
-        private static final Pattern SUDO_WANTS_TERMINAL = Pattern.compile("(?m)^sudo: .*must have a tty");
-        private static final Pattern SUDO_NOT_FOUND = Pattern.compile("(?m)^sudo: (\\S+): command not found$");
-        private static final Pattern NO_SUDO = Pattern.compile("exec: sudo: not found|sudo: (command )?not found");
-        private static final Pattern DISK_FULL = Pattern.compile("No space left on device|Disk quota exceeded");
-        private static final Pattern BUS_DENIED =
-                Pattern.compile("Interactive authentication required|Access denied as the requested operation"
-                        + "|(?m)^Failed to \\w+ \\S+: Access denied$");
-
-        private CommandFailure() {}
-
-        /** @return empty when the program itself has to say what was wrong */
-        static Optional<HostException> of(String node, HostCommand command, CommandRunner.Ending ending) {
-            String errors = ending.errors();
-            if (ending.exitStatus() == 0) {
-                return Optional.empty();
-            }
-            if (command.asRoot() && NO_SUDO.matcher(errors).find()) {
-                return problem(
-                        HostProblem.COMMAND_NOT_FOUND,
-                        node + ": sudo is not installed",
-                        "install sudo there, or log in as root");
-            }
-            if (command.asRoot() && SUDO_WANTS_TERMINAL.matcher(errors).find()) {
-                return problem(
-                        HostProblem.SUDO_REFUSED,
-                        node + ": sudo requires a terminal on the host: " + lastLine(errors),
-                        "allow sudo without a terminal, in /etc/sudoers.d on the host: Defaults:USER !requiretty");
-            }
-            if (command.asRoot() && SUDO_REFUSED.matcher(errors).find()) {
-                return problem(
-                        HostProblem.SUDO_REFUSED,
-                        node + ": sudo does not let this user run " + command.words() + ": " + lastLine(errors),
-                        "allow sudo without a password, in /etc/sudoers.d on the host: USER ALL=(root) NOPASSWD: ALL");
-            }
-            if (ending.exitStatus() == NOT_FOUND_STATUS
-                    || SUDO_NOT_FOUND.matcher(errors).find()) {
-                String program = command.arguments().get(0);
-                return problem(
-                        HostProblem.COMMAND_NOT_FOUND,
-                        program.equals("sh")
-                                ? node + ": a program is missing on the host: " + lastLine(errors)
-                                : node + ": there is no " + program + " on the host",
-                        "install it, or add it to the PATH for SSH commands on the host");
-            }
-            if (DISK_FULL.matcher(errors).find()) {
-                return problem(
-                        HostProblem.HOST_DISK_FULL,
-                        node + ": a disk on the host is full: " + lastLine(errors),
-                        "to see which one, run df -h on the host");
-            }
-            if (BUS_DENIED.matcher(errors).find()) {
-                return problem(
-                        HostProblem.HOST_ACCESS_DENIED,
-                        node + ": this user may not control services: " + lastLine(errors),
-                        "set sudo=true for the node in the inventory: raftkvctl context add --help");
-            }
-            return Optional.empty();
-        }
-
-        private static Optional<HostException> problem(HostProblem problem, String message, String remedy) {
-            return Optional.of(new HostException(problem, message, remedy));
-        }
-
-        static String lastLine(String errors) {
-            return errors.lines()
-                    .filter(line -> !line.isBlank())
-                    .reduce((first, second) -> second)
-                    .orElse("no error message");
-        }
     }
 }

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.hosts;
 
-import io.raftkv.ctl.hosts.CommandRunner.CommandOutcome;
 import io.raftkv.move.FileView;
 import io.raftkv.move.MountPoints;
 import java.io.IOException;

@@ -2,13 +2,12 @@ package io.raftkv.ctl.hosts;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.OfflineException;
-import io.raftkv.ctl.hosts.HostException.HostProblem;
 import io.raftkv.ctl.output.CtlException;
+import io.raftkv.move.DataMove;
+import io.raftkv.move.DataMover;
 import io.raftkv.move.DataMoves;
 import io.raftkv.move.DataPlace;
 import io.raftkv.move.MoveProgram;
-import io.raftkv.move.MovedData.Move;
-import io.raftkv.move.MovedData.Mover;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
@@ -27,9 +26,9 @@ import java.util.zip.ZipEntry;
  * Moves data directories on a host, by the agent's program there. Where that is missing, or older than this, the host gets
  * the few classes that it takes, and runs them with its Java.
  */
-public final class HostMover implements Mover {
+public final class HostMover implements DataMover {
     /** Of this machine, with the rights of this user. */
-    public static final Mover HERE = HostMover::here;
+    public static final DataMover HERE = HostMover::here;
 
     private static final List<String> PACKAGES = List.of("api", "check", "disk", "move");
 
@@ -52,7 +51,7 @@ public final class HostMover implements Mover {
         this.agent = new OfflineAgent(host, "raftkv-agent", host.usesSudo()).throwaway();
     }
 
-    private static Optional<Path> here(Move move, DataPlace place) throws IOException {
+    private static Optional<Path> here(DataMove move, DataPlace place) throws IOException {
         try {
             return DataMoves.of(DataMoves.FILES).move(move, place);
         } catch (OfflineException e) {
@@ -61,7 +60,7 @@ public final class HostMover implements Mover {
     }
 
     @Override
-    public Optional<Path> move(Move move, DataPlace place) {
+    public Optional<Path> move(DataMove move, DataPlace place) {
         List<String> kept = new ArrayList<>();
         List<String> arguments = new ArrayList<>(MoveProgram.arguments(move, place));
         arguments.add(0, "move");

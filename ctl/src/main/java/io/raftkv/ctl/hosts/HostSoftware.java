@@ -1,13 +1,8 @@
 package io.raftkv.ctl.hosts;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import io.raftkv.api.ConfigResponse;
 import io.raftkv.api.Json;
-import io.raftkv.api.NodeApi.ConfigResponse;
-import io.raftkv.ctl.hosts.CommandRunner.CommandOutcome;
-import io.raftkv.ctl.hosts.FileCopy.HostFile;
-import io.raftkv.ctl.hosts.HostException.CommandFailure;
-import io.raftkv.ctl.hosts.HostException.HostProblem;
-import io.raftkv.ctl.hosts.Software.ProgramReport;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -73,8 +68,8 @@ final class HostSoftware implements Software {
     }
 
     @Override
-    public ProgramReport examine(String mark) {
-        return ProgramReport.parse(
+    public AgentBinaryReport examine(String mark) {
+        return AgentBinaryReport.parse(
                 host.node(), run("examine", List.of(mark), TIMEOUT).lines());
     }
 
@@ -163,7 +158,7 @@ final class HostSoftware implements Software {
         if (!outcome.isSuccess()) {
             throw new HostException(
                     HostProblem.HOST_COMMAND_FAILED,
-                    host.node() + ": " + CommandFailure.lastLine(outcome.errors()),
+                    host.node() + ": " + HostFailureClassifier.lastLine(outcome.errors()),
                     null);
         }
         return outcome;

@@ -1,11 +1,6 @@
 package io.raftkv.ctl.hosts;
 
-import io.raftkv.ctl.hosts.OfflineAgent.AgentProgram;
 import io.raftkv.ctl.context.NodeEntry;
-import io.raftkv.ctl.hosts.FileServer.SshLogin;
-import io.raftkv.ctl.hosts.HostException.HostProblem;
-import io.raftkv.ctl.hosts.OpenSsh.PosixQuoting;
-import io.raftkv.ctl.hosts.OpenSsh.SshConnections;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -60,14 +55,16 @@ public final class Hosts implements AutoCloseable {
                 + node.ssh().orElseThrow() + " " + quoted;
     }
 
-/** Checks whether a playground runs the node, instead of systemd. */
-public boolean isPlayground(NodeEntry node) { return node.isLocal() && others.apply(node).isPresent(); }
+    /** Checks whether a playground runs the node, instead of systemd. */
+    public boolean isPlayground(NodeEntry node) {
+        return node.isLocal() && others.apply(node).isPresent();
+    }
 
-/** Returns the agent's offline commands on the node's host. */
-public OfflineAgent offlineAgent(NodeEntry node) {
-String program = node.isLocal() ? AgentProgram.find(environment).toString() : "raftkv-agent";
-return new OfflineAgent(host(node), program, node.sudo());
-}
+    /** Returns the agent's offline commands on the node's host. */
+    public OfflineAgent offlineAgent(NodeEntry node) {
+        String program = node.isLocal() ? AgentBinaryLocator.find(environment).toString() : "raftkv-agent";
+        return new OfflineAgent(host(node), program, node.sudo());
+    }
 
     private CommandRunner runner(NodeEntry node) {
         if (node.ssh().isPresent()) {

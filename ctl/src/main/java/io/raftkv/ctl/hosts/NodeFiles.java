@@ -1,18 +1,18 @@
 package io.raftkv.ctl.hosts;
 
 import io.raftkv.api.OfflineException;
+import io.raftkv.move.DataMover;
 import io.raftkv.move.DataMoves;
 import io.raftkv.move.DataPlace;
 import io.raftkv.move.FileView;
 import io.raftkv.move.MovedData;
-import io.raftkv.move.MovedData.Mover;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 
 /** The files of a node on its machine, and the way to move its data directory there. */
-public record NodeFiles(FileView view, Mover mover) {
+public record NodeFiles(FileView view, DataMover mover) {
     /** Of this machine, with the rights of this user. */
     public static final NodeFiles HERE = new NodeFiles(DataMoves.FILES, HostMover.HERE);
 

@@ -6,25 +6,13 @@ import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.api.OfflineException;
-import io.raftkv.check.Daemon;
-import io.raftkv.ctl.hosts.CommandRunner.CommandInput;
-import io.raftkv.ctl.hosts.CommandRunner.CommandOutcome;
 import io.raftkv.ctl.output.CtlException;
-import java.io.Closeable;
 import java.io.OutputStream;
-import java.net.URISyntaxException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /** {@code raftkv-agent offline …} on one machine. Its exit codes become those of raftkvctl. */
 public final class OfflineAgent {
@@ -69,24 +57,17 @@ public final class OfflineAgent {
         return new OfflineAgent(host, program, asRoot, asOwner, throwaway);
     }
 
-    /** @param remarks warnings and advice beside the result, a line each */
-    public record Result(ExitCode exitCode, List<String> remarks) {
-        public Result {
-            remarks = List.copyOf(remarks);
-        }
-    }
-
     /**
      * Runs one command to its end; reading every byte of a large directory takes as long as it takes.
      *
      * @param lines hears its result as it comes
      * @throws CtlException if there is no result, with the agent's reason and remedy
      */
-    public Result run(List<String> arguments, Consumer<String> lines) {
+    public OfflineRunResult run(List<String> arguments, Consumer<String> lines) {
         return run(command(arguments), lines);
     }
 
-    Result run(HostCommand command, Consumer<String> lines) {
+    OfflineRunResult run(HostCommand command, Consumer<String> lines) {
         boolean[] answered = {false};
         CommandOutcome outcome = host.stream(command, line -> {
             answered[0] = true;
@@ -97,7 +78,7 @@ public final class OfflineAgent {
         if (exitCode != ExitCode.OK && !answered[0]) {
             throw failure(exitCode, errors);
         }
-        return new Result(
+        return new OfflineRunResult(
                 exitCode, errors.stream().map(OfflineAgent::withoutName).toList());
     }
 
@@ -120,8 +101,8 @@ public final class OfflineAgent {
      *
      * @param arguments of a command that knows {@code --when-told}, without it
      */
-    public WaitingCommand prepare(List<String> arguments) {
-        return new WaitingCommand(this, arguments);
+    public PrestartedCommand prepare(List<String> arguments) {
+        return new PrestartedCommand(this, arguments);
     }
 
     HostCommand command(List<String> arguments) {
@@ -209,137 +190,5 @@ public final class OfflineAgent {
 
     private static String withoutName(String line) {
         return line.startsWith(NAME) ? line.substring(NAME.length()) : line;
-    }
-
-    /** Finds the program {@code raftkv-agent} of this machine. */
-    public static final class AgentProgram {
-        private static final String VARIABLE = "RAFTKV_AGENT";
-        private static final String NAME = "raftkv-agent";
-
-        private AgentProgram() {}
-
-        /**
-         * Looks at {@code RAFTKV_AGENT}, then beside this installation of {@code raftkvctl} (packages put both programs into
-         * one place, a build into {@code agent/target/dist}), then along {@code PATH}.
-         *
-         * @throws CtlException when there is none, naming the places
-         */
-        public static Path find(Map<String, String> environment) {
-            String given = environment.get(VARIABLE);
-            if (given != null && !given.isBlank()) {
-                Path program = Path.of(given).toAbsolutePath();
-                if (!Files.isExecutable(program)) {
-                    throw new CtlException(
-                            ExitCode.REFUSED,
-                            VARIABLE + " is set to " + program + ", which cannot be executed",
-                            "set it to the path of raftkv-agent, or unset it");
-                }
-                return program;
-            }
-            List<Path> candidates = Stream.concat(
-                            besideInstallation().stream(), alongPath(environment.getOrDefault("PATH", "")))
-                    .toList();
-            return candidates.stream()
-                    .filter(Files::isExecutable)
-                    .findFirst()
-                    .orElseThrow(() -> new CtlException(
-                            ExitCode.REFUSED,
-                            NAME + " was not found next to this program or on PATH",
-                            "install it, or set " + VARIABLE + " to its path"));
-        }
-
-        private static List<Path> besideInstallation() {
-            return installation()
-                    .map(home -> Stream.of(
-                                    home.resolve("bin").resolve(NAME),
-                                    home.resolveSibling(NAME).resolve("bin").resolve(NAME),
-                                    home.resolve("../../../agent/target/dist/bin")
-                                            .resolve(NAME))
-                            .map(Path::normalize)
-                            .toList())
-                    .orElse(List.of());
-        }
-
-        /** @return the directory above {@code lib/} with this class's jar, or the like for classes in {@code target/} */
-        private static Optional<Path> installation() {
-            try {
-                Path code = Path.of(Objects.requireNonNull(
-                                AgentProgram.class.getProtectionDomain().getCodeSource())
-                        .getLocation()
-                        .toURI());
-                // target/dist/lib/raftkv-ctl.jar, and target/classes when run from a build that was not packaged
-                Path home = Files.isDirectory(code)
-                        ? code.resolveSibling("dist")
-                        : code.getParent().getParent();
-                return Optional.ofNullable(home);
-            } catch (URISyntaxException e) {
-                return Optional.empty();
-            }
-        }
-
-        private static Stream<Path> alongPath(String path) {
-            return Stream.of(path.split(":"))
-                    .filter(directory -> !directory.isEmpty())
-                    .map(directory -> Path.of(directory).resolve(NAME).toAbsolutePath());
-        }
-    }
-
-    /**
-     * A command of an {@link OfflineAgent} that has started and waits for the signal to begin. If it is closed before that, it
-     * ends. If it ended too early, because the connection to its host was lost or its program cannot wait, it is run again.
-     */
-    public static final class WaitingCommand implements Closeable {
-        private static final String WAITING = "--when-told";
-
-        private final OfflineAgent agent;
-        private final List<String> arguments;
-        private final CompletableFuture<Boolean> word = new CompletableFuture<>();
-        private final CompletableFuture<String> answer;
-
-        WaitingCommand(OfflineAgent agent, List<String> arguments) {
-            this.agent = agent;
-            this.arguments = List.copyOf(arguments);
-            List<String> waiting = new ArrayList<>(arguments);
-            waiting.add(1, WAITING);
-            HostCommand command = agent.command(waiting).reading(input -> {
-                if (word.join()) {
-                    input.write('\n');
-                }
-            });
-            answer = CompletableFuture.supplyAsync(() -> run(command), WaitingCommand::start);
-        }
-
-        private String run(HostCommand command) {
-            StringBuilder lines = new StringBuilder();
-            agent.run(command, line -> lines.append(line).append('\n'));
-            return lines.toString();
-        }
-
-        private static void start(Runnable task) {
-            Daemon.start("waiting command", task);
-        }
-
-        /**
-         * Lets it begin, and waits for its end.
-         *
-         * @return what it printed
-         * @throws io.raftkv.ctl.output.CtlException if there is no result, with the agent's reason and remedy
-         */
-        public String go() {
-            if (answer.isDone()) {
-                return run(agent.command(arguments));
-            }
-            word.complete(true);
-            try {
-                return answer.join();
-            } catch (CompletionException e) {
-                throw e.getCause() instanceof RuntimeException failure ? failure : e;
-            }
-        }
-
-        @Override
-        public void close() {
-            word.complete(false);
-        }
     }
 }

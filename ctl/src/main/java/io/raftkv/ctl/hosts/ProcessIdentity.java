@@ -19,12 +19,6 @@ public record ProcessIdentity(long pid, long startTicks, String bootId) {
     private static final Path PROCESSES = Path.of("/proc");
     private static final Path BOOT_ID = PROCESSES.resolve("sys/kernel/random/boot_id");
 
-    /** What {@code proc(5)} says of a process that is still there. */
-    public enum State {
-        RUNNING,
-        STOPPED_BY_SIGNAL
-    }
-
     /** @return the process that has this pid now, empty when there is none */
     public static Optional<ProcessIdentity> of(long pid) throws IOException {
         Optional<Stat> stat = Stat.read(pid);
@@ -80,7 +74,7 @@ public record ProcessIdentity(long pid, long startTicks, String bootId) {
     }
 
     /** @return the state of this very process, empty when it has ended, whoever has its pid now */
-    public Optional<State> state() throws IOException {
+    public Optional<LiveProcessState> state() throws IOException {
         if (!bootId.equals(bootOfThisMachine())) {
             return Optional.empty();
         }
@@ -96,7 +90,7 @@ public record ProcessIdentity(long pid, long startTicks, String bootId) {
         return Files.readString(BOOT_ID).strip();
     }
 
-    private record Stat(State state, long startTicks) {
+    private record Stat(LiveProcessState state, long startTicks) {
         /** Field 20, counted from field 3, the first after the command's name. */
         private static final int THREADS_AFTER_NAME = 17;
 
@@ -124,7 +118,7 @@ public record ProcessIdentity(long pid, long startTicks, String bootId) {
             if (letter == 'X' || letter == 'Z' && !threadsLeft) {
                 return Optional.empty();
             }
-            State state = letter == 'T' ? State.STOPPED_BY_SIGNAL : State.RUNNING;
+            LiveProcessState state = letter == 'T' ? LiveProcessState.STOPPED_BY_SIGNAL : LiveProcessState.RUNNING;
             return Optional.of(new Stat(state, Long.parseLong(fields[START_TICKS_AFTER_NAME])));
         }
     }

@@ -1,8 +1,6 @@
 package io.raftkv.ctl.hosts;
 
 import io.raftkv.config.ConfigFile;
-import io.raftkv.ctl.hosts.FileCopy.HostFile;
-import io.raftkv.ctl.hosts.HostException.HostProblem;
 import io.raftkv.disk.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -21,15 +19,6 @@ import java.util.Optional;
 public record RemoteFile(Host host, String path) {
     private static final int BYTES_MAX = 1 << 20;
     private static final Duration COPY_MAX = Duration.ofMinutes(1);
-
-    /**
-     * @param mode octal
-     * @param owner {@code user:group}
-     */
-    public record Rights(String mode, String owner) {
-        /** Of a configuration that holds secrets: the agent may read it. */
-        public static final Rights OF_SETTINGS = new Rights("640", "root:raftkv");
-    }
 
     public byte[] bytes() {
         return host.read(path, BYTES_MAX);
@@ -64,12 +53,12 @@ public record RemoteFile(Host host, String path) {
         return ConfigFile.read(path, bytes());
     }
 
-    public Rights rights() {
+    public RemoteFilePermissions rights() {
         String[] found = host.require(host.privileged("stat", "-L", "-c", "%a %u:%g", "--", path))
                 .text()
                 .strip()
                 .split(" ");
-        return new Rights(found[0], found[1]);
+        return new RemoteFilePermissions(found[0], found[1]);
     }
 
     /** The file that this one leads to, if it is a link: to write there leaves the link as it is. */
@@ -85,7 +74,7 @@ public record RemoteFile(Host host, String path) {
     }
 
     /** Whole or not at all. */
-    public void write(byte[] bytes, Rights rights) {
+    public void write(byte[] bytes, RemoteFilePermissions rights) {
         try {
             host.copy(
                     () -> new ByteArrayInputStream(bytes),
@@ -97,7 +86,7 @@ public record RemoteFile(Host host, String path) {
         }
     }
 
-    public void write(String text, Rights rights) {
+    public void write(String text, RemoteFilePermissions rights) {
         write(text.getBytes(StandardCharsets.UTF_8), rights);
     }
 
@@ -106,7 +95,7 @@ public record RemoteFile(Host host, String path) {
     }
 
     /** @return why the agent there would not start with this text in this place, in its own words; empty if it would */
-    public List<String> problemsWith(String text, Rights rights, Software agent) {
+    public List<String> problemsWith(String text, RemoteFilePermissions rights, Software agent) {
         RemoteFile trial = beside(".next");
         try {
             trial.write(text, rights);

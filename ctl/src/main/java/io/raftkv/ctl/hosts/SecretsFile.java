@@ -2,7 +2,6 @@ package io.raftkv.ctl.hosts;
 
 import io.raftkv.config.Values;
 import io.raftkv.ctl.context.NodeEntry;
-import io.raftkv.ctl.hosts.RemoteFile.Rights;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,11 +43,11 @@ public final class SecretsFile {
         if (text.isPresent()) {
             file.followed().write(changed, file.rights());
         } else if (directory.equals(Service.PACKAGED_SETTINGS)) {
-            file.write(changed, Rights.OF_SETTINGS);
+            file.write(changed, RemoteFilePermissions.OF_SETTINGS);
         } else {
             String owner =
                     new RemoteFile(file.host(), directory.toString()).rights().owner();
-            file.write(changed, new Rights("600", owner));
+            file.write(changed, new RemoteFilePermissions("600", owner));
         }
     }
 

@@ -1,11 +1,5 @@
 package io.raftkv.ctl.hosts;
 
-import io.raftkv.ctl.hosts.CommandRunner.CommandOutcome;
-import io.raftkv.ctl.hosts.Host.Redaction;
-import io.raftkv.ctl.hosts.HostException.CommandFailure;
-import io.raftkv.ctl.hosts.HostException.HostProblem;
-import io.raftkv.ctl.hosts.Service.LogQuery;
-import io.raftkv.ctl.hosts.Service.ServiceStatus;
 import io.raftkv.ctl.output.CtlException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -129,13 +123,13 @@ public final class SystemdService implements Service {
     }
 
     /** systemd(1), "Units": the states that a unit can have. */
-    private static ServiceStatus.State state(String active) {
+    private static ServiceState state(String active) {
         return switch (active) {
-            case "active", "reloading" -> ServiceStatus.State.RUNNING;
-            case "activating" -> ServiceStatus.State.STARTING;
-            case "deactivating" -> ServiceStatus.State.STOPPING;
-            case "failed" -> ServiceStatus.State.FAILED;
-            default -> ServiceStatus.State.STOPPED;
+            case "active", "reloading" -> ServiceState.RUNNING;
+            case "activating" -> ServiceState.STARTING;
+            case "deactivating" -> ServiceState.STOPPING;
+            case "failed" -> ServiceState.FAILED;
+            default -> ServiceState.STOPPED;
         };
     }
 
@@ -172,7 +166,7 @@ public final class SystemdService implements Service {
         HostCommand command = host.privileged(arguments.toArray(String[]::new));
         CommandOutcome outcome = host.stream(query.follow() ? command.within(HostCommand.NO_LIMIT) : command, line -> {
             if (!line.startsWith("-- ")) { // journalctl's own words: where the journal begins, that it is empty
-                lines.accept(Redaction.of(line));
+                lines.accept(HostOutputRedactor.of(line));
             }
         });
         if (OTHERS_HIDDEN.matcher(outcome.errors()).find()) {
@@ -185,7 +179,7 @@ public final class SystemdService implements Service {
             throw new HostException(
                     HostProblem.HOST_COMMAND_FAILED,
                     host.node() + ": journalctl exited with code " + outcome.exitStatus() + ": "
-                            + CommandFailure.lastLine(outcome.errors()),
+                            + HostFailureClassifier.lastLine(outcome.errors()),
                     null);
         }
     }

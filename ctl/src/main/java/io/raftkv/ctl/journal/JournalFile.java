@@ -1,21 +1,16 @@
 package io.raftkv.ctl.journal;
 
 import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
-import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.check.Check;
 import io.raftkv.check.Checksum;
-import io.raftkv.check.ProblemWords;
-import io.raftkv.ctl.output.CtlException;
 import io.raftkv.disk.Disk;
-import io.raftkv.disk.Disk.DiskFile;
+import io.raftkv.disk.DiskFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -37,7 +32,8 @@ final class JournalFile implements Closeable {
     }
 
     /** Durable, with its name, when this returns. */
-    static JournalFile create(Disk disk, Path path, Privacy privacy, JournalRecord.Begun begun) throws IOException {
+    static JournalFile create(Disk disk, Path path, PermissionPolicy privacy, JournalRecord.Begun begun)
+            throws IOException {
         DiskFile file = disk.create(path);
         try {
             privacy.restrict(path);
@@ -56,7 +52,7 @@ final class JournalFile implements Closeable {
      * Cuts off a torn tail before anything can be appended. If a process was killed, the rest may be only in the page
      * cache: it is forced to disk before anybody acts on it.
      *
-     * @throws JournalDamagedException if it cannot be trusted
+     * @throws JournalCorruptException if it cannot be trusted
      */
     static JournalFile open(Disk disk, Path path) throws IOException {
         DiskFile file = disk.openForWriting(path);
@@ -86,7 +82,7 @@ final class JournalFile implements Closeable {
     private static JournalLines.Content content(Path path, DiskFile file) throws IOException {
         long size = file.size();
         if (size > SIZE_BYTES_MAX) {
-            throw new JournalDamagedException(path, 1, 0, "the file (" + size + " bytes) is not a valid journal");
+            throw new JournalCorruptException(path, 1, 0, "the file (" + size + " bytes) is not a valid journal");
         }
         ByteBuffer bytes = ByteBuffer.allocate((int) size);
         while (bytes.hasRemaining() && file.read(bytes, bytes.position()) >= 0) {
@@ -99,7 +95,7 @@ final class JournalFile implements Closeable {
         if (!content.records().isEmpty()
                 && content.records().get(0) instanceof JournalRecord.Begun begun
                 && begun.formatVersion() != JournalRecord.FORMAT_VERSION) {
-            throw new JournalDamagedException(
+            throw new JournalCorruptException(
                     path,
                     1,
                     0,
@@ -109,7 +105,7 @@ final class JournalFile implements Closeable {
         try {
             return Operation.of(content.records());
         } catch (IllegalArgumentException e) {
-            throw new JournalDamagedException(path, content.records().size(), 0, e.getMessage());
+            throw new JournalCorruptException(path, content.records().size(), 0, e.getMessage());
         }
     }
 
@@ -162,7 +158,7 @@ final class JournalFile implements Closeable {
             return line.getBytes(StandardCharsets.UTF_8);
         }
 
-        /** @throws JournalDamagedException naming line and offset of the first line that is not as it was written */
+        /** @throws JournalCorruptException naming line and offset of the first line that is not as it was written */
         static Content decode(Path file, byte[] bytes) {
             List<JournalRecord> records = new ArrayList<>();
             int start = 0;
@@ -170,7 +166,7 @@ final class JournalFile implements Closeable {
                 Optional<String> problem = problem(bytes, start, end);
                 if (problem.isPresent()) {
                     if (isWholeLineAfter(bytes, end + 1)) {
-                        throw new JournalDamagedException(file, records.size() + 1, start, problem.get());
+                        throw new JournalCorruptException(file, records.size() + 1, start, problem.get());
                     }
                     break;
                 }
@@ -217,41 +213,11 @@ final class JournalFile implements Closeable {
             try {
                 return Json.mapper().readValue(content, JournalRecord.class);
             } catch (InvalidTypeIdException e) {
-                throw new JournalDamagedException(
+                throw new JournalCorruptException(
                         file, line, start, "unknown record type '" + e.getTypeId() + "', written by a newer raftkvctl");
             } catch (IOException e) {
-                throw new JournalDamagedException(file, line, start, "this is not a journal record");
+                throw new JournalCorruptException(file, line, start, "this is not a journal record");
             }
         }
-    }
-
-    /** A journal that cannot be trusted: a line is damaged, and it is not just a half-written last line. */
-    public static final class JournalDamagedException extends CtlException {
-        private static final long serialVersionUID = 1L;
-
-        JournalDamagedException(Path file, int line, long offset, String problem) {
-            super(
-                    ExitCode.DAMAGED,
-                    file + " is corrupt at line " + line + ", byte " + offset + ": " + problem,
-                    "read the file and check the cluster, then move the file away: mv " + file + " " + file
-                            + ".damaged");
-        }
-    }
-
-    /** The journal could not be written, so nothing more may be done: what is on the disk is not known. */
-    public static final class JournalWriteException extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        JournalWriteException(Path file, IOException cause) {
-            super("cannot write the journal " + file + ": " + ProblemWords.reason(cause), cause);
-        }
-    }
-
-    /** Who may read what was just created, before anything is in it. */
-    interface Privacy {
-        Privacy OWNER_ONLY = path -> Files.setPosixFilePermissions(
-                path, PosixFilePermissions.fromString(Files.isDirectory(path) ? "rwx------" : "rw-------"));
-
-        void restrict(Path path) throws IOException;
     }
 }

@@ -3,7 +3,6 @@ package io.raftkv.ctl.journal;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.ctl.journal.Operation.Ending;
 import java.util.List;
 
 /**
@@ -65,5 +64,5 @@ public sealed interface JournalRecord {
     record Undone(int step, boolean undone, String remark, long atMillis) implements JournalRecord {}
 
     /** Always the last. */
-    record Ended(Ending as, String remark, long atMillis) implements JournalRecord {}
+    record Ended(OperationOutcome as, String remark, long atMillis) implements JournalRecord {}
 }

@@ -1,6 +1,5 @@
 package io.raftkv.ctl.journal;
 
-import com.fasterxml.jackson.annotation.JsonValue;
 import io.raftkv.api.ExitCode;
 import io.raftkv.check.Check;
 import io.raftkv.ctl.journal.JournalRecord.AbortBegun;
@@ -11,11 +10,9 @@ import io.raftkv.ctl.journal.JournalRecord.Failed;
 import io.raftkv.ctl.journal.JournalRecord.Intended;
 import io.raftkv.ctl.journal.JournalRecord.Resumed;
 import io.raftkv.ctl.journal.JournalRecord.Undone;
-import io.raftkv.ctl.journal.Operation.StepState;
 import io.raftkv.ctl.output.CtlException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -109,93 +106,7 @@ public record Operation(Begun begun, List<StepState> steps, boolean aborting, Op
     /** Steps that could not be rolled back, after an abort. */
     public List<StepState> notUndone() {
         return steps.stream()
-                .filter(step -> step.progress() == StepState.Progress.NOT_UNDONE)
+                .filter(step -> step.progress() == StepPhase.NOT_UNDONE)
                 .toList();
-    }
-
-    /**
-     * What the journal says of one step.
-     *
-     * @param mayHaveActed its action was begun at least once, and has not been rolled back since
-     * @param beganMillis when the last action began
-     * @param endedMillis when it was last known to be done, failed or undone
-     * @param note an error, or what an undo remarked
-     */
-    public record StepState(
-            int number,
-            String name,
-            Progress progress,
-            boolean mayHaveActed,
-            Optional<Long> beganMillis,
-            Optional<Long> endedMillis,
-            Optional<String> note) {
-        /** How far it is. */
-        public enum Progress {
-            PENDING,
-            INTENDED,
-            DONE,
-            FAILED,
-            UNDONE,
-            NOT_UNDONE;
-
-            @JsonValue
-            @Override
-            public String toString() {
-                return name().toLowerCase(Locale.ROOT).replace('_', ' ');
-            }
-        }
-
-        static StepState pending(int number, String name) {
-            return new StepState(
-                    number, name, Progress.PENDING, false, Optional.empty(), Optional.empty(), Optional.empty());
-        }
-
-        /** Whether an abort has to look at it. */
-        public boolean isToBeUndone() {
-            return mayHaveActed && progress != Progress.NOT_UNDONE;
-        }
-
-        /** Whether the journal says anything about it, even if it was only found to be done already. */
-        public boolean isBegun() {
-            return progress != Progress.PENDING && progress != Progress.UNDONE;
-        }
-
-        StepState intended(long atMillis) {
-            return new StepState(
-                    number, name, Progress.INTENDED, true, Optional.of(atMillis), Optional.empty(), Optional.empty());
-        }
-
-        StepState done(boolean found, long atMillis) {
-            return with(
-                    Progress.DONE, mayHaveActed, atMillis, found ? Optional.of("was already done") : Optional.empty());
-        }
-
-        StepState failed(String error, long atMillis) {
-            return with(Progress.FAILED, mayHaveActed, atMillis, Optional.of(error));
-        }
-
-        StepState undone(boolean undone, Optional<String> remark, long atMillis) {
-            return with(undone ? Progress.UNDONE : Progress.NOT_UNDONE, !undone, atMillis, remark);
-        }
-
-        private StepState with(Progress next, boolean acted, long atMillis, Optional<String> words) {
-            return new StepState(number, name, next, acted, beganMillis, Optional.of(atMillis), words);
-        }
-    }
-
-    /** How an operation was over. */
-    public enum Ending {
-        /** Every proof held. */
-        DONE,
-        /** Everything that can be taken back was. */
-        ABORTED,
-        /** Given up as it stood: neither finished nor taken back. */
-        FAILED;
-
-        @JsonValue
-        @Override
-        public String toString() {
-            return name().toLowerCase(Locale.ROOT);
-        }
     }
 }

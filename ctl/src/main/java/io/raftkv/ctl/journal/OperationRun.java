@@ -2,12 +2,6 @@ package io.raftkv.ctl.journal;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.check.ProblemWords;
-import io.raftkv.ctl.journal.JournalFile.JournalWriteException;
-import io.raftkv.ctl.journal.Operation.Ending;
-import io.raftkv.ctl.journal.Operation.StepState;
-import io.raftkv.ctl.journal.OperationStore.OpenOperation;
-import io.raftkv.ctl.journal.Step.ProgressListener;
-import io.raftkv.ctl.journal.Step.UndoResult;
 import io.raftkv.ctl.output.CtlException;
 import java.io.IOException;
 import java.time.Clock;
@@ -23,19 +17,12 @@ import java.util.function.BooleanSupplier;
  */
 public final class OperationRun {
     private final Procedure procedure;
-    private final OpenOperation journal;
+    private final LockedOperation journal;
     private final OperationListener listener;
     private final BooleanSupplier stopRequested;
     private final StepPermit permit;
     private final Clock clock;
     private OptionalInt failedStep = OptionalInt.empty();
-
-    /** How a run came back, other than by an exception. */
-    public enum Outcome {
-        ENDED,
-        /** Stopped between two steps, on request; it can be resumed. */
-        STOPPED
-    }
 
     /**
      * @param stopRequested asked between steps
@@ -44,7 +31,7 @@ public final class OperationRun {
      */
     public OperationRun(
             Procedure procedure,
-            OpenOperation journal,
+            LockedOperation journal,
             OperationListener listener,
             BooleanSupplier stopRequested,
             StepPermit permit,
@@ -73,7 +60,7 @@ public final class OperationRun {
      * @throws IOException or {@link CtlException} of the step that failed; if no step had any effect, the operation has
      *     ended as aborted, otherwise it can be resumed
      */
-    public Outcome carryOut() throws IOException {
+    public ExecutionOutcome carryOut() throws IOException {
         journal.operation().requireOpen();
         if (journal.operation().aborting()) {
             throw new CtlException(
@@ -83,7 +70,7 @@ public final class OperationRun {
         }
         for (int number = 1; number <= procedure.steps().size(); number++) {
             if (stopRequested.getAsBoolean()) {
-                return Outcome.STOPPED;
+                return ExecutionOutcome.STOPPED;
             }
             try {
                 carryOut(number, procedure.steps().get(number - 1));
@@ -94,8 +81,8 @@ public final class OperationRun {
                 throw e;
             }
         }
-        journal.append(new JournalRecord.Ended(Ending.DONE, null, clock.millis()));
-        return Outcome.ENDED;
+        journal.append(new JournalRecord.Ended(OperationOutcome.DONE, null, clock.millis()));
+        return ExecutionOutcome.ENDED;
     }
 
     /**
@@ -109,7 +96,7 @@ public final class OperationRun {
     private void carryOut(int number, Step step) throws IOException {
         listener.examined(number, step.name());
         if (isDoneOrElseReady(number, step)) {
-            if (journal.operation().steps().get(number - 1).progress() != StepState.Progress.DONE) {
+            if (journal.operation().steps().get(number - 1).progress() != StepPhase.DONE) {
                 journal.append(new JournalRecord.Done(number, true, clock.millis()));
             }
             listener.found(number, step.name());
@@ -173,7 +160,7 @@ public final class OperationRun {
         boolean early = procedure.steps().stream().anyMatch(Step::isBegunEarly);
         if (journal.operation().isWithoutEffect() && !early) {
             String remark = "nothing was changed: " + ProblemWords.of(failure);
-            journal.append(new JournalRecord.Ended(Ending.ABORTED, remark, clock.millis()));
+            journal.append(new JournalRecord.Ended(OperationOutcome.ABORTED, remark, clock.millis()));
         }
     }
 
@@ -183,7 +170,7 @@ public final class OperationRun {
      * @throws IOException or {@link CtlException} of the undo that failed; steps before that one were not touched, and
      *     the abort can be repeated
      */
-    public Outcome takeBack(Operator operator) throws IOException {
+    public ExecutionOutcome takeBack(Operator operator) throws IOException {
         journal.operation().requireOpen();
         if (!journal.operation().aborting()) {
             journal.append(new JournalRecord.AbortBegun(operator, clock.millis()));
@@ -193,18 +180,17 @@ public final class OperationRun {
                 continue;
             }
             if (stopRequested.getAsBoolean()) {
-                return Outcome.STOPPED;
+                return ExecutionOutcome.STOPPED;
             }
             takeBack(number, procedure.steps().get(number - 1));
         }
-        journal.append(new JournalRecord.Ended(Ending.ABORTED, null, clock.millis()));
-        return Outcome.ENDED;
+        journal.append(new JournalRecord.Ended(OperationOutcome.ABORTED, null, clock.millis()));
+        return ExecutionOutcome.ENDED;
     }
 
     private boolean isToBeUndone(int number) {
         StepState state = journal.operation().steps().get(number - 1);
-        boolean open =
-                state.progress() != StepState.Progress.UNDONE && state.progress() != StepState.Progress.NOT_UNDONE;
+        boolean open = state.progress() != StepPhase.UNDONE && state.progress() != StepPhase.NOT_UNDONE;
         return state.isToBeUndone() || open && procedure.steps().get(number - 1).isBegunEarly();
     }
 
@@ -233,42 +219,5 @@ public final class OperationRun {
             unwritten.addSuppressed(e);
             throw unwritten;
         }
-    }
-
-    /** Hears how an operation goes, after the journal has it. Steps count from 1. */
-    public interface OperationListener {
-        OperationListener NONE = new OperationListener() {};
-
-        /** Whether the step is done already is being asked, which can take a while on a host. */
-        default void examined(int step, String name) {}
-
-        /** An action, or an undo, begins. */
-        default ProgressListener started(int step, String name) {
-            return ProgressListener.NONE;
-        }
-
-        default void done(int step, String name) {}
-
-        /** The proof held before anything was done. */
-        default void found(int step, String name) {}
-
-        default void failed(int step, String name) {}
-
-        default void undone(int step, String name, UndoResult result) {}
-    }
-
-    /**
-     * Asked before each step that is carried out or taken back: whether this process may still change what it works on.
-     */
-    @FunctionalInterface
-    public interface StepPermit {
-        /** Always permits: nobody else can be changing the same thing. */
-        StepPermit ALWAYS = (number, step) -> {};
-
-        /**
-         * @param number of the step, from 1
-         * @throws IOException or {@link io.raftkv.ctl.output.CtlException} when not; the step is not begun then
-         */
-        void require(int number, Step step) throws IOException;
     }
 }

@@ -1,11 +1,7 @@
 package io.raftkv.ctl.journal;
 
-import com.fasterxml.jackson.annotation.JsonValue;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.hosts.ProcessIdentity;
-import io.raftkv.ctl.journal.JournalFile.JournalDamagedException;
-import io.raftkv.ctl.journal.JournalFile.JournalWriteException;
-import io.raftkv.ctl.journal.JournalFile.Privacy;
 import io.raftkv.ctl.journal.JournalRecord.Begun;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.disk.Disk;
@@ -23,7 +19,6 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -45,10 +40,10 @@ public final class OperationStore {
     private final Disk disk;
     private final Path directory;
     private final Clock clock;
-    private final Retention retention;
+    private final JournalRetention retention;
     private final Random random = new SecureRandom();
 
-    public OperationStore(Disk disk, Path directory, Clock clock, Retention retention) {
+    public OperationStore(Disk disk, Path directory, Clock clock, JournalRetention retention) {
         this.disk = disk;
         this.directory = directory.toAbsolutePath();
         this.clock = clock;
@@ -62,7 +57,7 @@ public final class OperationStore {
      * @param context name of the cluster's context
      * @throws CtlException when an unfinished operation works on the same subject
      */
-    public OpenOperation begin(Procedure procedure, String id, String context, Operator operator, String program)
+    public LockedOperation begin(Procedure procedure, String id, String context, Operator operator, String program)
             throws IOException {
         try (OperationLock ignored = lockDirectory()) {
             List<StoredOperation> stored = list();
@@ -84,7 +79,8 @@ public final class OperationStore {
                         clock.millis(),
                         procedure.parameters(),
                         procedure.stepNames());
-                return new OpenOperation(path, JournalFile.create(disk, path, Privacy.OWNER_ONLY, begun), lock);
+                return new LockedOperation(
+                        path, JournalFile.create(disk, path, PermissionPolicy.OWNER_ONLY, begun), lock);
             } catch (IOException | RuntimeException e) {
                 lock.close();
                 throw e;
@@ -131,7 +127,7 @@ public final class OperationStore {
     /** Makes the directory, for its owner only, and keeps other processes from beginning or forgetting anything. */
     private OperationLock lockDirectory() throws IOException {
         disk.createDirectories(directory);
-        Privacy.OWNER_ONLY.restrict(directory);
+        PermissionPolicy.OWNER_ONLY.restrict(directory);
         return OperationLock.await(directory.resolve(LOCK));
     }
 
@@ -141,11 +137,11 @@ public final class OperationStore {
      * @param takenOver hears of a process that had it and is gone
      * @throws CtlException when there is none, when another process is at it, or when its journal is damaged
      */
-    public OpenOperation open(String id, Consumer<String> takenOver) throws IOException {
+    public LockedOperation open(String id, Consumer<String> takenOver) throws IOException {
         requireExisting(id);
         OperationLock lock = OperationLock.take(lock(id), "operation " + id, takenOver);
         try {
-            return new OpenOperation(journal(id), JournalFile.open(disk, journal(id)), lock);
+            return new LockedOperation(journal(id), JournalFile.open(disk, journal(id)), lock);
         } catch (IOException | RuntimeException e) {
             lock.close();
             throw e;
@@ -202,7 +198,7 @@ public final class OperationStore {
         try {
             return JournalFile.read(disk, journal(id))
                     .map(operation -> new StoredOperation(id, Optional.of(operation), Optional.empty(), pid));
-        } catch (JournalDamagedException e) {
+        } catch (JournalCorruptException e) {
             return Optional.of(new StoredOperation(id, Optional.empty(), Optional.of(e.getMessage()), pid));
         }
     }
@@ -246,67 +242,6 @@ public final class OperationStore {
 
     private Path lock(String id) {
         return directory.resolve(id + LOCK);
-    }
-
-    /**
-     * One operation as it lies on the disk.
-     *
-     * @param operation empty if its journal cannot be trusted
-     * @param problem why not
-     * @param pid of the process that carries it out now
-     */
-    public record StoredOperation(
-            String id, Optional<Operation> operation, Optional<String> problem, Optional<Long> pid) {
-        /** How it stands. */
-        public enum State {
-            RUNNING,
-            /** Unfinished, and no process is running it. */
-            INTERRUPTED,
-            /** Partly rolled back, and no process is running it. */
-            HALF_ABORTED,
-            DONE,
-            ABORTED,
-            FAILED,
-            DAMAGED;
-
-            @JsonValue
-            @Override
-            public String toString() {
-                return name().toLowerCase(Locale.ROOT).replace('_', '-');
-            }
-        }
-
-        public State state() {
-            if (operation.isEmpty()) {
-                return State.DAMAGED;
-            }
-            Operation known = operation.get();
-            if (known.ended().isPresent()) {
-                return switch (known.ended().get().as()) {
-                    case DONE -> State.DONE;
-                    case ABORTED -> State.ABORTED;
-                    case FAILED -> State.FAILED;
-                };
-            }
-            if (pid.isPresent()) {
-                return State.RUNNING;
-            }
-            return known.aborting() ? State.HALF_ABORTED : State.INTERRUPTED;
-        }
-
-        public boolean isUnfinished() {
-            return operation.isPresent() && operation.get().ended().isEmpty();
-        }
-    }
-
-    /**
-     * How long ended operations are remembered; unfinished ones are never forgotten.
-     *
-     * @param count of the youngest that are kept
-     * @param age after which even those go
-     */
-    public record Retention(int count, Duration age) {
-        public static final Retention DEFAULT = new Retention(200, Duration.ofDays(90));
     }
 
     /**
@@ -411,39 +346,6 @@ public final class OperationStore {
         public void close() throws IOException {
             try (channel) {
                 channel.truncate(0);
-            }
-        }
-    }
-
-    /** An operation that only this process may continue, until it closes it. */
-    public static final class OpenOperation implements Closeable {
-        private final Path path;
-        private final JournalFile journal;
-        private final Closeable lock;
-
-        OpenOperation(Path path, JournalFile journal, Closeable lock) {
-            this.path = path;
-            this.journal = journal;
-            this.lock = lock;
-        }
-
-        public Operation operation() {
-            return journal.operation();
-        }
-
-        /** Durable when it returns. */
-        public void append(JournalRecord record) throws JournalWriteException {
-            try {
-                journal.append(record);
-            } catch (IOException e) {
-                throw new JournalWriteException(path, e);
-            }
-        }
-
-        @Override
-        public void close() throws IOException {
-            try (lock) {
-                journal.close();
             }
         }
     }

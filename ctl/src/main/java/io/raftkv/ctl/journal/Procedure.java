@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.Json;
 import io.raftkv.check.Check;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
@@ -63,22 +62,5 @@ public record Procedure(
 
     public List<String> stepNames() {
         return steps.stream().map(Step::name).toList();
-    }
-
-    /** Knows how the steps of one kind of procedure are made from what a journal says. */
-    public interface ProcedureKind {
-        String name();
-
-        /**
-         * Builds the procedure of an operation that an earlier process began. Changes nothing.
-         *
-         * @throws io.raftkv.ctl.output.CtlException when what it worked on is no longer there
-         */
-        Procedure rebuild(Operation operation) throws IOException;
-
-        /**
-         * Removes what only the proofs needed, once the operation has ended; called again if it may not have finished.
-         */
-        default void tidy(Operation ended) throws IOException {}
     }
 }

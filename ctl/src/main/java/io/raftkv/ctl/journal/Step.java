@@ -1,7 +1,6 @@
 package io.raftkv.ctl.journal;
 
 import java.io.IOException;
-import java.util.Optional;
 
 /**
  * One step of a procedure. It may be carried out more than once, by different processes, and anything may happen in
@@ -49,49 +48,4 @@ public interface Step {
      *     that came before this step is touched then
      */
     UndoResult undo(ProgressListener listener) throws IOException;
-
-    /** A step that only waits for its proof: it has nothing to take back. */
-    interface Wait extends Step {
-        @Override
-        default UndoResult undo(ProgressListener listener) {
-            return UndoResult.UNDONE;
-        }
-    }
-
-    /** What a running step can say about how far it is. May be called from any thread. */
-    public interface ProgressListener {
-        ProgressListener NONE = new ProgressListener() {
-            @Override
-            public void bytes(long doneBytes, long totalBytes) {}
-
-            @Override
-            public void note(String words) {}
-        };
-
-        /** @param totalBytes 0 when not known */
-        void bytes(long doneBytes, long totalBytes);
-
-        /** A few words, e.g. {@code voters 2 of 3}. */
-        void note(String words);
-    }
-
-    /**
-     * How taking a step back ended.
-     *
-     * @param undone whether the state is that before the step
-     * @param remark what an operator should know, e.g. where data was kept; the reason when it was not undone
-     */
-    public record UndoResult(boolean undone, Optional<String> remark) {
-        public static final UndoResult UNDONE = new UndoResult(true, Optional.empty());
-
-        /** @param remark what was kept, and where */
-        public static UndoResult undone(String remark) {
-            return new UndoResult(true, Optional.of(remark));
-        }
-
-        /** For a step that can never be rolled back: the steps before it are rolled back all the same. */
-        public static UndoResult impossible(String reason) {
-            return new UndoResult(false, Optional.of(reason));
-        }
-    }
 }

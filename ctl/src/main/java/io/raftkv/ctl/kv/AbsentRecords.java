@@ -1,11 +1,10 @@
 package io.raftkv.ctl.kv;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.api.KeysApi.KeysResponse;
+import io.raftkv.api.KeysResponse;
 import io.raftkv.command.Bytes;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.KeyQuery;
-import io.raftkv.ctl.kv.KeyRecord.Utf8;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -81,7 +80,7 @@ final class AbsentRecords implements RecordSource {
         NavigableSet<Bytes> asked = new TreeSet<>();
         records.stream()
                 .map(TransferRecord::key)
-                .filter(key -> Utf8.decode(key).isPresent())
+                .filter(key -> LosslessUtf8.decode(key).isPresent())
                 .forEach(key -> asked.add(Bytes.wrap(key)));
         Set<Bytes> known = new HashSet<>();
         Bytes from = asked.isEmpty() ? null : asked.first();
@@ -104,7 +103,7 @@ final class AbsentRecords implements RecordSource {
     private static KeyQuery startingAt(Bytes key) {
         return new KeyQuery(
                 Optional.empty(),
-                Utf8.decode(key.unsafeArray()),
+                LosslessUtf8.decode(key.unsafeArray()),
                 Optional.empty(),
                 false,
                 false,

@@ -2,10 +2,8 @@ package io.raftkv.ctl.kv;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.command.Bytes;
-import io.raftkv.ctl.kv.ExportedRecords.Told;
-import io.raftkv.ctl.kv.RecordSource.TransferRecord;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.disk.TextFile.EncodingException;
+import io.raftkv.disk.TextEncodingException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -20,7 +18,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * A file of records that is read twice: first to see that all of it can be imported, then to import it. What can be
@@ -37,19 +34,15 @@ final class CheckedFile implements RecordSource {
     private final long count;
     private final long totalBytes;
     private final List<String> losses;
-    private final TimedKeys timed;
-
-    /** @param first of the keys with a ttl */
-    record TimedKeys(long count, Optional<byte[]> first) {
-        static final TimedKeys NONE = new TimedKeys(0, Optional.empty());
-
-        private TimedKeys with(TransferRecord next) {
-            return next.ttl().isEmpty() ? this : new TimedKeys(count + 1, first.or(() -> Optional.of(next.key())));
-        }
-    }
+    private final TtlKeySummary timed;
 
     private CheckedFile(
-            FileChannel file, RecordReader records, long count, long totalBytes, List<String> losses, TimedKeys timed) {
+            FileChannel file,
+            RecordReader records,
+            long count,
+            long totalBytes,
+            List<String> losses,
+            TtlKeySummary timed) {
         this.timed = timed;
         this.file = file;
         this.records = records;
@@ -59,7 +52,7 @@ final class CheckedFile implements RecordSource {
     }
 
     /** @throws CtlException naming the first line that cannot be imported */
-    static CheckedFile open(Path path, Told told) throws IOException {
+    static CheckedFile open(Path path, ImportFileOptions told) throws IOException {
         if (Files.isDirectory(path)) {
             throw new CtlException(ExitCode.USAGE, path + " is a directory", "--dir " + path);
         }
@@ -76,7 +69,7 @@ final class CheckedFile implements RecordSource {
      *
      * @param name for messages
      */
-    static CheckedFile keep(String name, InputStream in, Told told) throws IOException {
+    static CheckedFile keep(String name, InputStream in, ImportFileOptions told) throws IOException {
         Path temporary = Files.createTempFile("raftkvctl-import", null);
         FileChannel file = FileChannel.open(
                 temporary, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
@@ -89,12 +82,12 @@ final class CheckedFile implements RecordSource {
         return check(name, file, told);
     }
 
-    private static CheckedFile check(String name, FileChannel file, Told told) throws IOException {
+    private static CheckedFile check(String name, FileChannel file, ImportFileOptions told) throws IOException {
         try {
             refuseEtcdSnapshot(name, file);
             long count = 0;
             long bytes = 0;
-            TimedKeys timed = TimedKeys.NONE;
+            TtlKeySummary timed = TtlKeySummary.NONE;
             RepeatedKeys repeated = new RepeatedKeys();
             RecordReader all = fromStart(name, file, told);
             for (TransferRecord next = all.next(); next != null; next = all.next()) {
@@ -106,7 +99,7 @@ final class CheckedFile implements RecordSource {
             List<String> losses = new ArrayList<>(all.losses());
             losses.addAll(repeated.words());
             return new CheckedFile(file, fromStart(name, file, told), count, bytes, losses, timed);
-        } catch (EncodingException e) {
+        } catch (TextEncodingException e) {
             file.close();
             throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
         } catch (IOException | CtlException e) {
@@ -125,7 +118,7 @@ final class CheckedFile implements RecordSource {
         }
     }
 
-    private static RecordReader fromStart(String name, FileChannel file, Told told) throws IOException {
+    private static RecordReader fromStart(String name, FileChannel file, ImportFileOptions told) throws IOException {
         return RecordReader.of(name, Channels.newInputStream(file.position(0)), told);
     }
 
@@ -165,7 +158,7 @@ final class CheckedFile implements RecordSource {
         return count;
     }
 
-    TimedKeys timed() {
+    TtlKeySummary timed() {
         return timed;
     }
 

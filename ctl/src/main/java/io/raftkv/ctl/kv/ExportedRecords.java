@@ -5,11 +5,9 @@ import static io.raftkv.ctl.kv.LifeWords.keys;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.api.ExitCode;
-import io.raftkv.check.Check;
 import io.raftkv.ctl.client.KeyLife;
 import io.raftkv.ctl.output.CtlException;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,68 +21,6 @@ import java.util.Set;
  * since. If everything in it could be base64, a person has to say what it is, because a wrong guess would write wrong values.
  */
 public final class ExportedRecords {
-    /** Whose records they are. */
-    public enum Store {
-        RAFTKV,
-        ETCD,
-        CONSUL;
-
-        @Override
-        public String toString() {
-            return name().toLowerCase(Locale.ROOT);
-        }
-
-        private KeyRecord read(JsonNode record) {
-            return switch (this) {
-                case RAFTKV -> KeyRecord.parse(record);
-                case ETCD -> {
-                    Check.argument(record.has("mod_revision"), "not an etcd record: it has no mod_revision");
-                    yield new KeyRecord(base64(record, "key"), base64(record, "value"), 0, KeyLife.PERMANENT);
-                }
-                case CONSUL -> {
-                    Check.argument(record.has("flags"), "not a Consul record: it has no flags");
-                    byte[] key = KeyRecord.Utf8.encode(record.path("key").asText(""));
-                    yield new KeyRecord(key, base64(record, "value"), 0, KeyLife.PERMANENT);
-                }
-            };
-        }
-
-        /** Whether a record that was read as text could be this store's just as well. */
-        private boolean mayHaveWritten(JsonNode record) {
-            return switch (this) {
-                case RAFTKV -> true;
-                case ETCD -> record.has("mod_revision") && isBase64(record, "key") && isBase64(record, "value");
-                case CONSUL -> record.has("flags") && !record.has("encoding") && isBase64(record, "value");
-            };
-        }
-
-        /** An empty value is left out by etcd. */
-        private static byte[] base64(JsonNode record, String field) {
-            try {
-                return KeyRecord.base64(record.path(field).asText(""));
-            } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException(
-                        "the " + field + " is not base64, which this export format requires", e);
-            }
-        }
-
-        private static boolean isBase64(JsonNode record, String field) {
-            String text = record.path(field).asText("");
-            try {
-                return text.length() % 4 == 0 && Base64.getDecoder().decode(text) != null;
-            } catch (IllegalArgumentException e) {
-                return false;
-            }
-        }
-    }
-
-    /**
-     * What a person said about a file.
-     *
-     * @param store whose export it is
-     * @param leased what becomes of keys with a lease of etcd or a session of Consul, whose time no export has
-     */
-    record Told(Optional<Store> store, KeyLife leased) {}
 
     /** What Consul exports in place of a byte that is not text. */
     private static final char REPLACED = '\uFFFD';
@@ -112,8 +48,8 @@ public final class ExportedRecords {
 
     private final Set<String> ignoredFields = new LinkedHashSet<>();
     private final String name;
-    private final Told told;
-    private final Set<Store> doubts = EnumSet.of(Store.ETCD, Store.CONSUL);
+    private final ImportFileOptions told;
+    private final Set<SourceStore> doubts = EnumSet.of(SourceStore.ETCD, SourceStore.CONSUL);
     private boolean ofEtcd;
     private long withValue;
     private long withLease;
@@ -124,7 +60,7 @@ public final class ExportedRecords {
     private long elsewhere;
 
     /** @param name of the file, for messages */
-    ExportedRecords(String name, Told told) {
+    ExportedRecords(String name, ImportFileOptions told) {
         this.name = name;
         this.told = told;
     }
@@ -137,7 +73,8 @@ public final class ExportedRecords {
     Optional<KeyRecord> read(JsonNode record, boolean inAnswer) {
         // Only Consul's own answer has these two; its export has neither.
         boolean ofConsul = record.has("lockindex") && record.has("createindex");
-        Store store = told.store().orElse(inAnswer ? Store.ETCD : ofConsul ? Store.CONSUL : Store.RAFTKV);
+        SourceStore store =
+                told.store().orElse(inAnswer ? SourceStore.ETCD : ofConsul ? SourceStore.CONSUL : SourceStore.RAFTKV);
         if (record instanceof ObjectNode fields && fields.has("mod_revision") && !fields.has("value")) {
             fields.put("value", ""); // etcd omits empty values
             ofEtcd = true;
@@ -151,13 +88,13 @@ public final class ExportedRecords {
             }
         });
         withValue += item.value().length > 0 ? 1 : 0;
-        if (store == Store.ETCD) {
+        if (store == SourceStore.ETCD) {
             ofEtcd = true;
-        } else if (store == Store.CONSUL) {
+        } else if (store == SourceStore.CONSUL) {
             withFlags += record.path("flags").asText("0").equals("0") ? 0 : 1;
             withReplacedKey += record.path("key").asText("").indexOf(REPLACED) >= 0 ? 1 : 0;
         }
-        doubts.removeIf(other -> store != Store.RAFTKV || !other.mayHaveWritten(record));
+        doubts.removeIf(other -> store != SourceStore.RAFTKV || !other.mayHaveWritten(record));
         if (item.isOfSession()) {
             ofSessions++;
             return Optional.empty();
@@ -203,7 +140,7 @@ public final class ExportedRecords {
                     name + ": no key has a value; the export may have been created with etcdctl get --keys-only",
                     "export the keys with their values; if all of them are empty, add --from=etcd");
         }
-        for (Store other : doubts) {
+        for (SourceStore other : doubts) {
             throw new CtlException(
                     ExitCode.USAGE,
                     name + ": the format is ambiguous: the values may be plain text, or base64 as exported by " + other,
@@ -224,7 +161,7 @@ public final class ExportedRecords {
             }
         } else if (withLease + withForeignSession == 0) {
             losses.add("--lease-ttl has no effect: no key in " + name + " has an etcd lease or a Consul session"
-                    + (told.store().equals(Optional.of(Store.CONSUL))
+                    + (told.store().equals(Optional.of(SourceStore.CONSUL))
                             ? "; consul kv export omits sessions, but GET /v1/kv/?recurse includes them"
                             : ""));
         }

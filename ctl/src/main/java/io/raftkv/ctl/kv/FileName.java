@@ -1,7 +1,6 @@
 package io.raftkv.ctl.kv;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.kv.KeyRecord.Utf8;
 import io.raftkv.ctl.output.CtlException;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
@@ -24,7 +23,7 @@ final class FileName {
             return shown;
         }
         byte[] name = bytes(file.toUri().getRawPath().substring(rootLength(root)));
-        return Utf8.decode(name)
+        return LosslessUtf8.decode(name)
                 .orElseThrow(() -> new CtlException(
                         ExitCode.USAGE,
                         "the file name " + escaped(name) + " is not UTF-8, so it cannot be a key",

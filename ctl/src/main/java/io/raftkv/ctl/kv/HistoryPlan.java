@@ -20,33 +20,18 @@ import java.util.TreeSet;
  * @param entries of one cluster, with archives that can be read
  * @param living what a node still has
  */
-record HistoryPlan(List<CatalogueEntry> entries, Optional<LivingLog> living, Instant since, Instant until) {
+record HistoryPlan(List<CatalogueEntry> entries, Optional<LiveWalRange> living, Instant since, Instant until) {
     private static final long TO_THE_END = Long.MAX_VALUE;
 
-    /** @param firstIndex of its first entry */
-    record LivingLog(long epoch, long firstIndex, long sizeBytes) {}
-
-    /** Up to where the history was read. */
-    record Known(long epoch, long index, long stampMillis) {}
-
-    /**
-     * One log, without a gap.
-     *
-     * @param archives a full backup and those that continue it; none if all comes from the node
-     * @param living whether the log of the node follows
-     * @param last whether it leads to the end of the time that is asked for
-     */
-    record Part(long epoch, List<CatalogueEntry> archives, boolean living, boolean last) {}
-
     /** Empty when nothing tells more. */
-    Optional<Part> next(Optional<Known> known) {
+    Optional<KeyHistorySegment> next(Optional<KeyHistoryPosition> known) {
         if (known.filter(end -> end.stampMillis() >= until.toEpochMilli()).isPresent()) {
             return Optional.empty();
         }
         for (long epoch : epochs()) {
             boolean over = known.isPresent() ? epoch < known.get().epoch() : isOverBeforeStart(epoch);
             if (!over && !opened(epoch).isAfter(until)) {
-                Optional<Part> part = within(epoch, known.filter(end -> end.epoch() == epoch));
+                Optional<KeyHistorySegment> part = within(epoch, known.filter(end -> end.epoch() == epoch));
                 if (part.isPresent()) {
                     return part;
                 }
@@ -63,8 +48,8 @@ record HistoryPlan(List<CatalogueEntry> entries, Optional<LivingLog> living, Ins
 
     /** Where the node's log has to follow a backup, because the node gives no older state than that of now. */
     HistoryPlan withoutPast() {
-        Optional<LivingLog> log =
-                living.map(whole -> new LivingLog(whole.epoch(), Math.max(whole.firstIndex(), 2), whole.sizeBytes()));
+        Optional<LiveWalRange> log = living.map(
+                whole -> new LiveWalRange(whole.epoch(), Math.max(whole.firstIndex(), 2), whole.sizeBytes()));
         return new HistoryPlan(entries, log, since, until);
     }
 
@@ -89,8 +74,8 @@ record HistoryPlan(List<CatalogueEntry> entries, Optional<LivingLog> living, Ins
         return next != null && !opened(next).isAfter(since);
     }
 
-    private Optional<Part> within(long epoch, Optional<Known> known) {
-        Optional<LivingLog> log = living.filter(each -> each.epoch() == epoch);
+    private Optional<KeyHistorySegment> within(long epoch, Optional<KeyHistoryPosition> known) {
+        Optional<LiveWalRange> log = living.filter(each -> each.epoch() == epoch);
         List<BackupChain> further = chains(epoch).stream()
                 .filter(chain -> known.isEmpty()
                         || chain.end().last().index() > known.get().index())
@@ -110,9 +95,9 @@ record HistoryPlan(List<CatalogueEntry> entries, Optional<LivingLog> living, Ins
                 || whole
                         && (inTime.isEmpty() || reach(best.get(), log) < TO_THE_END || isLarger(best.get(), log.get()));
         if (log.isPresent() && worse) {
-            return Optional.of(new Part(epoch, List.of(), true, true));
+            return Optional.of(new KeyHistorySegment(epoch, List.of(), true, true));
         }
-        return best.map(chain -> new Part(
+        return best.map(chain -> new KeyHistorySegment(
                 epoch, chain.archives(), !isLateEnough(chain) && leadsOn(log, chain), reach(chain, log) == TO_THE_END));
     }
 
@@ -133,7 +118,7 @@ record HistoryPlan(List<CatalogueEntry> entries, Optional<LivingLog> living, Ins
                 .toList();
     }
 
-    private long reach(BackupChain chain, Optional<LivingLog> log) {
+    private long reach(BackupChain chain, Optional<LiveWalRange> log) {
         return isLateEnough(chain) || leadsOn(log, chain)
                 ? TO_THE_END
                 : chain.end().last().index();
@@ -144,12 +129,12 @@ record HistoryPlan(List<CatalogueEntry> entries, Optional<LivingLog> living, Ins
     }
 
     /** The last entry itself must be in the log: it shows that both are of one history. */
-    private static boolean leadsOn(Optional<LivingLog> log, BackupChain chain) {
+    private static boolean leadsOn(Optional<LiveWalRange> log, BackupChain chain) {
         return log.filter(each -> each.firstIndex() <= chain.end().last().index())
                 .isPresent();
     }
 
-    private static boolean isLarger(BackupChain chain, LivingLog log) {
+    private static boolean isLarger(BackupChain chain, LiveWalRange log) {
         return chain.sizeBytes() >= log.sizeBytes();
     }
 

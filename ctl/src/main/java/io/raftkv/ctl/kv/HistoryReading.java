@@ -14,17 +14,14 @@ import io.raftkv.backup.RestoreTarget;
 import io.raftkv.ctl.backup.TemporaryPlace;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationProgress;
-import io.raftkv.ctl.cli.OperationProgress.StepProgress;
+import io.raftkv.ctl.cli.StepProgress;
 import io.raftkv.ctl.client.AgentException;
-import io.raftkv.ctl.client.BackupStream.BackupCutException;
+import io.raftkv.ctl.client.BackupTransferException;
+import io.raftkv.ctl.hosts.AgentBinaryLocator;
 import io.raftkv.ctl.hosts.OfflineAgent;
-import io.raftkv.ctl.hosts.OfflineAgent.AgentProgram;
-import io.raftkv.ctl.journal.Step.ProgressListener;
+import io.raftkv.ctl.hosts.OfflineRunResult;
+import io.raftkv.ctl.journal.ProgressListener;
 import io.raftkv.ctl.kv.FoundChanges.Gap;
-import io.raftkv.ctl.kv.HistoryPlan.Known;
-import io.raftkv.ctl.kv.HistoryPlan.Part;
-import io.raftkv.ctl.kv.HistorySources.Archives;
-import io.raftkv.ctl.kv.HistorySources.LivingNode;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Output;
 import io.raftkv.ctl.repository.BackupChains;
@@ -53,12 +50,12 @@ final class HistoryReading {
 
     private final Output output;
     private final HistorySources sources;
-    private final Query query;
+    private final KeyHistoryQuery query;
     private final FoundChanges found;
     private final Map<String, String> damaged = new HashMap<>();
     private HistoryPlan plan;
     private Optional<CtlException> nobody;
-    private Optional<Known> known = Optional.empty();
+    private Optional<KeyHistoryPosition> known = Optional.empty();
     private Optional<Path> state = Optional.empty();
     private int parts;
     private boolean problems;
@@ -67,23 +64,15 @@ final class HistoryReading {
     /** When the changes happened of which only the result is known. */
     private Gap unseen;
 
-    /**
-     * What is asked.
-     *
-     * @param words options of {@code offline history} that choose keys and values
-     * @param untilNow whether no other end was given
-     */
-    record Query(List<String> words, Instant since, Instant until, boolean untilNow) {}
-
-    private HistoryReading(Output output, HistorySources sources, Query query, FoundChanges found) {
+    private HistoryReading(Output output, HistorySources sources, KeyHistoryQuery query, FoundChanges found) {
         this.output = output;
         this.sources = sources;
         this.query = query;
         this.found = found;
         this.nobody = sources.nobody();
         this.plan = new HistoryPlan(
-                sources.archives().map(Archives::present).orElse(List.of()),
-                sources.living().map(LivingNode::log),
+                sources.archives().map(ClusterArchives::present).orElse(List.of()),
+                sources.living().map(LiveWalSource::log),
                 query.since(),
                 query.until());
     }
@@ -93,9 +82,10 @@ final class HistoryReading {
      * @return whether everything that should be there could be read
      * @throws CtlException if there is nothing to read at all
      */
-    static boolean run(Invocation invocation, HistorySources sources, Query query, Path directory, FoundChanges found)
+    static boolean run(
+            Invocation invocation, HistorySources sources, KeyHistoryQuery query, Path directory, FoundChanges found)
             throws IOException {
-        Path program = AgentProgram.find(invocation.environment());
+        Path program = AgentBinaryLocator.find(invocation.environment());
         Output output = invocation.output();
         HistoryReading reading = new HistoryReading(output, sources, query, found);
         try (Closeable kept = kept(sources, output);
@@ -120,15 +110,17 @@ final class HistoryReading {
 
     private void run(OfflineAgent agent, TemporaryPlace place, StepProgress progress) throws IOException {
         boolean toTheEnd = false;
-        for (Optional<Part> next = plan.next(known); next.isPresent() && !toTheEnd; next = plan.next(known)) {
-            Part part = next.get();
+        for (Optional<KeyHistorySegment> next = plan.next(known);
+                next.isPresent() && !toTheEnd;
+                next = plan.next(known)) {
+            KeyHistorySegment part = next.get();
             if (unpack(part, place, progress)) {
                 progress.close();
                 replay(agent, part, place);
                 new LocalDisk().deleteTree(place.data());
                 toTheEnd = part.last();
                 if (part.living()) {
-                    nobody = sources.living().flatMap(LivingNode::doubt);
+                    nobody = sources.living().flatMap(LiveWalSource::doubt);
                     toTheEnd &= nobody.isEmpty();
                     plan = plan.withoutLiving();
                 }
@@ -153,7 +145,7 @@ final class HistoryReading {
     }
 
     /** @return false if something could not be read: then the plan is another one */
-    private boolean unpack(Part part, TemporaryPlace place, StepProgress progress) throws IOException {
+    private boolean unpack(KeyHistorySegment part, TemporaryPlace place, StepProgress progress) throws IOException {
         Path log = place.path().resolve("log.tar.gz");
         if (part.living() && !fetch(part, log, place, progress)) {
             return false;
@@ -194,7 +186,7 @@ final class HistoryReading {
     }
 
     private void unpack(List<Path> files, TemporaryPlace place, StepProgress progress) throws IOException {
-        Optional<BackupKey> key = sources.archives().flatMap(Archives::key);
+        Optional<BackupKey> key = sources.archives().flatMap(ClusterArchives::key);
         if (files.size() == 1) {
             new BackupExtractor(new LocalDisk(), key)
                     .extractAsItIs(files.get(0), place.data(), place.watched(progress.step("unpack")));
@@ -205,8 +197,9 @@ final class HistoryReading {
         place.unpack(end, key, progress.step("unpack"));
     }
 
-    private boolean fetch(Part part, Path log, TemporaryPlace place, StepProgress progress) throws IOException {
-        LivingNode node = sources.living().orElseThrow();
+    private boolean fetch(KeyHistorySegment part, Path log, TemporaryPlace place, StepProgress progress)
+            throws IOException {
+        LiveWalSource node = sources.living().orElseThrow();
         List<CatalogueEntry> archives = part.archives();
         try {
             node.fetch(
@@ -225,7 +218,7 @@ final class HistoryReading {
                 return false;
             }
             return withoutLiving(e);
-        } catch (BackupCutException e) {
+        } catch (BackupTransferException e) {
             place.requireUninterrupted();
             return withoutLiving(new CtlException(ExitCode.FAILURE, e.getMessage(), "run the command again", e));
         }
@@ -237,7 +230,7 @@ final class HistoryReading {
         return false;
     }
 
-    private void replay(OfflineAgent agent, Part part, TemporaryPlace place) throws IOException {
+    private void replay(OfflineAgent agent, KeyHistorySegment part, TemporaryPlace place) throws IOException {
         Path kept = place.path().resolve("state-" + ++parts);
         List<String> arguments = new ArrayList<>(List.of("history", "-o", "json"));
         arguments.addAll(query.words());
@@ -249,7 +242,7 @@ final class HistoryReading {
         arguments.addAll(List.of(
                 "--keep-state", kept.toString(), "--work-dir", place.path().toString(), "--"));
         arguments.add(place.data().toString());
-        OfflineAgent.Result result;
+        OfflineRunResult result;
         try (OperationProgress waiting = new OperationProgress(output)) {
             ProgressListener listener = waiting.started(parts, "replay");
             result = agent.run(arguments, line -> {
@@ -277,7 +270,7 @@ final class HistoryReading {
         state = Optional.of(kept);
     }
 
-    private void hear(Part part, String line) {
+    private void hear(KeyHistorySegment part, String line) {
         if (line.startsWith("{\"kind\":\"KeyChange\"")) {
             found.add(line, unseen);
             return;
@@ -292,7 +285,7 @@ final class HistoryReading {
                     "check that both programs have the same version: raftkv-agent --version",
                     e);
         }
-        Known here = new Known(
+        KeyHistoryPosition here = new KeyHistoryPosition(
                 part.epoch(),
                 point.path("index").asLong(),
                 point.path("stamp_millis").asLong());
@@ -304,12 +297,12 @@ final class HistoryReading {
     }
 
     /** A restore goes on from a state that is known, and loses what was written since. */
-    private boolean isOfAnotherEpoch(Known here) {
+    private boolean isOfAnotherEpoch(KeyHistoryPosition here) {
         return known.filter(end -> end.epoch() != here.epoch()).isPresent();
     }
 
     /** @return the time before this log, of which only the state at its end is known */
-    private Gap begin(Known here) {
+    private Gap begin(KeyHistoryPosition here) {
         Instant to = Instant.ofEpochMilli(here.stampMillis());
         if (isOfAnotherEpoch(here)) {
             Instant opened = HistoryPlan.opened(here.epoch());
@@ -319,7 +312,7 @@ final class HistoryReading {
             return untold(to, flaw(known.get(), here.index()));
         }
         if (to.isAfter(query.since())) {
-            untold(to, flaw(new Known(here.epoch(), -1, 0), here.index()));
+            untold(to, flaw(new KeyHistoryPosition(here.epoch(), -1, 0), here.index()));
         }
         return new Gap(null, to, null);
     }
@@ -339,7 +332,7 @@ final class HistoryReading {
     }
 
     /** Of the first backup that should tell what came after one entry and before another. */
-    private Optional<String> flaw(Known after, long before) {
+    private Optional<String> flaw(KeyHistoryPosition after, long before) {
         return flaw(entry -> entry.epoch() == after.epoch()
                 && entry.last().index() > after.index()
                 && entry.snapshot().index() < before);
@@ -349,7 +342,7 @@ final class HistoryReading {
         BackupChains chains = BackupChains.of(plan.entries());
         return sources.unreachable()
                 .map(CtlException::getMessage)
-                .or(() -> sources.archives().map(Archives::all).orElse(List.of()).stream()
+                .or(() -> sources.archives().map(ClusterArchives::all).orElse(List.of()).stream()
                         .filter(wanted)
                         .flatMap(entry -> flaw(entry, chains).stream())
                         .findFirst());

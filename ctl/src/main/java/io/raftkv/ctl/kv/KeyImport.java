@@ -10,9 +10,7 @@ import io.raftkv.command.Bytes;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.AgentException;
 import io.raftkv.ctl.client.KeyLife;
-import io.raftkv.ctl.client.KeyQuery.WriteCondition;
-import io.raftkv.ctl.kv.KeyRecord.Utf8;
-import io.raftkv.ctl.kv.RecordSource.TransferRecord;
+import io.raftkv.ctl.client.WriteCondition;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Progress;
 import java.io.ByteArrayOutputStream;
@@ -178,7 +176,6 @@ final class KeyImport implements Closeable {
         }
     }
 
-
     private void awaitAll() {
         inFlight.acquireUninterruptibly(BATCHES_IN_FLIGHT_MAX);
         inFlight.release(BATCHES_IN_FLIGHT_MAX);
@@ -207,24 +204,6 @@ final class KeyImport implements Closeable {
     @Override
     public void close() {
         threads.shutdownNow();
-    }
-
-    /**
-     * How an import ended.
-     *
-     * @param written keys that the cluster confirmed
-     * @param existing keys left alone because they were there
-     * @param failed keys that were refused, or whose outcome is unknown, with the reason
-     * @param skipped input that is no record
-     */
-    public record ImportSummary(
-            long written, long existing, List<Failed> failed, List<String> skipped, long bytes, long durationMs) {
-        public ImportSummary {
-            failed = List.copyOf(failed);
-            skipped = List.copyOf(skipped);
-        }
-
-        public record Failed(String key, String origin, String reason) {}
     }
 
     /** Puts that travel together, already written as the body of {@code POST /batch}, so that its size is known. */
@@ -264,7 +243,7 @@ final class KeyImport implements Closeable {
         }
 
         private void write(String field, String encodingField, byte[] bytes) throws IOException {
-            Optional<String> text = Utf8.decode(bytes);
+            Optional<String> text = LosslessUtf8.decode(bytes);
             json.writeStringField(
                     field, text.orElseGet(() -> Base64.getEncoder().encodeToString(bytes)));
             if (text.isEmpty()) {

@@ -2,7 +2,7 @@ package io.raftkv.ctl.kv;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.KeysApi.KeysResponse;
+import io.raftkv.api.KeysResponse;
 import io.raftkv.check.Daemon;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.KeyQuery;

@@ -6,14 +6,10 @@ import io.raftkv.api.Json;
 import io.raftkv.check.Check;
 import io.raftkv.command.Lifetime;
 import io.raftkv.ctl.client.KeyLife;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -94,8 +90,8 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyLife life) {
 
     /** Formats a key for a message: shortened if it is long, and in base64 if it is not text. */
     static String displayName(byte[] key) {
-        String name =
-                Utf8.decode(key).orElseGet(() -> "base64:" + Base64.getEncoder().encodeToString(key));
+        String name = LosslessUtf8.decode(key)
+                .orElseGet(() -> "base64:" + Base64.getEncoder().encodeToString(key));
         return name.length() > DISPLAY_LENGTH_MAX ? name.substring(0, DISPLAY_LENGTH_MAX) + "..." : name;
     }
 
@@ -105,7 +101,7 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyLife life) {
 
     private static byte[] decode(String text, String encoding) {
         return switch (encoding.strip().toLowerCase(Locale.ROOT)) {
-            case "", "utf8", "utf-8" -> Utf8.encode(text);
+            case "", "utf8", "utf-8" -> LosslessUtf8.encode(text);
             case "base64" -> base64(text);
             default -> throw new IllegalArgumentException("unknown encoding '" + encoding + "'; use utf8 or base64");
         };
@@ -118,12 +114,12 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyLife life) {
 
     public ObjectNode toJson() {
         ObjectNode node = Json.mapper().createObjectNode();
-        Utf8.decode(key)
+        LosslessUtf8.decode(key)
                 .ifPresentOrElse(
                         text -> node.put("key", text),
                         () -> node.put("key", Base64.getEncoder().encodeToString(key))
                                 .put("key_encoding", "base64"));
-        Utf8.decode(value)
+        LosslessUtf8.decode(value)
                 .ifPresentOrElse(
                         text -> node.put("value", text).put("encoding", "utf8"),
                         () -> node.put("value", Base64.getEncoder().encodeToString(value))
@@ -135,31 +131,5 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyLife life) {
             node.put(SESSION, session.id());
         }
         return node;
-    }
-
-    /** Bytes as text, only when nothing gets lost. */
-    public static final class Utf8 {
-        private Utf8() {}
-
-        /** @throws IllegalArgumentException if a character is not whole, which Java would replace */
-        static byte[] encode(String text) {
-            byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-            boolean isWhole = text.chars().noneMatch(each -> Character.isSurrogate((char) each))
-                    || new String(bytes, StandardCharsets.UTF_8).equals(text);
-            Check.argument(isWhole, "a string contains an unpaired surrogate; encode binary data as base64");
-            return bytes;
-        }
-
-        /** @return empty when the bytes are not valid UTF-8 */
-        public static Optional<String> decode(byte[] bytes) {
-            try {
-                return Optional.of(StandardCharsets.UTF_8
-                        .newDecoder()
-                        .decode(ByteBuffer.wrap(bytes))
-                        .toString());
-            } catch (CharacterCodingException e) {
-                return Optional.empty();
-            }
-        }
     }
 }

@@ -6,9 +6,9 @@ import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.Deadline;
 import io.raftkv.ctl.client.Endpoint;
 import io.raftkv.ctl.client.Obstacle;
+import io.raftkv.ctl.client.WatchBookmark;
 import io.raftkv.ctl.client.WatchStream;
-import io.raftkv.ctl.client.WatchStream.Bookmark;
-import io.raftkv.ctl.client.WatchStream.Query;
+import io.raftkv.ctl.client.WatchStreamQuery;
 import io.raftkv.ctl.output.CtlException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -32,29 +32,20 @@ final class KeyWatch implements Closeable {
     private final Invocation invocation;
     private final List<Endpoint> endpoints;
     private final Deadline firstBookmark;
-    private Query query;
+    private WatchStreamQuery query;
     private WatchStream stream;
     private int current;
     private boolean begun;
 
-    KeyWatch(Invocation invocation, Query query) {
+    KeyWatch(Invocation invocation, WatchStreamQuery query) {
         this.invocation = invocation;
         this.endpoints = invocation.client().endpoints();
         this.firstBookmark = Deadline.in(invocation.timeout());
         this.query = query;
     }
 
-    /** No node that answers knows all changes since the last bookmark. */
-    static final class GapException extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        GapException(long after) {
-            super("the changes after revision " + after + " are no longer in the watch buffer");
-        }
-    }
-
     /** Waits for the next one, for as long as it takes. */
-    Bookmark next() throws GapException, IOException {
+    WatchBookmark next() throws WatchGapException, IOException {
         for (int round = 0; ; round++) {
             CtlException best = null;
             for (int tried = 0; tried < endpoints.size(); tried++) {
@@ -75,23 +66,23 @@ final class KeyWatch implements Closeable {
     }
 
     /** For a reader that needs no content: after a gap it goes on from now, with a reset that has no keys. */
-    Bookmark nextAcrossGaps() throws IOException {
+    WatchBookmark nextAcrossGaps() throws IOException {
         try {
             return next();
-        } catch (GapException gap) {
+        } catch (WatchGapException gap) {
             query = query.from(OptionalLong.empty());
-            return new Bookmark(nextAcrossGaps().revision(), true, List.of());
+            return new WatchBookmark(nextAcrossGaps().revision(), true, List.of());
         }
     }
 
-    private Bookmark nextOfCurrent(int round) {
+    private WatchBookmark nextOfCurrent(int round) {
         Endpoint endpoint = endpoints.get(current);
         try {
             if (stream == null) {
                 AgentClient agent = invocation.client().at(endpoint.toString());
                 stream = agent.withTimeout(BEGINNING_MAX).watch(query);
             }
-            Bookmark bookmark = stream.next();
+            WatchBookmark bookmark = stream.next();
             if (round > 1 && begun) {
                 invocation.say("watch resumed on " + endpoint);
             }
@@ -106,10 +97,10 @@ final class KeyWatch implements Closeable {
     }
 
     /** @param best what tells most, of all that the nodes have said in this round */
-    private void awaitNextRound(int round, CtlException best) throws GapException {
+    private void awaitNextRound(int round, CtlException best) throws WatchGapException {
         Obstacle obstacle = Obstacle.of(best);
         if (obstacle == Obstacle.GAP && (!begun || round >= ROUNDS_BEFORE_A_GAP)) {
-            throw new GapException(query.after().orElseThrow());
+            throw new WatchGapException(query.after().orElseThrow());
         }
         if (!begun && (obstacle != Obstacle.PASSING || firstBookmark.isOver())) {
             throw obstacle == Obstacle.NO_ROUTE ? withoutWatches(best) : best;

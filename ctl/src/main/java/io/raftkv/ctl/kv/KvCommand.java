@@ -5,25 +5,25 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
-import io.raftkv.ctl.cli.CtlCommand.Redacted;
+import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyPrefix;
 import io.raftkv.ctl.cli.Plan;
+import io.raftkv.ctl.cli.Redacted;
 import io.raftkv.ctl.client.KeyLife;
 import io.raftkv.ctl.client.KeyQuery;
-import io.raftkv.ctl.client.KeyQuery.StoredEntry;
-import io.raftkv.ctl.client.KeyQuery.WriteCondition;
+import io.raftkv.ctl.client.StoredEntry;
+import io.raftkv.ctl.client.WriteCondition;
 import io.raftkv.ctl.kv.KvCommand.KvGetCommand;
 import io.raftkv.ctl.kv.KvCommand.KvListCommand;
 import io.raftkv.ctl.kv.KvCommand.KvPutCommand;
+import io.raftkv.ctl.output.Cell;
+import io.raftkv.ctl.output.Column;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanSize;
-import io.raftkv.ctl.output.Output.OutputFormat;
+import io.raftkv.ctl.output.OutputFormat;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Cell;
-import io.raftkv.ctl.output.Report.Table;
-import io.raftkv.ctl.output.Report.Table.Column;
+import io.raftkv.ctl.output.Table;
 import io.raftkv.disk.TextFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -180,7 +180,8 @@ public final class KvCommand extends GroupCommand {
             byte[] content = content(invocation);
             String ends =
                     life.ttl().map(time -> "  expires " + LifeWords.of(life)).orElse("");
-            TimedWrites timed = new TimedWrites(invocation::client, invocation.output(), life.ttl().map(time -> key.bytes()));
+            TimedWrites timed = new TimedWrites(
+                    invocation::client, invocation.output(), life.ttl().map(time -> key.bytes()));
             Plan plan = new Plan(
                     "Put " + key.text() + " in " + invocation.context().name(),
                     List.of("write " + content.length + " bytes" + ends),

@@ -10,7 +10,7 @@ import io.raftkv.ctl.cli.KeyPrefix;
 import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.AgentException;
-import io.raftkv.ctl.client.KeyQuery.WriteCondition;
+import io.raftkv.ctl.client.WriteCondition;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
 import java.io.IOException;

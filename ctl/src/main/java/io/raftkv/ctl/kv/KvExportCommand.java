@@ -9,12 +9,11 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyPrefix;
 import io.raftkv.ctl.client.KeyQuery;
 import io.raftkv.ctl.context.HomePath;
-import io.raftkv.ctl.kv.KeyRecord.Utf8;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanSize;
+import io.raftkv.ctl.output.InterruptHook;
 import io.raftkv.ctl.output.Progress;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.StopRequest.Interruption;
 import io.raftkv.ctl.output.VisibleText;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
@@ -118,7 +117,7 @@ final class KvExportCommand extends CtlCommand {
 
     private Summary toFile(Invocation invocation, KeyPages pages, Progress progress) throws IOException {
         try (NdjsonTarget target = NdjsonTarget.file(HomePath.of(file));
-                Interruption ignored = Interruption.tell(invocation.output(), () -> {
+                InterruptHook ignored = InterruptHook.tell(invocation.output(), () -> {
                     target.discard();
                     return "interrupted: " + file + " was not written; run the command again";
                 })) {
@@ -198,7 +197,7 @@ final class KvExportCommand extends CtlCommand {
 
         /** @return why the key cannot become a file; empty when it was written */
         public Optional<String> write(byte[] key, byte[] value) throws IOException {
-            Optional<String> text = Utf8.decode(key);
+            Optional<String> text = LosslessUtf8.decode(key);
             if (text.isEmpty()) {
                 return Optional.of("the key is not UTF-8");
             }

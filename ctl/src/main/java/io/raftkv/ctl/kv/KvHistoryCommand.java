@@ -4,7 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.backup.RestoreTarget;
 import io.raftkv.ctl.backup.KeyFileOption;
 import io.raftkv.ctl.backup.RepositoryOption;
-import io.raftkv.ctl.backup.TemporaryPlace.WorkDirectory;
+import io.raftkv.ctl.backup.WorkDirectoryOption;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyPrefix;
@@ -12,18 +12,17 @@ import io.raftkv.ctl.hosts.HostCommand;
 import io.raftkv.ctl.kv.FoundChanges.Gap;
 import io.raftkv.ctl.kv.FoundChanges.Item;
 import io.raftkv.ctl.kv.FoundChanges.KeyEvent;
-import io.raftkv.ctl.kv.HistoryReading.Query;
+import io.raftkv.ctl.output.Cell;
+import io.raftkv.ctl.output.Column;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanSize;
 import io.raftkv.ctl.output.HumanTime;
-import io.raftkv.ctl.output.Output.OutputFormat;
-import io.raftkv.ctl.output.Palette.Style;
+import io.raftkv.ctl.output.OutputFormat;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Cell;
-import io.raftkv.ctl.output.Report.Table;
-import io.raftkv.ctl.output.Report.Table.Column;
+import io.raftkv.ctl.output.Table;
+import io.raftkv.ctl.output.TextStyle;
 import io.raftkv.ctl.repository.BackupChains;
-import io.raftkv.ctl.repository.BackupChains.PointNotCoveredException;
+import io.raftkv.ctl.repository.PointNotCoveredException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -105,7 +104,7 @@ final class KvHistoryCommand extends CtlCommand {
     private KeyFileOption keyFile;
 
     @Mixin
-    private WorkDirectory workDirectory;
+    private WorkDirectoryOption workDirectory;
 
     private record History(String since, String until, List<KeyEvent> changes, List<ShownGap> gaps, long leftOut) {}
 
@@ -135,7 +134,7 @@ final class KvHistoryCommand extends CtlCommand {
         if (from.isAfter(to)) {
             throw new CtlException(ExitCode.USAGE, "--since is after --until");
         }
-        Query query = new Query(words(invocation.output().format()), from, to, until == null);
+        KeyHistoryQuery query = new KeyHistoryQuery(words(invocation.output().format()), from, to, until == null);
         Path directory = workDirectory.choose(invocation);
         HistorySources sources = HistorySources.find(invocation, repository, keyFile);
         FoundChanges found = new FoundChanges(limit);
@@ -174,7 +173,7 @@ final class KvHistoryCommand extends CtlCommand {
         return words;
     }
 
-    private Report report(Query query, FoundChanges found, List<Item> items) {
+    private Report report(KeyHistoryQuery query, FoundChanges found, List<Item> items) {
         List<KeyEvent> changes = new ArrayList<>();
         List<Column> columns = new ArrayList<>(List.of(
                 Column.left("TIME"),
@@ -194,9 +193,9 @@ final class KvHistoryCommand extends CtlCommand {
             } else if (item instanceof Gap gap) {
                 table.remark(Cell.of(
                         "gap: no history from " + toTheSecond(gap.from()) + " to " + toTheSecond(gap.to()),
-                        Style.WARNING));
+                        TextStyle.WARNING));
                 if (gap.reason() != null) {
-                    table.remark(Cell.of("  " + gap.reason(), Style.WARNING));
+                    table.remark(Cell.of("  " + gap.reason(), TextStyle.WARNING));
                 }
             }
         }

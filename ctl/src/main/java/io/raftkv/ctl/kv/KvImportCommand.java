@@ -7,18 +7,12 @@ import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.context.HomePath;
-import io.raftkv.ctl.kv.CheckedFile.TimedKeys;
-import io.raftkv.ctl.kv.ExportedRecords.Store;
-import io.raftkv.ctl.kv.ExportedRecords.Told;
-import io.raftkv.ctl.kv.KeyImport.ImportSummary;
-import io.raftkv.ctl.kv.RecordSource.DirectorySource;
-import io.raftkv.ctl.kv.RecordSource.TransferRecord;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.ctl.output.HumanSize;
+import io.raftkv.ctl.output.InterruptHook;
 import io.raftkv.ctl.output.Progress;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.StopRequest.Interruption;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -83,7 +77,7 @@ final class KvImportCommand extends CtlCommand {
             paramLabel = "STORE",
             description = "Store that the file was exported from: 'raftkv', 'etcd' or 'consul'. Needed only if the"
                     + " format cannot be detected.")
-    private Store from;
+    private SourceStore from;
 
     @Option(
             names = "--lease-ttl",
@@ -111,7 +105,7 @@ final class KvImportCommand extends CtlCommand {
                 invocation.warn(
                         include == null ? name() + " has no keys" : "no file in " + name() + " matches " + include);
             }
-            TimedKeys expiring = source instanceof CheckedFile checked ? checked.timed() : TimedKeys.NONE;
+            TtlKeySummary expiring = source instanceof CheckedFile checked ? checked.timed() : TtlKeySummary.NONE;
             TimedWrites timed = new TimedWrites(invocation::client, invocation.output(), expiring.first());
             List<String> consequences = new ArrayList<>();
             consequences.add("existing keys are " + (skipExisting ? "skipped" : "overwritten"));
@@ -130,7 +124,7 @@ final class KvImportCommand extends CtlCommand {
             timed.begin();
             try (Progress progress = invocation.output().progress("import", source.totalBytes());
                     KeyImport copy = new KeyImport(invocation.client(), progress, skipExisting);
-                    Interruption ignored = Interruption.tell(
+                    InterruptHook ignored = InterruptHook.tell(
                             invocation.output(),
                             () -> "interrupted after " + copy.written()
                                     + " keys; to continue, repeat the command with --skip-existing")) {
@@ -176,7 +170,8 @@ final class KvImportCommand extends CtlCommand {
         if (include != null || !prefix.isEmpty()) {
             throw new CtlException(ExitCode.USAGE, "--prefix and --include need --dir");
         }
-        Told told = new Told(Optional.ofNullable(from), TimedWrites.option("--lease-ttl", leaseTtl));
+        ImportFileOptions told =
+                new ImportFileOptions(Optional.ofNullable(from), TimedWrites.option("--lease-ttl", leaseTtl));
         if (file == null || file.equals("-")) {
             if (file == null && invocation.output().console().inTerminal()) {
                 throw new CtlException(

@@ -1,16 +1,15 @@
 package io.raftkv.ctl.kv;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.WatchLine.Change;
+import io.raftkv.api.WatchChange;
 import io.raftkv.ctl.cli.ChildCommand;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyPrefix;
-import io.raftkv.ctl.client.WatchStream.Bookmark;
-import io.raftkv.ctl.client.WatchStream.Query;
-import io.raftkv.ctl.kv.KeyWatch.GapException;
+import io.raftkv.ctl.client.WatchBookmark;
+import io.raftkv.ctl.client.WatchStreamQuery;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.output.Output.OutputFormat;
+import io.raftkv.ctl.output.OutputFormat;
 import io.raftkv.ctl.output.Report;
 import java.io.IOException;
 import java.util.List;
@@ -105,8 +104,8 @@ final class KvWatchCommand extends CtlCommand {
     private void show(Invocation invocation) throws IOException {
         OptionalLong start = after == null ? OptionalLong.empty() : OptionalLong.of(after);
         boolean values = invocation.output().format() != OutputFormat.NAME;
-        try (KeyWatch watch = new KeyWatch(invocation, new Query(prefix, start, initial, values))) {
-            Bookmark bookmark = watch.next();
+        try (KeyWatch watch = new KeyWatch(invocation, new WatchStreamQuery(prefix, start, initial, values))) {
+            WatchBookmark bookmark = watch.next();
             announce(invocation);
             for (; ; bookmark = watch.next()) {
                 if (bookmark.reset() || !bookmark.changes().isEmpty()) {
@@ -116,7 +115,7 @@ final class KvWatchCommand extends CtlCommand {
                     return;
                 }
             }
-        } catch (GapException gap) {
+        } catch (WatchGapException gap) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     gap.getMessage(),
@@ -127,12 +126,13 @@ final class KvWatchCommand extends CtlCommand {
 
     private void react(Invocation invocation, List<String> program) throws IOException {
         try (Reaction reaction = new Reaction(invocation, new ChildCommand(program, invocation));
-                KeyWatch watch = new KeyWatch(invocation, new Query(prefix, OptionalLong.empty(), false, false))) {
+                KeyWatch watch =
+                        new KeyWatch(invocation, new WatchStreamQuery(prefix, OptionalLong.empty(), false, false))) {
             long first = watch.nextAcrossGaps().revision();
             announce(invocation);
             reaction.begin(first);
             while (true) {
-                Bookmark bookmark = watch.nextAcrossGaps();
+                WatchBookmark bookmark = watch.nextAcrossGaps();
                 if (bookmark.reset() || !bookmark.changes().isEmpty()) {
                     reaction.ask(bookmark.revision());
                 }
@@ -156,7 +156,7 @@ final class KvWatchCommand extends CtlCommand {
                         "raftkvctl kv watch PREFIX -- COMMAND"));
     }
 
-    private static Report report(Bookmark bookmark) {
+    private static Report report(WatchBookmark bookmark) {
         Report report = Report.of("KeysChanged", bookmark);
         if (bookmark.reset()) {
             report.line(
@@ -164,7 +164,7 @@ final class KvWatchCommand extends CtlCommand {
                     "  reset   current keys: ",
                     bookmark.changes().size());
         }
-        for (Change change : bookmark.changes()) {
+        for (WatchChange change : bookmark.changes()) {
             String key = change.keyEncoding() == null ? change.key() : "base64:" + change.key();
             String cause = change.cause() == null ? "" : "  " + LifeWords.ofCause(change.cause());
             report.line(change.revision(), "  ", "%-6s".formatted(change.op()), "  ", key, value(change), cause);
@@ -173,7 +173,7 @@ final class KvWatchCommand extends CtlCommand {
         return report;
     }
 
-    private static String value(Change change) {
+    private static String value(WatchChange change) {
         if (Boolean.TRUE.equals(change.omitted())) {
             return "  (too large to show; use kv get)";
         }

@@ -1,19 +1,21 @@
 package io.raftkv.ctl.kv;
 
+import io.raftkv.api.BatchOperation;
+import io.raftkv.api.BatchOperationResult;
+import io.raftkv.api.BatchRequest;
+import io.raftkv.api.BatchResponse;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
-import io.raftkv.api.KeysApi.BatchRequest;
-import io.raftkv.api.KeysApi.BatchResponse;
-import io.raftkv.api.KeysApi.KeysResponse;
+import io.raftkv.api.KeysResponse;
 import io.raftkv.command.Bytes;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.AgentException;
 import io.raftkv.ctl.client.KeyQuery;
 import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.output.InterruptHook;
 import io.raftkv.ctl.output.Output;
 import io.raftkv.ctl.output.Progress;
-import io.raftkv.ctl.output.StopRequest.Interruption;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -73,8 +75,8 @@ final class PrefixDeletion {
     long run() {
         String remedy = "repeat the command to delete the rest";
         try (Progress progress = output.waiting("delete");
-                Interruption ignored =
-                        Interruption.tell(output, () -> "interrupted after " + tally() + "; " + remedy)) {
+                InterruptHook ignored =
+                        InterruptHook.tell(output, () -> "interrupted after " + tally() + "; " + remedy)) {
             scan(keys -> {
                 List<Bytes> counted =
                         keys.stream().filter(key -> key.compareTo(last) <= 0).toList();
@@ -121,14 +123,14 @@ final class PrefixDeletion {
 
     /** Splits the batch if it exceeds the agent's {@code limits.max_request_size}. */
     private void delete(List<Bytes> keys) {
-        List<BatchRequest.Operation> operations = keys.stream()
+        List<BatchOperation> operations = keys.stream()
                 .map(key -> Base64.getEncoder().encodeToString(key.unsafeArray()))
-                .map(key -> new BatchRequest.Operation("delete", key, "base64", null, null, null, null))
+                .map(key -> new BatchOperation("delete", key, "base64", null, null, null, null))
                 .toList();
         try {
             BatchResponse response = client.batch(Json.bytes(new BatchRequest(operations, null, null)));
             deleted.addAndGet(response.results().stream()
-                    .filter(BatchResponse.Result::existed)
+                    .filter(BatchOperationResult::existed)
                     .count());
         } catch (AgentException e) {
             if (e.errorCode() != ErrorCode.TOO_LARGE || keys.size() == 1) {

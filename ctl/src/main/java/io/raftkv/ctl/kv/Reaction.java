@@ -5,7 +5,7 @@ import io.raftkv.ctl.cli.ChildCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
-import io.raftkv.ctl.output.StopRequest.Interruption;
+import io.raftkv.ctl.output.InterruptHook;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -28,7 +28,7 @@ final class Reaction implements AutoCloseable {
     /** The latest revision that no run has begun with. */
     private final BlockingQueue<Long> due = new LinkedBlockingQueue<>(1);
 
-    private final Interruption interruption;
+    private final InterruptHook interruption;
     private Thread thread;
     private Process running;
     private boolean stopped;
@@ -36,7 +36,7 @@ final class Reaction implements AutoCloseable {
     Reaction(Invocation invocation, ChildCommand command) {
         this.invocation = invocation;
         this.command = command;
-        this.interruption = Interruption.run(this::stop);
+        this.interruption = InterruptHook.run(this::stop);
     }
 
     /** @throws CtlException if there is no such program */

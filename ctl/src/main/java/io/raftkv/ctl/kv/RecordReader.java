@@ -13,9 +13,6 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.check.Check;
 import io.raftkv.ctl.client.KeyLife;
-import io.raftkv.ctl.kv.ExportedRecords.Store;
-import io.raftkv.ctl.kv.ExportedRecords.Told;
-import io.raftkv.ctl.kv.RecordSource.TransferRecord;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.disk.TextFile;
 import java.io.BufferedReader;
@@ -46,7 +43,7 @@ interface RecordReader {
     }
 
     /** @param name of the file, for messages */
-    static RecordReader of(String name, InputStream in, Told told) throws IOException {
+    static RecordReader of(String name, InputStream in, ImportFileOptions told) throws IOException {
         BufferedReader text = new BufferedReader(TextFile.reader(name, in), 1 << 16);
         int linesBefore = 0;
         int first = ' ';
@@ -62,8 +59,8 @@ interface RecordReader {
         if (first == '{' || first == '[') {
             return new JsonRecords(name, text, linesBefore, new ExportedRecords(name, told));
         }
-        Optional<Store> from = told.store();
-        if (from.isPresent() && from.get() != Store.RAFTKV) {
+        Optional<SourceStore> from = told.store();
+        if (from.isPresent() && from.get() != SourceStore.RAFTKV) {
             throw new CtlException(
                     ExitCode.USAGE,
                     name + " is not JSON, so it cannot be an export from " + from.get(),

@@ -1,9 +1,8 @@
 package io.raftkv.ctl.kv;
 
-import io.raftkv.api.NodeApi.ConfigResponse;
+import io.raftkv.api.ConfigResponse;
 import io.raftkv.config.Values;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.kv.RecordSource.TransferRecord;
 import io.raftkv.ctl.output.CtlException;
 import java.util.Optional;
 

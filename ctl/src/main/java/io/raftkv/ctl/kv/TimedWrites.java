@@ -1,36 +1,36 @@
 package io.raftkv.ctl.kv;
 
-import java.util.function.Supplier;
-import io.raftkv.ctl.output.Output;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.SessionApi;
 import io.raftkv.command.Lifetime;
-import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.AgentException;
 import io.raftkv.ctl.client.EarlierAgents;
 import io.raftkv.ctl.client.KeyLife;
-import io.raftkv.ctl.client.KeyQuery.WriteCondition;
+import io.raftkv.ctl.client.WriteCondition;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
+import io.raftkv.ctl.output.Output;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** What a command has to know and to say before it writes keys with a ttl. */
 public final class TimedWrites {
     private final Supplier<AgentClient> client;
-private final Output output;
+    private final Output output;
     private final Optional<byte[]> key;
     private final boolean isFirstUse;
 
     /** @param key one of those that get a ttl; empty if none does, and then the cluster is asked nothing */
     public TimedWrites(Supplier<AgentClient> client, Output output, Optional<byte[]> key) {
-        this.client = client; this.output = output;
+        this.client = client;
+        this.output = output;
         this.key = key;
-        this.isFirstUse = key.isPresent()
-                && !EarlierAgents.hasUsedTimes(client.get().version());
+        this.isFirstUse =
+                key.isPresent() && !EarlierAgents.hasUsedTimes(client.get().version());
     }
 
     /**
@@ -72,11 +72,12 @@ private final Output output;
             return;
         }
         try {
-            client.get().put(
-                    key.orElseThrow(),
-                    new byte[0],
-                    WriteCondition.ifRevision(Long.MAX_VALUE),
-                    Optional.of(SessionApi.TTL_MIN));
+            client.get()
+                    .put(
+                            key.orElseThrow(),
+                            new byte[0],
+                            WriteCondition.ifRevision(Long.MAX_VALUE),
+                            Optional.of(SessionApi.TTL_MIN));
         } catch (AgentException e) {
             if (e.concernsOneKey()) {
                 return; // its own write will say so

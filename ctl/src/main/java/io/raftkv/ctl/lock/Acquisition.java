@@ -6,7 +6,7 @@ import io.raftkv.check.Daemon;
 import io.raftkv.ctl.client.AgentException;
 import io.raftkv.ctl.client.Deadline;
 import io.raftkv.ctl.client.LockCalls;
-import io.raftkv.ctl.client.LockCalls.LockEntry;
+import io.raftkv.ctl.client.LockEntry;
 import io.raftkv.ctl.client.Obstacle;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Output;
@@ -56,17 +56,8 @@ final class Acquisition {
         this.output = output;
     }
 
-    /** Somebody else has the lock. */
-    static final class ConflictException extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        ConflictException(String message) {
-            super(message);
-        }
-    }
-
     /** Fails like any other request until a session is open. After that, retries through outages until the deadline. */
-    HeldLock acquire(Deadline deadline) throws ConflictException, InterruptedException {
+    HeldLock acquire(Deadline deadline) throws LockConflictException, InterruptedException {
         try {
             session = open();
             return compete(deadline);
@@ -85,7 +76,7 @@ final class Acquisition {
         }
     }
 
-    private HeldLock compete(Deadline deadline) throws ConflictException, InterruptedException {
+    private HeldLock compete(Deadline deadline) throws LockConflictException, InterruptedException {
         boolean seemsFree = true;
         for (int lateTries = 0; lateTries <= LATE_TRIES_MAX; lateTries += deadline.isOver() ? 1 : 0) {
             try {
@@ -108,7 +99,7 @@ final class Acquisition {
                 outlast(problem, deadline);
             }
         }
-        throw new ConflictException(claim.key() + " is being handed off between other holders");
+        throw new LockConflictException(claim.key() + " is being handed off between other holders");
     }
 
     private Session open() throws InterruptedException {
@@ -133,12 +124,12 @@ final class Acquisition {
 
     /** @return the fencing number; empty if the key must be read again */
     private OptionalLong takeOrAwait(LockEntry entry, Deadline deadline)
-            throws ConflictException, InterruptedException {
+            throws LockConflictException, InterruptedException {
         if (entry.session().equals(Optional.of(session.id()))) {
             return stamped(entry);
         }
         if (deadline.isOver()) {
-            throw new ConflictException(claim.key() + " is held by " + holder(entry));
+            throw new LockConflictException(claim.key() + " is held by " + holder(entry));
         }
         announce("waiting for " + claim.key() + ", which is held by " + Claim.line(entry.value()));
         standInLine(deadline);

@@ -1,7 +1,7 @@
 package io.raftkv.ctl.lock;
 
+import io.raftkv.ctl.hosts.LiveProcessState;
 import io.raftkv.ctl.hosts.ProcessIdentity;
-import io.raftkv.ctl.hosts.ProcessIdentity.State;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -92,7 +92,7 @@ final class Guard {
         Optional<ProcessIdentity> identity = ProcessIdentity.of(process.pid());
         return process.isAlive()
                 && identity.isPresent()
-                && identity.get().state().equals(Optional.of(State.RUNNING));
+                && identity.get().state().equals(Optional.of(LiveProcessState.RUNNING));
     }
 
     private boolean hasStruckAtItsEnd() {

@@ -1,7 +1,7 @@
 package io.raftkv.ctl.lock;
 
 import io.raftkv.check.Daemon;
-import io.raftkv.ctl.client.LockCalls.LockEntry;
+import io.raftkv.ctl.client.LockEntry;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
 import java.util.Optional;

@@ -7,7 +7,6 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.LeafCommand;
 import io.raftkv.ctl.client.Deadline;
 import io.raftkv.ctl.journal.Operator;
-import io.raftkv.ctl.lock.Acquisition.ConflictException;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.ctl.output.Output;
@@ -110,7 +109,7 @@ public final class LockCommand extends LeafCommand {
                 }
                 signals.handleTerminalSignals();
                 return new Supervision(command, shell, lock, signals, output).await();
-            } catch (ConflictException conflict) {
+            } catch (LockConflictException conflict) {
                 return giveUp(conflict, output);
             } catch (InterruptedException signal) {
                 return signals.endOfWaiting().orElse(ExitCode.INTERRUPTED.value());
@@ -124,7 +123,7 @@ public final class LockCommand extends LeafCommand {
         }
     }
 
-    private int giveUp(ConflictException conflict, Output output) {
+    private int giveUp(LockConflictException conflict, Output output) {
         if (conflictStatus != 0) {
             throw new HeldByAnotherException(conflict, conflictStatus);
         }
@@ -189,7 +188,7 @@ public final class LockCommand extends LeafCommand {
 
         private final int status;
 
-        HeldByAnotherException(ConflictException conflict, int status) {
+        HeldByAnotherException(LockConflictException conflict, int status) {
             super(
                     ExitCode.LOCKED,
                     conflict.getMessage(),

@@ -1,8 +1,6 @@
 package io.raftkv.ctl.member;
 
 import io.raftkv.ctl.access.ClusterSecret;
-import io.raftkv.ctl.access.Login;
-import io.raftkv.ctl.access.SelectedContext;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.InitialAccess;
 import io.raftkv.ctl.cli.Invocation;
@@ -12,8 +10,9 @@ import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.Host;
 import io.raftkv.ctl.hosts.HostCommand;
+import io.raftkv.ctl.journal.ProgressListener;
 import io.raftkv.ctl.journal.Step;
-import io.raftkv.ctl.member.MemberChange.JoiningNode;
+import io.raftkv.ctl.journal.UndoResult;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.tls.ClusterCertificates;
 import java.io.IOException;

@@ -3,12 +3,13 @@ package io.raftkv.ctl.member;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Quorum;
 import io.raftkv.ctl.access.ClusterSecret;
+import io.raftkv.ctl.access.NodeTlsSettings;
 import io.raftkv.ctl.access.Protection;
-import io.raftkv.ctl.access.Protection.Certificates;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GivenValue;
 import io.raftkv.ctl.cli.InitialAccess;
+import io.raftkv.ctl.cli.InitialAccessCompletions;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.Endpoint;
 import io.raftkv.ctl.cluster.Node;
@@ -17,12 +18,8 @@ import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.AgentPackage;
 import io.raftkv.ctl.hosts.Host;
 import io.raftkv.ctl.hosts.HostException;
-import io.raftkv.ctl.hosts.HostException.HostProblem;
+import io.raftkv.ctl.hosts.HostProblem;
 import io.raftkv.ctl.hosts.Software;
-import io.raftkv.ctl.member.MemberChange.Closed;
-import io.raftkv.ctl.member.MemberChange.Installation;
-import io.raftkv.ctl.member.MemberChange.JoiningNode;
-import io.raftkv.ctl.member.MemberChange.Place;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Progress;
 import io.raftkv.ctl.setup.ConfigEdit;
@@ -82,7 +79,7 @@ final class ClusterCreateCommand extends CtlCommand {
     @Option(
             names = "--access",
             paramLabel = "MODE",
-            completionCandidates = InitialAccess.Names.class,
+            completionCandidates = InitialAccessCompletions.class,
             description = "Either 'secured' (TLS and authentication from the first start) or 'unsecured' (any"
                     + " client can read and write). If you confirm at the prompt, the default is 'secured'. With"
                     + " --yes, or if the command cannot prompt, the default is 'unsecured'.")
@@ -126,7 +123,7 @@ final class ClusterCreateCommand extends CtlCommand {
                 arrivals,
                 List.of(),
                 remarks(invocation, nodes, closed),
-                closed ? new Closed(tlsNames) : null);
+                closed ? new SecureBootstrapOptions(tlsNames) : null);
         return new ClusterKind(invocation).carryOut(wanted, change);
     }
 
@@ -287,11 +284,11 @@ final class ClusterCreateCommand extends CtlCommand {
             ClusterCertificates certificates = invocation.certificates(name);
             edits.addAll(Protection.OPEN.editsTo(
                     Protection.CLOSED,
-                    new Certificates(
+                    new NodeTlsSettings(
                             certificates.nodeFile(node), certificates.caFile(node), ClusterCertificates.PEER_NAME)));
         }
         return new JoiningNode(
-                Place.of(node),
+                MemberLocation.of(node),
                 address(node, RAFT_PORT),
                 founds ? null : UUID.randomUUID().toString(),
                 null,
@@ -299,7 +296,7 @@ final class ClusterCreateCommand extends CtlCommand {
                 false,
                 false,
                 0,
-                new Installation(mark, agent.name(), before, null, null, edits));
+                new AgentInstallSpec(mark, agent.name(), before, null, null, edits));
     }
 
     private static void requireClosable(Software software, String mark) {

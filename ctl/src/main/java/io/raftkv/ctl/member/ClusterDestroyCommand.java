@@ -8,10 +8,7 @@ import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cluster.Node;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.context.NodeEntry;
-import io.raftkv.ctl.member.MemberChange.LeavingNode;
-import io.raftkv.ctl.member.MemberChange.Place;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.playground.PlaygroundService;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +47,7 @@ final class ClusterDestroyCommand extends CtlCommand {
             Node there = invocation.cluster().node(node);
             boolean runs = !there.service().status().isDown();
             String aside = MemberPlanner.aside(there).orElse(null);
-            departures.add(new LeavingNode(node.id(), Place.of(node), aside, runs, false));
+            departures.add(new LeavingNode(node.id(), MemberLocation.of(node), aside, runs, false));
         }
         MemberChange wanted = new MemberChange(
                 context.name(),

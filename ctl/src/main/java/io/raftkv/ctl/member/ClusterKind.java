@@ -3,21 +3,20 @@ package io.raftkv.ctl.member;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.OperationKind.LeaseCover;
+import io.raftkv.ctl.cli.LeasePolicy;
 import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.client.Endpoint;
+import io.raftkv.ctl.context.ClientTlsFiles;
 import io.raftkv.ctl.context.Context;
-import io.raftkv.ctl.context.Context.TlsFiles;
 import io.raftkv.ctl.context.ContextFile;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.journal.Operation;
 import io.raftkv.ctl.journal.Procedure;
+import io.raftkv.ctl.journal.ProgressListener;
 import io.raftkv.ctl.journal.Step;
-import io.raftkv.ctl.journal.Step.ProgressListener;
-import io.raftkv.ctl.journal.Step.UndoResult;
+import io.raftkv.ctl.journal.UndoResult;
 import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.tls.ClusterCertificates;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -81,7 +80,7 @@ public final class ClusterKind extends MembershipKind {
                 invocation.certificates(change.cluster()).ensureAuthority(); // the context names its file
             }
             if (change.closed() != null || !context.isProven()) { // the token of an earlier cluster is of no use
-                context.act(Step.ProgressListener.NONE);
+                context.act(ProgressListener.NONE);
             }
             invocation.requireContext(change.cluster());
         }
@@ -89,10 +88,10 @@ public final class ClusterKind extends MembershipKind {
 
     /** A cluster that does not exist yet gives none, and one that is being stopped gives it before. */
     @Override
-    public LeaseCover lease(JsonNode parameters) {
+    public LeasePolicy lease(JsonNode parameters) {
         return creates(Procedure.readParameters(parameters, MemberChange.class))
-                ? LeaseCover.NONE
-                : new LeaseCover(step -> step == 1, true, false);
+                ? LeasePolicy.NONE
+                : new LeasePolicy(step -> step == 1, true, false);
     }
 
     @Override
@@ -133,7 +132,7 @@ public final class ClusterKind extends MembershipKind {
         Context context = context(change.cluster(), change.places());
         if (change.closed() != null) {
             Path ca = invocation.certificates(change.cluster()).caFile();
-            context = context.withTls(new TlsFiles(Optional.of(ca), Optional.empty(), Optional.empty()));
+            context = context.withTls(new ClientTlsFiles(Optional.of(ca), Optional.empty(), Optional.empty()));
         }
         return new ContextStep("write the context " + change.cluster(), invocation, context);
     }

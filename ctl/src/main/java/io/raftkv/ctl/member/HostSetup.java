@@ -2,18 +2,15 @@ package io.raftkv.ctl.member;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.config.ConfigFile;
-import io.raftkv.config.EffectiveSettings.EffectiveSetting;
+import io.raftkv.config.EffectiveSetting;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.Host;
 import io.raftkv.ctl.hosts.RemoteFile;
-import io.raftkv.ctl.hosts.RemoteFile.Rights;
-import io.raftkv.ctl.member.MemberChange.Installation;
-import io.raftkv.ctl.member.MemberChange.JoiningNode;
+import io.raftkv.ctl.hosts.RemoteFilePermissions;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.setup.ConfigEdit;
-import io.raftkv.ctl.tls.ClusterCertificates;
 import io.raftkv.ctl.tls.FirstCertificate;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -57,7 +54,7 @@ final class HostSetup implements NodeSetup {
     private final Invocation invocation;
     private final NodeEntry entry;
     private final String instance;
-    private final Installation outfit;
+    private final AgentInstallSpec outfit;
     private final Host host;
     private final RemoteFile configuration;
     private final RemoteFile joining;
@@ -98,16 +95,22 @@ final class HostSetup implements NodeSetup {
             secrets.bytesIfAny()
                     .map(secrets::decoded)
                     .ifPresent(saved -> new RemoteFile(host, SECRETS)
-                            .write(marked(NodeVariables.without(saved)), Rights.OF_SETTINGS));
+                            .write(marked(NodeVariables.without(saved)), RemoteFilePermissions.OF_SETTINGS));
         }
         text = marked(ConfigEdit.apply(entry.id() + ": " + CONFIGURATION, text, outfit.edits()));
         if (outfit.source() != null) {
             ConfigFile settings = ConfigFile.read(CONFIGURATION, text.getBytes(StandardCharsets.UTF_8));
-            FirstCertificate.of(invocation.certificates(), NodeArgument.entry(invocation.context(), outfit.source()), settings, entry)
+            FirstCertificate.of(
+                            invocation.certificates(),
+                            NodeArgument.entry(invocation.context(), outfit.source()),
+                            settings,
+                            entry)
                     .ifPresent(certificate -> certificate.put(settings, mark));
         }
         List<String> problems = configuration.problemsWith(
-                text, Rights.OF_SETTINGS, invocation.hosts().service(entry).software());
+                text,
+                RemoteFilePermissions.OF_SETTINGS,
+                invocation.hosts().service(entry).software());
         if (!problems.isEmpty()) {
             throw new CtlException(
                     ExitCode.REFUSED,
@@ -120,7 +123,7 @@ final class HostSetup implements NodeSetup {
                     "fix the problem on " + entry.id()
                             + ", then resume; if the agent cannot read a file: chgrp raftkv FILE && chmod g+r FILE");
         }
-        configuration.write(text, Rights.OF_SETTINGS);
+        configuration.write(text, RemoteFilePermissions.OF_SETTINGS);
     }
 
     /** Its model may have come in the same way. */
@@ -132,7 +135,12 @@ final class HostSetup implements NodeSetup {
     public void takeConfigurationBack() {
         run(TAKE_BACK, "roll back the configuration");
         host.require(host.privileged(
-                "sh", "-c", TAKE_BACK, "roll back the certificate", mark, FirstCertificate.path(invocation.hosts(), entry)));
+                "sh",
+                "-c",
+                TAKE_BACK,
+                "roll back the certificate",
+                mark,
+                FirstCertificate.path(invocation.hosts(), entry)));
     }
 
     /** @param what it does, for messages */
@@ -155,7 +163,7 @@ final class HostSetup implements NodeSetup {
     public void mark() {
         String owner =
                 new RemoteFile(host, entry.dataDirectory().toString()).rights().owner();
-        joining.write(instance + "\n", new Rights("640", owner));
+        joining.write(instance + "\n", new RemoteFilePermissions("640", owner));
     }
 
     @Override

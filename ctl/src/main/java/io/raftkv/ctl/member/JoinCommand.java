@@ -1,8 +1,8 @@
 package io.raftkv.ctl.member;
 
-import io.raftkv.api.ClusterApi.JoinRequest;
-import io.raftkv.api.ClusterApi.JoinResponse;
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.JoinRequest;
+import io.raftkv.api.JoinResponse;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -12,13 +12,12 @@ import io.raftkv.ctl.client.Endpoint;
 import io.raftkv.ctl.cluster.Cluster;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
-import io.raftkv.ctl.cluster.Patience.Missing;
-import io.raftkv.ctl.member.MemberChange.JoiningNode;
+import io.raftkv.ctl.cluster.UnmetCondition;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
+import io.raftkv.ctl.output.InterruptHook;
 import io.raftkv.ctl.output.Progress;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.StopRequest.Interruption;
 import io.raftkv.ctl.tls.DueCertificates;
 import java.io.IOException;
 import java.time.Duration;
@@ -81,7 +80,9 @@ public class JoinCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) throws IOException {
         String address = NewMachine.raftAddress(host);
         requireFit();
-        return DueCertificates.of(invocation::contextStore, invocation.hosts(), invocation.output(), invocation.context()).renewAfter(() -> join(invocation, address), change.dryRun());
+        return DueCertificates.of(
+                        invocation::contextStore, invocation.hosts(), invocation.output(), invocation.context())
+                .renewAfter(() -> join(invocation, address), change.dryRun());
     }
 
     private ExitCode join(Invocation invocation, String address) throws IOException {
@@ -156,7 +157,7 @@ public class JoinCommand extends CtlCommand {
         Cluster cluster = invocation.cluster();
         Duration timeout = invocation.givenTimeout().orElse(TIMEOUT);
         try (Progress progress = invocation.output().waiting("waiting for " + id + " to catch up");
-                Interruption ignored = Interruption.tell(
+                InterruptHook ignored = InterruptHook.tell(
                         invocation.output(),
                         () -> "interrupted: " + id + " was added, and joins automatically once it is running")) {
             awaitStart(invocation, cluster);
@@ -198,7 +199,7 @@ public class JoinCommand extends CtlCommand {
     }
 
     /** As long as the leader says that it is on its way, it gets on. */
-    private Optional<Missing> missing(ClusterStatus status) {
+    private Optional<UnmetCondition> missing(ClusterStatus status) {
         NodeStatus node = status.node(id).orElse(null);
         if (node != null && isThere(node)) {
             return Optional.empty();
@@ -206,7 +207,7 @@ public class JoinCommand extends CtlCommand {
         boolean getsOn = node != null && status.hasLeader() && node.isChanging();
         String words =
                 node == null ? "not listed yet" : node.state() + (node.lag() == null ? "" : ", lag " + node.lag());
-        return Optional.of(new Missing(words, getsOn ? System.nanoTime() : Long.MIN_VALUE + 1));
+        return Optional.of(new UnmetCondition(words, getsOn ? System.nanoTime() : Long.MIN_VALUE + 1));
     }
 
     /** Where this machine does not reach it, the leader's word counts. */

@@ -1,11 +1,11 @@
 package io.raftkv.ctl.member;
 
-import io.raftkv.api.ClusterApi.TransferResponse;
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.TransferResponse;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
+import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.cluster.ClusterStatus;

@@ -2,11 +2,11 @@ package io.raftkv.ctl.member;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.config.ConfigFile;
-import io.raftkv.config.EffectiveSettings.EffectiveSetting;
+import io.raftkv.config.EffectiveSetting;
 import io.raftkv.ctl.hosts.Host;
 import io.raftkv.ctl.hosts.HostCommand;
 import io.raftkv.ctl.hosts.HostException;
-import io.raftkv.ctl.hosts.HostException.HostProblem;
+import io.raftkv.ctl.hosts.HostProblem;
 import io.raftkv.ctl.hosts.Service;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;

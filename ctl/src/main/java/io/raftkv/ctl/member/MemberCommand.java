@@ -1,7 +1,6 @@
 package io.raftkv.ctl.member;
 
-import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
-import io.raftkv.ctl.member.ClusterCommand.ClusterNodesCommand;
+import io.raftkv.ctl.cli.GroupCommand;
 import picocli.CommandLine.Command;
 
 /** Offers the membership commands under the names that etcdctl uses. */

@@ -3,7 +3,7 @@ package io.raftkv.ctl.member;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Quorum;
 import io.raftkv.config.ConfigFile;
-import io.raftkv.config.EffectiveSettings.EffectiveSetting;
+import io.raftkv.config.EffectiveSetting;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.client.Endpoint;
@@ -12,24 +12,18 @@ import io.raftkv.ctl.cluster.Node;
 import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.hosts.AgentBinaryReport;
 import io.raftkv.ctl.hosts.AgentPackage;
 import io.raftkv.ctl.hosts.Host;
 import io.raftkv.ctl.hosts.HostException;
-import io.raftkv.ctl.hosts.HostException.HostProblem;
+import io.raftkv.ctl.hosts.HostProblem;
 import io.raftkv.ctl.hosts.RemoteFile;
-import io.raftkv.ctl.hosts.Service.ServiceStatus;
+import io.raftkv.ctl.hosts.ServiceState;
 import io.raftkv.ctl.hosts.Software;
-import io.raftkv.ctl.hosts.Software.ProgramReport;
-import io.raftkv.ctl.member.MemberChange.Installation;
-import io.raftkv.ctl.member.MemberChange.JoiningNode;
-import io.raftkv.ctl.member.MemberChange.LeavingNode;
-import io.raftkv.ctl.member.MemberChange.Place;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Progress;
-import io.raftkv.ctl.playground.PlaygroundService;
 import io.raftkv.ctl.restore.StartInstructions;
 import io.raftkv.ctl.setup.ConfigEdit;
-import io.raftkv.ctl.tls.ClusterCertificates;
 import io.raftkv.ctl.tls.FirstCertificate;
 import io.raftkv.move.DataPlace;
 import java.io.IOException;
@@ -135,7 +129,7 @@ final class MemberPlanner {
         Node node = invocation.cluster().node(complete);
         MachineSurvey survey = new MachineSurvey(host);
         long bytes;
-        Installation outfit;
+        AgentInstallSpec outfit;
         try (Progress progress = invocation.output().waiting("checking " + complete.id())) {
             survey.requireAccess();
             survey.requireIdle(node.service());
@@ -159,7 +153,7 @@ final class MemberPlanner {
             outfit = outfit(node.service().software(), model, agent, edits);
         }
         return new JoiningNode(
-                Place.of(complete),
+                MemberLocation.of(complete),
                 address,
                 UUID.randomUUID().toString(),
                 aside(node).orElse(null),
@@ -288,8 +282,8 @@ final class MemberPlanner {
         return address.substring(address.lastIndexOf(':'));
     }
 
-    private Installation outfit(Software software, Model model, Optional<AgentPackage> given, List<ConfigEdit> edits)
-            throws IOException {
+    private AgentInstallSpec outfit(
+            Software software, Model model, Optional<AgentPackage> given, List<ConfigEdit> edits) throws IOException {
         Optional<String> before = software.installed();
         String mark;
         if (given.isPresent()) {
@@ -305,14 +299,14 @@ final class MemberPlanner {
             }
         }
         String version = version(software, mark, model);
-        return new Installation(
+        return new AgentInstallSpec(
                 mark, version, before.orElse(null), model.entry().id(), model.file(), edits);
     }
 
     /** Both write one log, so a newcomer begins with the version that the others have. */
     private String version(Software software, String mark, Model model) {
         String cluster = model.node().version();
-        ProgramReport report;
+        AgentBinaryReport report;
         try {
             report = software.examine(mark);
         } catch (HostException e) {
@@ -359,13 +353,14 @@ final class MemberPlanner {
         NodeEntry entry = NodeArgument.entry(invocation.context(), id);
         Optional<NodeStatus> member = status.member(id);
         member.ifPresent(each -> requireQuorum(status, each));
-        StartInstructions next = StartInstructions.of(invocation.client(), invocation.hosts(), invocation.output(), entry);
+        StartInstructions next =
+                StartInstructions.of(invocation.client(), invocation.hosts(), invocation.output(), entry);
         requireSomebodyToAsk(next, id);
         Node node = invocation.cluster().node(entry);
-        boolean ran = node.service().status().state() == ServiceStatus.State.RUNNING;
+        boolean ran = node.service().status().state() == ServiceState.RUNNING;
         long bytes = usedBytes(node);
         return new JoiningNode(
-                Place.of(entry),
+                MemberLocation.of(entry),
                 address(next, entry, member),
                 UUID.randomUUID().toString(),
                 aside(node).orElse(null),
@@ -425,7 +420,7 @@ final class MemberPlanner {
                             ? "THE DATA OF " + id + " IS DELETED; the other members have a full copy"
                             : "the data of " + id + " is kept on its host, in " + path)
                     .orElse("there is no data on the host of " + id));
-            return new LeavingNode(id, Place.of(entry), aside.orElse(null), false, deletes);
+            return new LeavingNode(id, MemberLocation.of(entry), aside.orElse(null), false, deletes);
         } catch (HostException e) {
             if (e.problem() != HostProblem.HOST_UNREACHABLE && e.problem() != HostProblem.HOST_TIMEOUT) {
                 throw e;

@@ -1,28 +1,26 @@
 package io.raftkv.ctl.member;
 
-import io.raftkv.api.ClusterApi.JoinRequest;
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.JoinRequest;
+import io.raftkv.ctl.cluster.AwaitVotersStep;
 import io.raftkv.ctl.cluster.Cluster;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.Node;
 import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.cluster.NodeSteps;
-import io.raftkv.ctl.cluster.NodeSteps.SetAsideStep;
-import io.raftkv.ctl.cluster.NodeSteps.VotesStep;
 import io.raftkv.ctl.cluster.Patience;
-import io.raftkv.ctl.cluster.Patience.Missing;
+import io.raftkv.ctl.cluster.SetAsideStep;
+import io.raftkv.ctl.cluster.UnmetCondition;
 import io.raftkv.ctl.hosts.Service;
-import io.raftkv.ctl.hosts.Service.ServiceStatus;
+import io.raftkv.ctl.hosts.ServiceStatus;
+import io.raftkv.ctl.journal.ProgressListener;
 import io.raftkv.ctl.journal.Step;
-import io.raftkv.ctl.journal.Step.ProgressListener;
-import io.raftkv.ctl.journal.Step.UndoResult;
-import io.raftkv.ctl.member.MemberChange.Installation;
-import io.raftkv.ctl.member.MemberChange.JoiningNode;
-import io.raftkv.ctl.member.MemberChange.LeavingNode;
+import io.raftkv.ctl.journal.UndoResult;
+import io.raftkv.ctl.journal.WaitStep;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
+import io.raftkv.move.DataMove;
 import io.raftkv.move.DataPlace;
-import io.raftkv.move.MovedData.Move;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,7 +70,7 @@ record MemberSteps(MemberChange change, String operation, Cluster cluster, Funct
         }
         steps.addAll(later);
         steps.addAll(starts);
-        steps.add(new VotesStep("wait until every node has a vote", cluster, change.come()));
+        steps.add(new AwaitVotersStep("wait until every node has a vote", cluster, change.come()));
         return steps;
     }
 
@@ -86,7 +84,7 @@ record MemberSteps(MemberChange change, String operation, Cluster cluster, Funct
 
     private void arrive(JoiningNode arrival, List<Step> steps) {
         String id = arrival.id();
-        Installation outfit = arrival.outfit();
+        AgentInstallSpec outfit = arrival.outfit();
         Node node = cluster.node(arrival.place().entry());
         DataPlace place = place(node, arrival.aside());
         NodeSetup setup = setups.apply(arrival);
@@ -140,7 +138,7 @@ record MemberSteps(MemberChange change, String operation, Cluster cluster, Funct
         }
     }
 
-    private static Step install(Node node, Installation outfit) {
+    private static Step install(Node node, AgentInstallSpec outfit) {
         String name = node.id() + ": install raftkv-agent " + outfit.version();
         return new InstallStep(name, node, outfit.mark(), outfit.before());
     }
@@ -206,7 +204,7 @@ record MemberSteps(MemberChange change, String operation, Cluster cluster, Funct
 
     /** Makes a data directory one that can only join. */
     private static void makeReadyToJoin(Node node, DataPlace place, NodeSetup setup) throws IOException {
-        node.data(place).move(Move.PROVIDE);
+        node.data(place).move(DataMove.PROVIDE);
         setup.mark();
     }
 
@@ -243,21 +241,8 @@ record MemberSteps(MemberChange change, String operation, Cluster cluster, Funct
         }
     }
 
-    /** Takes a node out of the cluster. From here on its old data is fenced, so there is no way back. */
-    interface IrreversibleStep extends Step {
-        /** Whether that has happened: the cluster may have refused it. */
-        boolean isSaid() throws IOException;
-
-        @Override
-        default UndoResult undo(ProgressListener listener) throws IOException {
-            return isSaid()
-                    ? UndoResult.impossible("the node was removed from the cluster, and its old data is fenced")
-                    : UndoResult.UNDONE;
-        }
-    }
-
     /** A node that leaves for good. */
-    record LeaveStep(String name, Cluster cluster, String id) implements IrreversibleStep {
+    record LeaveStep(String name, Cluster cluster, String id) implements MemberRemovalStep {
         @Override
         public boolean isProven() {
             return !isMember(cluster, id);
@@ -289,7 +274,7 @@ record MemberSteps(MemberChange change, String operation, Cluster cluster, Funct
      * member again.
      */
     record EndLifeStep(String name, Cluster cluster, Node node, DataPlace place, NodeSetup setup)
-            implements IrreversibleStep {
+            implements MemberRemovalStep {
         @Override
         public boolean isProven() throws IOException {
             return isReadyToJoin(node, setup);
@@ -395,7 +380,7 @@ record MemberSteps(MemberChange change, String operation, Cluster cluster, Funct
         public UndoResult undo(ProgressListener listener) throws IOException {
             node.service().startAtBoot(false);
             node.service().stop(cluster.patience().stop());
-            return NodeSteps.undone(node.data(place).move(Move.KEEP));
+            return NodeSteps.undone(node.data(place).move(DataMove.KEEP));
         }
     }
 
@@ -404,7 +389,7 @@ record MemberSteps(MemberChange change, String operation, Cluster cluster, Funct
      *
      * @param bytes about how much it has to receive; 0 when not known
      */
-    record CatchUpStep(String name, Cluster cluster, Node node, boolean nonvoter, long bytes) implements Step.Wait {
+    record CatchUpStep(String name, Cluster cluster, Node node, boolean nonvoter, long bytes) implements WaitStep {
         /** More than any number of bytes: who replays its log has received them all. */
         private static final long REPLAYS = 1L << 62;
 
@@ -442,7 +427,7 @@ record MemberSteps(MemberChange change, String operation, Cluster cluster, Funct
                             "raftkvctl node logs " + node.id() + "; then resume"));
         }
 
-        private Optional<Missing> missing(ProgressListener listener, Approach approach) {
+        private Optional<UnmetCondition> missing(ProgressListener listener, Approach approach) {
             ClusterStatus clusterStatus = cluster.status();
             if (isThere(clusterStatus)) {
                 return Optional.empty();
@@ -453,11 +438,11 @@ record MemberSteps(MemberChange change, String operation, Cluster cluster, Funct
                     .map(NodeStatus::lag);
             if (lag.isPresent()) {
                 listener.note("lag " + lag.get() + approach.left(lag.get()));
-                return Optional.of(new Missing("", REPLAYS - lag.get()));
+                return Optional.of(new UnmetCondition("", REPLAYS - lag.get()));
             }
             long received = received();
             listener.bytes(bytes == 0 ? received : Math.min(received, bytes), bytes);
-            return Optional.of(new Missing("", received));
+            return Optional.of(new UnmetCondition("", received));
         }
 
         private long received() {
@@ -493,7 +478,7 @@ record MemberSteps(MemberChange change, String operation, Cluster cluster, Funct
      *
      * @param suffrage {@code null} if the node is to be in no list
      */
-    record AgreementStep(String name, Cluster cluster, String id, String suffrage) implements Step.Wait {
+    record AgreementStep(String name, Cluster cluster, String id, String suffrage) implements WaitStep {
         @Override
         public boolean isProven() {
             return others().isEmpty();
@@ -510,7 +495,7 @@ record MemberSteps(MemberChange change, String operation, Cluster cluster, Funct
                     patience.agreement(),
                     () -> Optional.of(String.join(", ", others()))
                             .filter(ids -> !ids.isEmpty())
-                            .map(Missing::new),
+                            .map(UnmetCondition::new),
                     ids -> listener.note("not yet applied on " + ids),
                     ids -> new CtlException(
                             ExitCode.TIMEOUT,
@@ -557,7 +542,7 @@ record MemberSteps(MemberChange change, String operation, Cluster cluster, Funct
         @Override
         public void act(ProgressListener listener) throws IOException {
             node.service().stop(cluster.patience().stop());
-            node.data(place).move(Move.DELETE);
+            node.data(place).move(DataMove.DELETE);
         }
 
         @Override

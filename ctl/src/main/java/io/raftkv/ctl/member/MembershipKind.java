@@ -13,8 +13,6 @@ import io.raftkv.ctl.hosts.Software;
 import io.raftkv.ctl.journal.Operation;
 import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.journal.Step;
-import io.raftkv.ctl.member.MemberChange.JoiningNode;
-import io.raftkv.ctl.member.MemberSteps.IrreversibleStep;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
 import java.io.IOException;
@@ -147,7 +145,7 @@ public sealed class MembershipKind implements OperationKind permits ClusterKind 
     public void requireWayBack(Operation operation) {
         List<Step> steps = rebuild(operation).steps();
         for (int i = 0; i < steps.size(); i++) {
-            if (steps.get(i) instanceof IrreversibleStep farewell
+            if (steps.get(i) instanceof MemberRemovalStep farewell
                     && operation.steps().get(i).mayHaveActed()
                     && isSaid(farewell)) {
                 throw new CtlException(
@@ -160,7 +158,7 @@ public sealed class MembershipKind implements OperationKind permits ClusterKind 
         }
     }
 
-    private static boolean isSaid(IrreversibleStep farewell) {
+    private static boolean isSaid(MemberRemovalStep farewell) {
         try {
             return farewell.isSaid();
         } catch (IOException e) {

@@ -1,7 +1,7 @@
 package io.raftkv.ctl.member;
 
-import io.raftkv.api.ClusterApi.PromoteResponse;
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.PromoteResponse;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;

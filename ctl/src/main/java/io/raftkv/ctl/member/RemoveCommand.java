@@ -1,8 +1,8 @@
 package io.raftkv.ctl.member;
 
-import io.raftkv.api.ClusterApi.RemoveRequest;
-import io.raftkv.api.ClusterApi.RemoveResponse;
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.RemoveRequest;
+import io.raftkv.api.RemoveResponse;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -10,7 +10,6 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
-import io.raftkv.ctl.member.MemberChange.LeavingNode;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
 import java.io.IOException;

@@ -8,8 +8,6 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.context.NodeEntry;
-import io.raftkv.ctl.member.MemberChange.JoiningNode;
-import io.raftkv.ctl.member.MemberChange.LeavingNode;
 import io.raftkv.ctl.output.CtlException;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -2,16 +2,12 @@ package io.raftkv.ctl.monitor;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.PrometheusOptions;
 import io.raftkv.ctl.client.Endpoint;
 import io.raftkv.ctl.client.PrometheusClient;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
-import io.raftkv.ctl.context.Context.Prometheus;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Stretch;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,21 +31,11 @@ public final class FiredAlerts {
     private FiredAlerts() {}
 
     /**
-     * One alert from its start to its end, each exact to 15 seconds in a stretch of up to a month.
-     *
-     * @param severity empty if the rule names none
-     * @param subject a node's id, else the instance or repository that it is about; empty for the whole cluster
-     * @param since the start of the stretch if it fired already
-     * @param until {@code null} if it still fired at the end of the stretch
-     */
-    public record Episode(String name, String severity, String subject, Instant since, Instant until) {}
-
-    /**
      * Returns the alerts that fired in the time range, oldest first.
      *
      * @throws CtlException if Prometheus does not respond or does not scrape this cluster
      */
-    public static List<Episode> of(PrometheusClient client, String context, ClusterStatus status, Stretch stretch) {
+    public static List<FiredAlert> of(PrometheusClient client, String context, ClusterStatus status, Stretch stretch) {
         Map<String, String> nodeAt = new HashMap<>();
         for (NodeStatus node : status.nodes()) {
             if (node.http() != null) {
@@ -60,7 +46,7 @@ public final class FiredAlerts {
     }
 
     /** @param nodeAt the id of each node by its host and port */
-    static List<Episode> of(PrometheusClient client, String context, Map<String, String> nodeAt, Stretch stretch) {
+    static List<FiredAlert> of(PrometheusClient client, String context, Map<String, String> nodeAt, Stretch stretch) {
         Labels ours = Labels.of(client, context, nodeAt);
         Duration step = Duration.ofSeconds(
                 Math.max(STEP_SECONDS_MIN, stretch.length().toSeconds() / POINTS_MAX / QUERIES_MAX + 1));
@@ -78,21 +64,21 @@ public final class FiredAlerts {
                 }
             }
         }
-        List<Episode> episodes = new ArrayList<>();
+        List<FiredAlert> episodes = new ArrayList<>();
         fired.forEach((labels, times) -> episodes.addAll(episodes(labels, times, ours, step, stretch)));
-        episodes.sort(Comparator.comparing(Episode::since).thenComparing(Episode::name));
+        episodes.sort(Comparator.comparing(FiredAlert::since).thenComparing(FiredAlert::name));
         return episodes;
     }
 
-    private static List<Episode> episodes(
+    private static List<FiredAlert> episodes(
             JsonNode labels, List<Instant> times, Labels ours, Duration step, Stretch stretch) {
         String instance = labels.path("instance").asText(labels.path("repo").asText());
-        List<Episode> episodes = new ArrayList<>();
+        List<FiredAlert> episodes = new ArrayList<>();
         int first = 0;
         for (int i = 0; i < times.size(); i++) {
             Instant next = times.get(i).plus(step);
             if (i + 1 == times.size() || times.get(i + 1).isAfter(next)) {
-                episodes.add(new Episode(
+                episodes.add(new FiredAlert(
                         labels.path("alertname").asText(),
                         labels.path("severity").asText(),
                         ours.nodeOfInstance().getOrDefault(instance, instance),

@@ -3,20 +3,20 @@ package io.raftkv.ctl.monitor;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
+import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.PrometheusOptions;
 import io.raftkv.ctl.client.Endpoint;
 import io.raftkv.ctl.client.PrometheusClient;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
-import io.raftkv.ctl.context.Context.Prometheus;
+import io.raftkv.ctl.context.PrometheusEndpoint;
 import io.raftkv.ctl.monitor.MonitorCommand.MonitorCheckCommand;
 import io.raftkv.ctl.monitor.MonitorCommand.MonitorGenerateCommand;
+import io.raftkv.ctl.output.Cell;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Cell;
+import io.raftkv.ctl.output.TextStyle;
 import io.raftkv.disk.TextFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -115,9 +115,9 @@ public final class MonitorCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            Prometheus server = PrometheusOptions.server(
+            PrometheusEndpoint server = PrometheusOptions.server(
                             invocation, isGiven("--prometheus") ? prometheus : null, loginFile)
-                    .orElseGet(() -> new Prometheus(prometheus, Optional.ofNullable(loginFile)));
+                    .orElseGet(() -> new PrometheusEndpoint(prometheus, Optional.ofNullable(loginFile)));
             ClusterStatus status = invocation.survey().take();
             List<String> problems = new ArrayList<>();
             List<String> alerts = MonitoringFiles.alerts();
@@ -136,7 +136,9 @@ public final class MonitorCommand extends GroupCommand {
             }
             Report report = Report.of("MonitoringCheck", new Check(url, members, alerts.size(), problems))
                     .line(
-                            problems.isEmpty() ? Cell.of("complete", Style.GOOD) : Cell.of("incomplete", Style.BAD),
+                            problems.isEmpty()
+                                    ? Cell.of("complete", TextStyle.GOOD)
+                                    : Cell.of("incomplete", TextStyle.BAD),
                             "  " + url + "  " + members + " members, " + alerts.size() + " alerts");
             problems.forEach(problem -> report.line("  - ", problem));
             invocation.print(report);

@@ -1,8 +1,8 @@
 package io.raftkv.ctl.monitor;
 
 import io.raftkv.ctl.client.Endpoint;
+import io.raftkv.ctl.context.ClientTlsFiles;
 import io.raftkv.ctl.context.Context;
-import io.raftkv.ctl.context.Context.TlsFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -52,9 +52,9 @@ final class MonitoringFiles {
                 : text;
     }
 
-    private static String secure(TlsFiles tls) {
+    private static String secure(ClientTlsFiles tls) {
         StringBuilder lines = new StringBuilder("    scheme: 'https'\n");
-        if (!tls.equals(TlsFiles.NONE)) {
+        if (!tls.equals(ClientTlsFiles.NONE)) {
             lines.append("    tls_config:              # files on the machine that runs Prometheus\n");
             tls.ca()
                     .ifPresent(file ->

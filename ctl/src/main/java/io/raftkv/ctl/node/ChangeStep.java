@@ -6,12 +6,11 @@ import io.raftkv.ctl.client.Deadline;
 import io.raftkv.ctl.cluster.Cluster;
 import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.cluster.Patience;
-import io.raftkv.ctl.cluster.Patience.Missing;
-import io.raftkv.ctl.hosts.Service.LogQuery;
+import io.raftkv.ctl.cluster.UnmetCondition;
+import io.raftkv.ctl.hosts.LogQuery;
+import io.raftkv.ctl.journal.ProgressListener;
 import io.raftkv.ctl.journal.Step;
-import io.raftkv.ctl.journal.Step.ProgressListener;
-import io.raftkv.ctl.journal.Step.UndoResult;
-import io.raftkv.ctl.node.RestartProgress.Stage;
+import io.raftkv.ctl.journal.UndoResult;
 import io.raftkv.ctl.output.CtlException;
 import java.time.Duration;
 import java.util.List;
@@ -48,13 +47,13 @@ record ChangeStep(
     @Override
     public boolean isProven() {
         return edit.isMade(id())
-                && life.stage() == Stage.AFTER
+                && life.stage() == RestartStage.AFTER
                 && (later.stream().anyMatch(RestartProgress::isTouched) || life.isBack());
     }
 
     @Override
     public void requireReady() {
-        if (life.stage() == Stage.BEFORE) {
+        if (life.stage() == RestartStage.BEFORE) {
             QuorumGate.require(cluster, id(), outageAccepted);
         }
     }
@@ -62,7 +61,7 @@ record ChangeStep(
     @Override
     public void act(ProgressListener listener) {
         try {
-            if (!edit.isMade(id()) || life.stage() == Stage.BEFORE) {
+            if (!edit.isMade(id()) || life.stage() == RestartStage.BEFORE) {
                 edit.prepare(id());
                 stop(listener);
                 edit.make(id());
@@ -100,7 +99,7 @@ record ChangeStep(
         Deadline patienceEnds = Deadline.in(patience.progress().plus(edit.trial()));
         while (!end.isOver()) {
             listener.note("checking that the node stays healthy");
-            Optional<Missing> missing = life.missing(cluster.status());
+            Optional<UnmetCondition> missing = life.missing(cluster.status());
             if (missing.isPresent() && patienceEnds.isOver()) {
                 throw new CtlException(
                         ExitCode.TIMEOUT,

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.ctl.cli.LeasePolicy;
 import io.raftkv.ctl.cli.OperationKind;
 import io.raftkv.ctl.cluster.Cluster;
 import io.raftkv.ctl.journal.Operation;
@@ -71,7 +72,7 @@ public abstract class FileRollout<P extends RolloutParameters> implements Operat
     }
 
     @Override
-    public final LeaseCover lease(JsonNode parameters) {
+    public final LeasePolicy lease(JsonNode parameters) {
         return Procedure.readParameters(parameters, parametersType).rolling().lease();
     }
 

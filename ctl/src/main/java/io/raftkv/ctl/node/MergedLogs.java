@@ -3,8 +3,8 @@ package io.raftkv.ctl.node;
 import io.raftkv.check.Daemon;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.hosts.LogQuery;
 import io.raftkv.ctl.hosts.Service;
-import io.raftkv.ctl.hosts.Service.LogQuery;
 import io.raftkv.ctl.output.CtlException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -33,11 +33,8 @@ final class MergedLogs {
     private static final Pattern AGENTS_TIME = Pattern.compile(TIME + "\\.\\d+Z");
     private static final Pattern JOURNALS_SECOND = Pattern.compile(TIME + "(?:Z|[+-]\\d\\d:?\\d\\d)");
 
-    /** @param node whose it is */
-    record LogLine(String node, String text) {}
-
     /** What a node's thread has read: a line, or that there are no more, and why. */
-    private record Read(LogLine line, Instant time, CtlException failure) {}
+    private record Read(NodeLogLine line, Instant time, CtlException failure) {}
 
     private static final class Source {
         private final BlockingQueue<Read> ahead = new LinkedBlockingQueue<>(LINES_AHEAD_MAX);
@@ -82,7 +79,7 @@ final class MergedLogs {
      * @return why nodes were left out, if any were
      */
     static List<CtlException> read(
-            Invocation invocation, List<NodeEntry> nodes, LogSelection wanted, Consumer<LogLine> lines) {
+            Invocation invocation, List<NodeEntry> nodes, LogSelection wanted, Consumer<NodeLogLine> lines) {
         List<Source> sources = new ArrayList<>();
         Source together = new Source();
         List<Thread> threads = new ArrayList<>();
@@ -108,7 +105,7 @@ final class MergedLogs {
         CtlException failure = null;
         try {
             wanted.read(service, line -> {
-                put(source, new Read(new LogLine(node, line), source.time(line), null));
+                put(source, new Read(new NodeLogLine(node, line), source.time(line), null));
             });
         } catch (CtlException e) {
             failure = e;
@@ -124,7 +121,7 @@ final class MergedLogs {
         }
     }
 
-    private static List<CtlException> byTime(List<Source> sources, Consumer<LogLine> lines)
+    private static List<CtlException> byTime(List<Source> sources, Consumer<NodeLogLine> lines)
             throws InterruptedException {
         List<CtlException> failures = new ArrayList<>();
         PriorityQueue<Source> order = new PriorityQueue<>(Comparator.comparing(source -> source.next.time()));
@@ -145,7 +142,7 @@ final class MergedLogs {
         return failures;
     }
 
-    private static List<CtlException> asTheyCome(Source together, int nodes, Consumer<LogLine> lines)
+    private static List<CtlException> asTheyCome(Source together, int nodes, Consumer<NodeLogLine> lines)
             throws InterruptedException {
         List<CtlException> failures = new ArrayList<>();
         for (int open = nodes; open > 0; ) {

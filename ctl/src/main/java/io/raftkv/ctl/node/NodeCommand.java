@@ -1,10 +1,6 @@
 package io.raftkv.ctl.node;
 
-import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
-import io.raftkv.ctl.node.NodeChange.NodeStartCommand;
-import io.raftkv.ctl.node.NodeChange.NodeStopCommand;
-import io.raftkv.ctl.node.NodeDrainCommand.NodeUndrainCommand;
-import io.raftkv.ctl.node.NodeListCommand.NodeDescribeCommand;
+import io.raftkv.ctl.cli.GroupCommand;
 import picocli.CommandLine.Command;
 
 /** {@code raftkvctl node}. */

@@ -1,7 +1,7 @@
 package io.raftkv.ctl.node;
 
+import io.raftkv.api.DrainResponse;
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.NodeApi.DrainResponse;
 import io.raftkv.ctl.client.Deadline;
 import io.raftkv.ctl.cluster.Cluster;
 import io.raftkv.ctl.cluster.ClusterStatus;

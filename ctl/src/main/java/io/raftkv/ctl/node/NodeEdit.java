@@ -1,6 +1,5 @@
 package io.raftkv.ctl.node;
 
-import io.raftkv.ctl.node.RollingChange.ChangedNode;
 import java.time.Duration;
 
 /**
@@ -9,7 +8,7 @@ import java.time.Duration;
  */
 public interface NodeEdit {
     /** For the plan, a few words such as {@code install raftkv-agent 1.1.0}. */
-    String words(ChangedNode node);
+    String words(RollingUpdateTarget node);
 
     /** For how long a node has to serve without trouble, and log no error, before the next one is touched. */
     default Duration trial() {

@@ -6,12 +6,10 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.context.NodeEntry;
-import io.raftkv.ctl.hosts.Service.LogQuery;
-import io.raftkv.ctl.node.LogSelection.Level;
-import io.raftkv.ctl.node.MergedLogs.LogLine;
+import io.raftkv.ctl.hosts.LogQuery;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Output;
-import io.raftkv.ctl.output.Output.OutputFormat;
+import io.raftkv.ctl.output.OutputFormat;
 import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.output.Stretch;
 import io.raftkv.ctl.output.VisibleText;
@@ -79,17 +77,17 @@ final class NodeLogsCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) {
         LogQuery query = query();
-        LogSelection wanted = new LogSelection(query, Level.named(level));
+        LogSelection wanted = new LogSelection(query, LogFilterLevel.named(level));
         List<NodeEntry> nodes = nodes(invocation.context());
         if (nodes.size() == 1) {
             NodeEntry node = nodes.get(0);
             wanted.read(
                     invocation.hosts().service(node),
-                    line -> print(invocation.output(), new LogLine(node.id(), line), ""));
+                    line -> print(invocation.output(), new NodeLogLine(node.id(), line), ""));
             return ExitCode.OK;
         }
         int width = nodes.stream().mapToInt(node -> node.id().length()).max().orElse(0);
-        Deque<LogLine> newest = new ArrayDeque<>();
+        Deque<NodeLogLine> newest = new ArrayDeque<>();
         boolean all = query.follow() || query.linesMax() == LogQuery.ALL;
         List<CtlException> failures = MergedLogs.read(invocation, nodes, wanted, line -> {
             if (all) {
@@ -118,11 +116,11 @@ final class NodeLogsCommand extends CtlCommand {
                         .toList();
     }
 
-    private static String prefix(LogLine line, int width) {
+    private static String prefix(NodeLogLine line, int width) {
         return line.node() + " ".repeat(width + 1 - line.node().length());
     }
 
-    private static void print(Output output, LogLine line, String prefix) {
+    private static void print(Output output, NodeLogLine line, String prefix) {
         if (output.format() == OutputFormat.JSON || output.format() == OutputFormat.YAML) {
             output.printNext(Report.of("LogLine", new Line(line.node(), line.text())));
         } else {

@@ -46,8 +46,15 @@ final class NodeRestartCommand extends CtlCommand {
             throw new CtlException(ExitCode.USAGE, "specify a node ID or --all");
         }
         ClusterStatus status = invocation.survey().take();
-        List<String> ids = RollingChange.chosen(invocation.context().name(), invocation.output(), status, all ? List.of() : List.of(id));
-        RollingChange rolling = RollingChange.plan(invocation.context().name(), invocation.cluster(), invocation.client(), invocation::hasToken, status, ids);
+        List<String> ids = RollingChange.chosen(
+                invocation.context().name(), invocation.output(), status, all ? List.of() : List.of(id));
+        RollingChange rolling = RollingChange.plan(
+                invocation.context().name(),
+                invocation.cluster(),
+                invocation.client(),
+                invocation::hasToken,
+                status,
+                ids);
         RestartKind kind = new RestartKind(invocation);
         Procedure procedure = kind.procedure(rolling);
         if (new Confirmation(invocation, change).permitsRolling(Plan.of(procedure), rolling)) {

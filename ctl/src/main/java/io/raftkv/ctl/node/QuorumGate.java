@@ -5,7 +5,7 @@ import io.raftkv.api.Quorum;
 import io.raftkv.ctl.cluster.Cluster;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
-import io.raftkv.ctl.cluster.Patience.Missing;
+import io.raftkv.ctl.cluster.UnmetCondition;
 import io.raftkv.ctl.output.CtlException;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -85,7 +85,7 @@ final class QuorumGate {
                             ClusterStatus status = cluster.status();
                             return refusal(status, node)
                                     .filter(words -> !outageAccepted || !isAcceptable(status, node))
-                                    .map(Missing::new);
+                                    .map(UnmetCondition::new);
                         },
                         words -> {},
                         words -> new CtlException(

@@ -1,9 +1,9 @@
 package io.raftkv.ctl.node;
 
+import io.raftkv.api.ConfigResponse;
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.NodeApi.ConfigResponse;
 import io.raftkv.api.Problem;
-import io.raftkv.api.TokenApi.WhoAmI;
+import io.raftkv.api.WhoAmIResponse;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.cluster.AtOnce;
 import io.raftkv.ctl.cluster.Cluster;
@@ -27,7 +27,8 @@ final class RestartGate {
     private RestartGate() {}
 
     /** @throws CtlException when one of these nodes must not be restarted */
-    static void require(Cluster cluster, AgentClient client, BooleanSupplier hasToken, ClusterStatus status, List<String> ids) {
+    static void require(
+            Cluster cluster, AgentClient client, BooleanSupplier hasToken, ClusterStatus status, List<String> ids) {
         List<NodeStatus> up = status.nodes().stream().filter(NodeStatus::isUp).toList();
         List<NodeStatus> chosen =
                 up.stream().filter(node -> ids.contains(node.id())).toList();
@@ -42,12 +43,7 @@ final class RestartGate {
                 .filter(now -> ids.contains(now.nodeId()) && now.file() != null)
                 .filter(now -> now.value("auth.enabled").equals(Optional.of("true")))
                 .toList();
-        AtOnce.each(
-                        closed,
-                        now -> cluster
-                                .node(now.nodeId())
-                                .software()
-                                .settings(now.file()))
+        AtOnce.each(closed, now -> cluster.node(now.nodeId()).software().settings(now.file()))
                 .forEach(next -> next.ifPresent(settings -> {
                     requireSecrets(settings, running);
                     requireOwnToken(client, settings);
@@ -57,8 +53,7 @@ final class RestartGate {
     /** Empty for a node that does not tell: it may be the very one that needs a restart. */
     private static Optional<ConfigResponse> settingsOf(AgentClient client, NodeStatus node) {
         try {
-            return Optional.of(
-                    client.at(node.http()).withTimeout(ANSWER_MAX).config());
+            return Optional.of(client.at(node.http()).withTimeout(ANSWER_MAX).config());
         } catch (CtlException silent) {
             return Optional.empty();
         }
@@ -100,7 +95,7 @@ final class RestartGate {
 
     private static boolean isSignedWithSecondSecret(AgentClient client) {
         try {
-            WhoAmI who = client.whoAmI();
+            WhoAmIResponse who = client.whoAmI();
             return who.kind().equals("jwt") && who.superseded();
         } catch (CtlException ofAnEarlierVersion) {
             return false;

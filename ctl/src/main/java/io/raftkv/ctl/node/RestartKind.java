@@ -2,15 +2,14 @@ package io.raftkv.ctl.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.LeasePolicy;
 import io.raftkv.ctl.cli.OperationKind;
-import io.raftkv.ctl.cli.OperationKind.LeaseCover;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.journal.Operation;
 import io.raftkv.ctl.journal.Procedure;
+import io.raftkv.ctl.journal.ProgressListener;
 import io.raftkv.ctl.journal.Step;
-import io.raftkv.ctl.journal.Step.ProgressListener;
-import io.raftkv.ctl.journal.Step.UndoResult;
-import io.raftkv.ctl.node.RollingChange.ChangedNode;
+import io.raftkv.ctl.journal.UndoResult;
 import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.ctl.output.Report;
 import java.io.IOException;
@@ -55,7 +54,7 @@ public final class RestartKind implements OperationKind {
     }
 
     @Override
-    public LeaseCover lease(JsonNode parameters) {
+    public LeasePolicy lease(JsonNode parameters) {
         return RollingChange.of(parameters).lease();
     }
 
@@ -97,7 +96,7 @@ public final class RestartKind implements OperationKind {
         }
 
         @Override
-        public String words(ChangedNode node) {
+        public String words(RollingUpdateTarget node) {
             String named = service.apply(node.id());
             if (node.hung()) {
                 return "stop " + named + ", which runs and does not answer, start it, let it catch up";

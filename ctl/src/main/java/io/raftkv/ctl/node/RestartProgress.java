@@ -5,13 +5,12 @@ import io.raftkv.ctl.cluster.Cluster;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.Node;
 import io.raftkv.ctl.cluster.NodeStatus;
-import io.raftkv.ctl.cluster.Patience.Missing;
+import io.raftkv.ctl.cluster.UnmetCondition;
 import io.raftkv.ctl.hosts.ExitReason;
 import io.raftkv.ctl.hosts.HostException;
-import io.raftkv.ctl.hosts.HostException.HostProblem;
-import io.raftkv.ctl.hosts.Service.ServiceStatus;
-import io.raftkv.ctl.hosts.Service.ServiceStatus.State;
-import io.raftkv.ctl.node.RollingChange.ChangedNode;
+import io.raftkv.ctl.hosts.HostProblem;
+import io.raftkv.ctl.hosts.ServiceState;
+import io.raftkv.ctl.hosts.ServiceStatus;
 import io.raftkv.ctl.output.CtlException;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -20,36 +19,27 @@ import java.util.function.Consumer;
 final class RestartProgress {
     private final Cluster cluster;
     private final RollingChange change;
-    private final ChangedNode begun;
+    private final RollingUpdateTarget begun;
     private final Node node;
 
-    RestartProgress(Cluster cluster, RollingChange change, ChangedNode begun) {
+    RestartProgress(Cluster cluster, RollingChange change, RollingUpdateTarget begun) {
         this.cluster = cluster;
         this.change = change;
         this.begun = begun;
         this.node = cluster.node(begun.id());
     }
 
-    /** Whether the node runs its old process or a new one. */
-    enum Stage {
-        /** The process that is to be replaced. */
-        BEFORE,
-        DOWN,
-        /** Another process, whoever started it. */
-        AFTER
-    }
-
     /**
      * A node that does not answer may run all the same, with a closed port or in one failing start after another: then
      * it has to be stopped first.
      */
-    static ChangedNode asItsServiceSays(Cluster cluster, ChangedNode seen) {
+    static RollingUpdateTarget asItsServiceSays(Cluster cluster, RollingUpdateTarget seen) {
         if (seen.bootId() != null) {
             return seen;
         }
         try {
             boolean runs = !cluster.node(seen.id()).service().status().isDown();
-            return new ChangedNode(seen.id(), null, seen.voter(), seen.led(), runs);
+            return new RollingUpdateTarget(seen.id(), null, seen.voter(), seen.led(), runs);
         } catch (HostException outOfReach) {
             return seen; // its step says why; a plan can be shown without the host
         }
@@ -69,9 +59,9 @@ final class RestartProgress {
      *
      * @throws CtlException {@link ExitCode#TIMEOUT} when it stays so
      */
-    Stage stage() {
+    RestartStage stage() {
         if (begun.hung()) {
-            return told().orElse(Stage.BEFORE);
+            return told().orElse(RestartStage.BEFORE);
         }
         return cluster.patience()
                 .answer(
@@ -86,7 +76,7 @@ final class RestartProgress {
 
     /** Whether its process has ended. Somebody's stop that is under way comes to its end first. */
     boolean isDown() {
-        if (node.service().status().state() == State.STOPPING) {
+        if (node.service().status().state() == ServiceState.STOPPING) {
             node.service().stop(cluster.patience().stop());
         }
         return node.service().status().isDown();
@@ -94,18 +84,18 @@ final class RestartProgress {
 
     /** Whether nobody has stopped it yet, as far as that is known now. */
     boolean isAsBefore() {
-        return told().map(Stage.BEFORE::equals).orElse(begun.hung());
+        return told().map(RestartStage.BEFORE::equals).orElse(begun.hung());
     }
 
     /** Empty while its process runs and does not answer. */
-    private Optional<Stage> told() {
+    private Optional<RestartStage> told() {
         Optional<NodeStatus> seen = cluster.status().node(id()).filter(NodeStatus::isUp);
         if (seen.isPresent() && seen.get().bootId() != null) {
             requireSameCluster(seen.get().cluster());
-            return Optional.of(seen.get().bootId().equals(begun.bootId()) ? Stage.BEFORE : Stage.AFTER);
+            return Optional.of(seen.get().bootId().equals(begun.bootId()) ? RestartStage.BEFORE : RestartStage.AFTER);
         }
         ServiceStatus status = node.service().status();
-        return status.isDown() || status.isBetweenStarts() ? Optional.of(Stage.DOWN) : Optional.empty();
+        return status.isDown() || status.isBetweenStarts() ? Optional.of(RestartStage.DOWN) : Optional.empty();
     }
 
     /** @throws CtlException when it answers from another cluster, or another epoch of it */
@@ -122,7 +112,7 @@ final class RestartProgress {
     /** Whether its old process has ended, maybe with its whole machine. */
     boolean isTouched() {
         try {
-            return begun.bootId() != null && stage() != Stage.BEFORE;
+            return begun.bootId() != null && stage() != RestartStage.BEFORE;
         } catch (HostException e) {
             if (e.problem() != HostProblem.HOST_UNREACHABLE) {
                 throw e;
@@ -150,7 +140,7 @@ final class RestartProgress {
     }
 
     /** @return what it lacks */
-    Optional<Missing> missing(ClusterStatus clusterStatus) {
+    Optional<UnmetCondition> missing(ClusterStatus clusterStatus) {
         NodeStatus seen = clusterStatus.node(id()).orElse(null);
         if (seen == null || !seen.isUp() || seen.bootId() == null) {
             return lacks(0, "its agent does not respond yet");
@@ -176,8 +166,8 @@ final class RestartProgress {
         return node.isReady() ? Optional.empty() : lacks(applied, "it is not ready");
     }
 
-    private static Optional<Missing> lacks(long applied, String words) {
-        return Optional.of(new Missing(words, applied));
+    private static Optional<UnmetCondition> lacks(long applied, String words) {
+        return Optional.of(new UnmetCondition(words, applied));
     }
 
     /**
@@ -196,7 +186,7 @@ final class RestartProgress {
                 .until(
                         cluster.patience().progress(),
                         () -> {
-                            Optional<Missing> missing = missing(cluster.status());
+                            Optional<UnmetCondition> missing = missing(cluster.status());
                             missing.ifPresent(lack -> requireRunning(failures));
                             return missing;
                         },

@@ -3,13 +3,12 @@ package io.raftkv.ctl.node;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
-import io.raftkv.ctl.cli.OperationKind.LeaseCover;
+import io.raftkv.ctl.cli.LeasePolicy;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.cluster.Cluster;
 import io.raftkv.ctl.cluster.ClusterStatus;
-import io.raftkv.ctl.cluster.ClusterStatus.Verdict;
+import io.raftkv.ctl.cluster.ClusterVerdict;
 import io.raftkv.ctl.cluster.NodeStatus;
-import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.journal.Step;
 import io.raftkv.ctl.output.CtlException;
@@ -33,27 +32,9 @@ import java.util.function.BooleanSupplier;
  * @param nodes in the order in which they are changed
  */
 public record RollingChange(
-        String cluster, String clusterId, long epoch, boolean outageAccepted, List<ChangedNode> nodes) {
+        String cluster, String clusterId, long epoch, boolean outageAccepted, List<RollingUpdateTarget> nodes) {
     public RollingChange {
         nodes = List.copyOf(nodes);
-    }
-
-    /**
-     * @param bootId of the process that is to be replaced; {@code null} for a node that was down, and is only started
-     * @param led whether it led when this began: it may not any more when its turn comes, and another one may
-     * @param hung whether its process ran when this began, and did not answer; then there is no boot id
-     */
-    public record ChangedNode(String id, String bootId, boolean voter, boolean led, boolean hung) {
-        /**
-         * First the nodes that are down, so that the cluster is complete before any node is stopped; then the nonvoters,
-         * where a change that does not start does no harm; then the followers; the leader last.
-         */
-        private int rank() {
-            if (bootId == null) {
-                return 0;
-            }
-            return led ? 3 : voter ? 2 : 1;
-        }
     }
 
     /**
@@ -61,17 +42,23 @@ public record RollingChange(
      *
      * @throws CtlException when the first of them could not be touched
      */
-    public static RollingChange plan(String context, Cluster cluster, AgentClient client, BooleanSupplier hasToken, ClusterStatus status, List<String> ids) {
+    public static RollingChange plan(
+            String context,
+            Cluster cluster,
+            AgentClient client,
+            BooleanSupplier hasToken,
+            ClusterStatus status,
+            List<String> ids) {
         if (status.clusterId() == null || !status.hasLeader()) {
             throw withoutLeader(context, status);
         }
         ids.forEach(id -> cluster.node(id).service()); // all are in the inventory, before any is touched
         RestartGate.require(cluster, client, hasToken, status, ids);
-        List<ChangedNode> nodes = order(status, ids).stream()
+        List<RollingUpdateTarget> nodes = order(status, ids).stream()
                 .map(node -> RestartProgress.asItsServiceSays(cluster, node))
                 .toList();
         boolean outage = ids.stream().anyMatch(status::needs);
-        ChangedNode first = nodes.get(0);
+        RollingUpdateTarget first = nodes.get(0);
         if ((first.bootId() != null || first.hung()) && !outage) {
             QuorumGate.refusal(status, first.id()).ifPresent(refusal -> {
                 throw new CtlException(ExitCode.REFUSED, refusal, "raftkvctl status");
@@ -96,15 +83,15 @@ public record RollingChange(
     }
 
     /** @throws CtlException when one of them is no member, or keeps its boot id to itself */
-    static List<ChangedNode> order(ClusterStatus status, List<String> ids) {
+    static List<RollingUpdateTarget> order(ClusterStatus status, List<String> ids) {
         return ids.stream()
                 .map(status::require)
                 .map(node -> member(status, node))
-                .sorted(Comparator.comparingInt(ChangedNode::rank).thenComparing(ChangedNode::id))
+                .sorted(Comparator.comparingInt(RollingUpdateTarget::rank).thenComparing(RollingUpdateTarget::id))
                 .toList();
     }
 
-    private static ChangedNode member(ClusterStatus status, NodeStatus node) {
+    private static RollingUpdateTarget member(ClusterStatus status, NodeStatus node) {
         if (node.suffrage() == null) {
             throw new CtlException(
                     ExitCode.REFUSED,
@@ -118,14 +105,14 @@ public record RollingChange(
                     "use a token that may read /stats: --token-file FILE; or restart an agent of an older version with"
                             + " node stop and node start");
         }
-        return new ChangedNode(
+        return new RollingUpdateTarget(
                 node.id(), node.bootId(), node.isVoter(), node.id().equals(status.leader()), node.isHung());
     }
 
     /** Ids of the nodes that were asked for, or of all members: whoever else answers is named, and left alone. */
     public static List<String> chosen(String context, Output output, ClusterStatus status, List<String> only) {
         only.forEach(status::require);
-        if (status.verdict() == Verdict.UNREACHABLE) {
+        if (status.verdict() == ClusterVerdict.UNREACHABLE) {
             throw withoutLeader(context, status);
         }
         List<String> ids = new ArrayList<>();
@@ -150,9 +137,8 @@ public record RollingChange(
 
     /** In the order in which they are changed. */
     public List<String> ids() {
-        return nodes.stream().map(ChangedNode::id).toList();
+        return nodes.stream().map(RollingUpdateTarget::id).toList();
     }
-
 
     /** A step for each node. */
     public List<Step> steps(Cluster live, NodeEdit edit) {
@@ -162,7 +148,7 @@ public record RollingChange(
         List<Step> steps = new ArrayList<>();
         Set<String> before = new HashSet<>();
         for (int i = 0; i < lives.size(); i++) {
-            ChangedNode node = nodes.get(i);
+            RollingUpdateTarget node = nodes.get(i);
             steps.add(new ChangeStep(
                     node.id() + ": " + (node.led() ? "hand leadership over, " : "") + edit.words(node),
                     live,
@@ -200,7 +186,7 @@ public record RollingChange(
     }
 
     /** Where a cluster has to do without a leader meanwhile, nobody can say whether the lease is in force. */
-    public LeaseCover lease() {
-        return new LeaseCover(step -> !outageAccepted, true, true);
+    public LeasePolicy lease() {
+        return new LeasePolicy(step -> !outageAccepted, true, true);
     }
 }

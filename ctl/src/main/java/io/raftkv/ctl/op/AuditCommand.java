@@ -1,38 +1,28 @@
 package io.raftkv.ctl.op;
 
-import io.raftkv.ctl.cluster.AgentLocator;
-import com.fasterxml.jackson.annotation.JsonProperty;
-import io.raftkv.api.AuditResponse;
-import io.raftkv.api.AuditResponse.AuditEntry;
+import io.raftkv.api.AuditEntry;
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.cli.CommandAudit.CommandEntry;
-import io.raftkv.ctl.cli.CommandAudit.UserTrail;
 import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
+import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.client.AgentClient;
+import io.raftkv.ctl.cli.UserAuditLog;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.op.AuditCommand.AuditListCommand;
+import io.raftkv.ctl.output.Cell;
+import io.raftkv.ctl.output.Column;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
-import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Cell;
-import io.raftkv.ctl.output.Report.Table;
-import io.raftkv.ctl.output.Report.Table.Column;
 import io.raftkv.ctl.output.Stretch;
+import io.raftkv.ctl.output.Table;
+import io.raftkv.ctl.output.TextStyle;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -105,7 +95,9 @@ public final class AuditCommand extends GroupCommand {
             Stretch stretch = stretch();
             List<AuditRow> local = where != null && where.cluster || nodes != null
                     ? List.of()
-                    : AuditRow.ofCommands(UserTrail.of(invocation.environment()).since(stretch.since())).stream()
+                    : AuditRow.ofCommands(
+                                    UserAuditLog.of(invocation.environment()).since(stretch.since()))
+                            .stream()
                             .filter(row -> stretch.contains(Instant.parse(row.time())))
                             .toList();
             List<String> missing = new ArrayList<>();
@@ -142,7 +134,8 @@ public final class AuditCommand extends GroupCommand {
                     continue;
                 }
                 try {
-                    entries.addAll(AgentTrails.read(invocation::agentOf, invocation.timeout(), status, node, stretch.since(), end, limit));
+                    entries.addAll(NodeAuditLogReader.read(
+                            invocation::agentOf, invocation.timeout(), status, node, stretch.since(), end, limit));
                 } catch (CtlException e) {
                     if (e.exitCode() == ExitCode.ACCESS_DENIED) {
                         throw e;
@@ -176,7 +169,7 @@ public final class AuditCommand extends GroupCommand {
                         row.source(),
                         row.who(),
                         row.what(),
-                        Cell.of(result, Boolean.FALSE.equals(row.succeeded()) ? Style.BAD : Style.PLAIN),
+                        Cell.of(result, Boolean.FALSE.equals(row.succeeded()) ? TextStyle.BAD : TextStyle.PLAIN),
                         row.from(),
                         row.durationMillis() == null
                                 ? null
@@ -191,174 +184,6 @@ public final class AuditCommand extends GroupCommand {
 
         private static String toTheSecond(String time) {
             return time.replaceFirst("\\.\\d+Z$", "Z");
-        }
-    }
-
-    /** The trails of a cluster's agents, asked for page by page. */
-    public static final class AgentTrails {
-        private static final int PAGE = 500;
-
-        private static final Duration PER_NODE = Duration.ofSeconds(10);
-
-        private AgentTrails() {}
-
-        /**
-         * @param until exclusive; {@code null} for no end
-         * @throws io.raftkv.ctl.output.CtlException when the node is down, or does not answer
-         */
-        public static List<AuditEntry> read(
-                AgentLocator agents, Duration timeout, ClusterStatus status, NodeStatus node, Instant since, Instant until, int limit) {
-            if (!node.isUp() || node.http() == null) {
-                throw new CtlException(ExitCode.FAILURE, "it is down");
-            }
-            Duration patience = timeout.compareTo(PER_NODE) < 0 ? timeout : PER_NODE;
-            return read(agents.agentOf(status, node).withTimeout(patience), since, until, limit);
-        }
-
-        /**
-         * @param agent one node of the cluster
-         * @param limit entries at most, the newest
-         * @throws io.raftkv.ctl.output.CtlException when it does not answer
-         */
-        public static List<AuditEntry> read(AgentClient agent, Instant since, int limit) {
-            return read(agent, since, null, limit);
-        }
-
-        private static List<AuditEntry> read(AgentClient agent, Instant since, Instant end, int limit) {
-            Set<AuditEntry> found = new LinkedHashSet<>();
-            Instant until = end;
-            while (true) {
-                AuditResponse page = agent.audit(since, until, Math.min(PAGE, limit));
-                boolean news = found.addAll(page.entries());
-                if (!page.more() || !news || found.size() >= limit) {
-                    break;
-                }
-                // Entries of one millisecond may lie on both sides of a page's end: that one is asked for again.
-                until = Instant.parse(
-                                page.entries().get(page.entries().size() - 1).time())
-                        .plusMillis(1);
-            }
-            List<AuditEntry> entries = new ArrayList<>(found);
-            return entries.subList(0, Math.min(limit, entries.size()));
-        }
-    }
-
-    /**
-     * One event, whoever wrote it down.
-     *
-     * @param source a node's id, or {@code local}
-     * @param what the command, or the route
-     * @param result {@code ok}, an error's code, {@code exit 9}, or {@code not ended}
-     * @param succeeded {@code null} while that is not known
-     */
-    public record AuditRow(
-            String time,
-            String source,
-            String who,
-            String from,
-            String what,
-            String target,
-            String result,
-            Boolean succeeded,
-            @JsonProperty("duration_ms") Double durationMillis,
-            String operation,
-            Long lease,
-            String requestId,
-            Integer suppressed) {
-        public static final String LOCAL = "local";
-
-        private static final int REFUSED = 400;
-
-        static AuditRow of(AuditEntry entry) {
-            boolean ok = entry.status() < REFUSED;
-            String code = entry.code() == null ? "HTTP " + entry.status() : entry.code();
-            String who =
-                    entry.operator() == null ? entry.principal() : entry.principal() + " (" + entry.operator() + ")";
-            String from = entry.forwardedBy() == null
-                    ? entry.address()
-                    : entry.forwardedFor() + " via " + entry.forwardedBy();
-            String target = entry.target() == null
-                    ? null
-                    : entry.target().entrySet().stream()
-                            .map(each -> each.getKey() + "=" + each.getValue())
-                            .collect(Collectors.joining(" "));
-            return new AuditRow(
-                    entry.time(),
-                    entry.node(),
-                    who,
-                    from,
-                    entry.action(),
-                    target,
-                    ok ? "ok" : code,
-                    ok,
-                    entry.durationMillis(),
-                    entry.operation(),
-                    entry.lease(),
-                    entry.requestId(),
-                    entry.suppressed());
-        }
-
-        static AuditRow of(CommandEntry entry) {
-            boolean over = entry.exitCode() != null;
-            String user = entry.operator().sudoUser() == null
-                    ? entry.operator().user()
-                    : entry.operator().user() + " (sudo by " + entry.operator().sudoUser() + ")";
-            String host = entry.operator().from() == null
-                    ? entry.operator().host()
-                    : entry.operator().host() + " from " + entry.operator().from();
-            return new AuditRow(
-                    entry.time(),
-                    LOCAL,
-                    user,
-                    host,
-                    String.join(" ", entry.argv()),
-                    entry.context(),
-                    !over ? "not ended" : entry.exitCode() == 0 ? "ok" : "exit " + entry.exitCode(),
-                    over ? Boolean.valueOf(entry.exitCode() == 0) : null,
-                    entry.durationMillis() == null ? null : Double.valueOf(entry.durationMillis()),
-                    entry.operation(),
-                    null,
-                    null,
-                    null);
-        }
-
-        public static List<AuditRow> ofCommands(List<CommandEntry> entries) {
-            return eachCommandOnce(entries).stream().map(AuditRow::of).toList();
-        }
-
-        /** The line of its end or, if it is still running or was killed, the line of its start. */
-        public static List<CommandEntry> eachCommandOnce(List<CommandEntry> entries) {
-            Set<String> over = entries.stream()
-                    .filter(entry -> entry.exitCode() != null)
-                    .map(CommandEntry::id)
-                    .collect(Collectors.toCollection(HashSet::new));
-            return entries.stream()
-                    .filter(entry -> entry.exitCode() != null || !over.contains(entry.id()))
-                    .toList();
-        }
-
-        public static List<AuditRow> ofAgents(List<AuditEntry> entries) {
-            return eachRequestOnce(entries).stream().map(AuditRow::of).toList();
-        }
-
-        /** A request that a node forwarded appears as the leader's line, if the leader has one. */
-        public static List<AuditEntry> eachRequestOnce(List<AuditEntry> entries) {
-            Set<String> carriedOut = entries.stream()
-                    .filter(entry -> entry.forwarded() == null && entry.requestId() != null)
-                    .map(AuditEntry::requestId)
-                    .collect(Collectors.toCollection(HashSet::new));
-            return entries.stream()
-                    .filter(entry -> entry.forwarded() == null || !carriedOut.contains(entry.requestId()))
-                    .toList();
-        }
-
-        /** Of all sources, the newest first. */
-        public static List<AuditRow> merged(List<AuditRow> some, List<AuditRow> others) {
-            List<AuditRow> rows = new ArrayList<>(some);
-            rows.addAll(others);
-            rows.sort(Comparator.comparing((AuditRow row) -> Instant.parse(row.time()))
-                    .reversed());
-            return rows;
         }
     }
 }

@@ -1,14 +1,14 @@
 package io.raftkv.ctl.op;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.LeaseApi.LeaseResponse;
+import io.raftkv.api.LeaseResponse;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
+import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.Plan;
-import io.raftkv.ctl.cluster.HeldLease.StandingLease;
+import io.raftkv.ctl.cluster.CurrentLease;
 import io.raftkv.ctl.op.LeaseCommand.LeaseBreakCommand;
 import io.raftkv.ctl.op.LeaseCommand.LeaseShowCommand;
 import io.raftkv.ctl.output.Report;
@@ -49,7 +49,7 @@ public final class LeaseCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            LeaseResponse lease = StandingLease.read(invocation.client());
+            LeaseResponse lease = CurrentLease.read(invocation.client());
             if (!lease.held()) {
                 invocation.say("no operation holds the lease");
                 invocation.print(Report.of("LeaseBroken", new Broken(lease.lease(), null, null)));
@@ -58,7 +58,7 @@ public final class LeaseCommand extends GroupCommand {
             if (!new Confirmation(invocation, change).permits(plan(invocation, lease), lease.holder())) {
                 return ExitCode.OK;
             }
-            StandingLease.end(invocation.client(), lease);
+            CurrentLease.end(invocation.client(), lease);
             invocation.print(Report.of("LeaseBroken", new Broken(lease.lease(), lease.holder(), lease.operation()))
                     .line("lease ", lease.lease(), " of ", lease.holder(), " was revoked; the next operation can start")
                     .name(lease.holder()));
@@ -75,7 +75,7 @@ public final class LeaseCommand extends GroupCommand {
                             "if " + lease.holder()
                                     + " is still running, its next change is rejected and its operation"
                                     + " remains incomplete",
-                            "if you do not break the lease: " + StandingLease.until(lease)));
+                            "if you do not break the lease: " + CurrentLease.until(lease)));
         }
     }
 
@@ -87,14 +87,14 @@ public final class LeaseCommand extends GroupCommand {
     static final class LeaseShowCommand extends CtlCommand {
         @Override
         protected ExitCode run(Invocation invocation) {
-            LeaseResponse lease = StandingLease.read(invocation.client());
+            LeaseResponse lease = CurrentLease.read(invocation.client());
             Report report = Report.of("Lease", lease);
             if (!lease.held()) {
                 report.line("free: no operation holds the lease");
             } else {
                 report.line("lease ", lease.lease(), "  ", lease.holder(), "  ", lease.operation())
                         .line("  since  ", lease.since())
-                        .line("  status ", StandingLease.until(lease))
+                        .line("  status ", CurrentLease.until(lease))
                         .line("  if that process is no longer running, break its lease: raftkvctl lease break")
                         .name(lease.holder());
             }

@@ -4,17 +4,17 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
+import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationKind;
 import io.raftkv.ctl.cli.Operations;
 import io.raftkv.ctl.cli.Plan;
+import io.raftkv.ctl.journal.LockedOperation;
 import io.raftkv.ctl.journal.Operation;
-import io.raftkv.ctl.journal.Operation.StepState;
-import io.raftkv.ctl.journal.OperationStore.OpenOperation;
-import io.raftkv.ctl.journal.OperationStore.StoredOperation;
 import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.journal.Step;
+import io.raftkv.ctl.journal.StepState;
+import io.raftkv.ctl.journal.StoredOperation;
 import io.raftkv.ctl.op.OpCommand.OpAbortCommand;
 import io.raftkv.ctl.op.OpCommand.OpListCommand;
 import io.raftkv.ctl.op.OpCommand.OpResumeCommand;
@@ -76,7 +76,7 @@ public final class OpCommand extends GroupCommand {
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             Operations operations = new Operations(invocation);
-            try (OpenOperation open = operations.store().open(id, invocation::warn)) {
+            try (LockedOperation open = operations.store().open(id, invocation::warn)) {
                 invocation.requireContext(open.operation().begun().context());
                 boolean over = open.operation().ended().isPresent();
                 if (!over && !asItStands && !open.operation().aborting()) {
@@ -160,7 +160,7 @@ public final class OpCommand extends GroupCommand {
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             Operations operations = new Operations(invocation);
-            try (OpenOperation open = operations.store().open(id, invocation::warn)) {
+            try (LockedOperation open = operations.store().open(id, invocation::warn)) {
                 invocation.requireContext(open.operation().begun().context());
                 OperationKind kind = invocation.kindOf(open.operation());
                 boolean over = open.operation().ended().isPresent();

@@ -2,15 +2,17 @@ package io.raftkv.ctl.op;
 
 import io.raftkv.ctl.journal.JournalRecord.Begun;
 import io.raftkv.ctl.journal.Operation;
-import io.raftkv.ctl.journal.Operation.StepState;
-import io.raftkv.ctl.journal.OperationStore.StoredOperation;
+import io.raftkv.ctl.journal.OperationState;
 import io.raftkv.ctl.journal.Operator;
+import io.raftkv.ctl.journal.StepPhase;
+import io.raftkv.ctl.journal.StepState;
+import io.raftkv.ctl.journal.StoredOperation;
+import io.raftkv.ctl.output.Cell;
+import io.raftkv.ctl.output.Column;
 import io.raftkv.ctl.output.HumanDuration;
-import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Cell;
-import io.raftkv.ctl.output.Report.Table;
-import io.raftkv.ctl.output.Report.Table.Column;
+import io.raftkv.ctl.output.Table;
+import io.raftkv.ctl.output.TextStyle;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -25,7 +27,7 @@ final class OperationReport {
             String id,
             String kind,
             String title,
-            StoredOperation.State state,
+            OperationState state,
             String context,
             String clusterId,
             Operator operator,
@@ -41,7 +43,7 @@ final class OperationReport {
     private record StepItem(
             int step,
             String name,
-            StepState.Progress state,
+            StepPhase state,
             boolean mayHaveActed,
             Long begunMillis,
             Long endedMillis,
@@ -98,7 +100,7 @@ final class OperationReport {
             table.row(step.step(), Cell.of(step.state(), style(step.state())), took(step), step.name(), step.note());
         }
         Report report = Report.of("Operation", new Shown(item, begun.program(), begun.parameters(), remark, steps))
-                .line(Cell.of(item.id() + "  " + item.title(), Style.STRONG))
+                .line(Cell.of(item.id() + "  " + item.title(), TextStyle.STRONG))
                 .line("  state    ", Cell.of(item.state(), style(item.state())), remark == null ? "" : ", " + remark)
                 .line("  context  ", item.context(), item.clusterId() == null ? "" : "  cluster " + item.clusterId())
                 .line(
@@ -141,7 +143,7 @@ final class OperationReport {
 
     private static int stepsDone(Operation operation) {
         return (int) operation.steps().stream()
-                .filter(step -> step.progress() == StepState.Progress.DONE)
+                .filter(step -> step.progress() == StepPhase.DONE)
                 .count();
     }
 
@@ -165,27 +167,27 @@ final class OperationReport {
     }
 
     private static String took(StepItem step) {
-        boolean back = step.state() == StepState.Progress.UNDONE || step.state() == StepState.Progress.NOT_UNDONE;
+        boolean back = step.state() == StepPhase.UNDONE || step.state() == StepPhase.NOT_UNDONE;
         return back || step.begunMillis() == null || step.endedMillis() == null
                 ? null
                 : HumanDuration.of(Duration.ofMillis(Math.max(0, step.endedMillis() - step.begunMillis())));
     }
 
-    private static Style style(StoredOperation.State state) {
+    private static TextStyle style(OperationState state) {
         return switch (state) {
-            case DONE, RUNNING -> Style.GOOD;
-            case INTERRUPTED, HALF_ABORTED -> Style.WARNING;
-            case FAILED, DAMAGED -> Style.BAD;
-            case ABORTED -> Style.PLAIN;
+            case DONE, RUNNING -> TextStyle.GOOD;
+            case INTERRUPTED, HALF_ABORTED -> TextStyle.WARNING;
+            case FAILED, DAMAGED -> TextStyle.BAD;
+            case ABORTED -> TextStyle.PLAIN;
         };
     }
 
-    private static Style style(StepState.Progress progress) {
+    private static TextStyle style(StepPhase progress) {
         return switch (progress) {
-            case DONE -> Style.GOOD;
-            case INTENDED -> Style.WARNING;
-            case FAILED, NOT_UNDONE -> Style.BAD;
-            case PENDING, UNDONE -> Style.PLAIN;
+            case DONE -> TextStyle.GOOD;
+            case INTENDED -> TextStyle.WARNING;
+            case FAILED, NOT_UNDONE -> TextStyle.BAD;
+            case PENDING, UNDONE -> TextStyle.PLAIN;
         };
     }
 }

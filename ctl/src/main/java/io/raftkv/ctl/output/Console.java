@@ -27,7 +27,7 @@ public record Console(
         boolean inTerminal,
         boolean outTerminal,
         boolean errTerminal,
-        Screen screen) {
+        Console.Screen screen) {
     /** Set by the launcher, which can ask for each stream: any of {@code i}, {@code o}, {@code e}. */
     public static final String TERMINALS_PROPERTY = "raftkvctl.terminals";
 
@@ -97,13 +97,13 @@ public record Console(
             write(new byte[] {(byte) value}, 0, 1);
         }
 
-        /** @throws OutputLostException unchecked, so that it passes through the streams around this one */
+        /** @throws StdoutWriteException unchecked, so that it passes through the streams around this one */
         @Override
         public void write(byte[] bytes, int offset, int length) {
             try {
                 out.write(bytes, offset, length);
             } catch (IOException e) {
-                throw new OutputLostException(isPipe(e), e);
+                throw new StdoutWriteException(isPipe(e), e);
             }
         }
 
@@ -115,23 +115,6 @@ public record Console(
             } catch (IOException notLinux) {
                 return String.valueOf(problem.getMessage()).contains("Broken pipe");
             }
-        }
-    }
-
-    /** A result cannot be written to stdout, so there is no point in continuing. */
-    public static final class OutputLostException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        private final boolean readerGone;
-
-        OutputLostException(boolean readerGone, IOException cause) {
-            super("cannot write to standard output: " + cause.getMessage(), cause);
-            this.readerGone = readerGone;
-        }
-
-        /** Whether it was a pipe whose reader has read enough, such as {@code head}: that is not an error. */
-        public boolean isReaderGone() {
-            return readerGone;
         }
     }
 }

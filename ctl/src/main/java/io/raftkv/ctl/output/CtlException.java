@@ -2,12 +2,12 @@ package io.raftkv.ctl.output;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupInvalidException;
-import io.raftkv.backup.BackupKey.BackupKeyException;
+import io.raftkv.backup.BackupKeyException;
 import io.raftkv.backup.InsufficientSpaceException;
-import io.raftkv.backup.RestoreTarget.PointOutOfReachException;
+import io.raftkv.backup.TargetNotCoveredException;
 import io.raftkv.disk.FileTooLargeException;
 import io.raftkv.snapshot.SnapshotInvalidException;
-import io.raftkv.wal.WalVerdict.WalCorruptException;
+import io.raftkv.wal.WalCorruptException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
@@ -75,7 +75,7 @@ public class CtlException extends RuntimeException {
         if (problem instanceof BackupKeyException) {
             return ExitCode.KEY_NEEDED;
         }
-        if (problem instanceof PointOutOfReachException) {
+        if (problem instanceof TargetNotCoveredException) {
             return ExitCode.NOT_COVERED;
         }
         if (problem instanceof PlaceException place) {

@@ -1,7 +1,5 @@
 package io.raftkv.ctl.output;
 
-import io.raftkv.ctl.output.Palette.Style;
-import io.raftkv.ctl.output.Report.Documents;
 import java.util.List;
 import java.util.function.IntSupplier;
 
@@ -14,12 +12,6 @@ public final class Output {
     private final Verbosity verbosity;
     private final Palette outPalette;
     private final Palette errPalette;
-
-    public enum Verbosity {
-        QUIET,
-        NORMAL,
-        VERBOSE
-    }
 
     /** @param colours whether colours are allowed at all; a stream that is no terminal stays without them */
     public Output(Console console, OutputFormat format, Verbosity verbosity, boolean colours) {
@@ -59,8 +51,8 @@ public final class Output {
     /** Prints a result. */
     public void print(Report report) {
         switch (format) {
-            case JSON -> console.out().println(Documents.json(report.kind(), report.data(), false));
-            case YAML -> console.out().print(Documents.yaml(report.kind(), report.data()));
+            case JSON -> console.out().println(ResultSerializer.json(report.kind(), report.data(), false));
+            case YAML -> console.out().print(ResultSerializer.yaml(report.kind(), report.data()));
             case NAME -> printNames(report);
             case MARKDOWN -> printLines(report.markdown());
             case TABLE, WIDE -> printLines(text(report));
@@ -80,8 +72,8 @@ public final class Output {
     /** Prints one of a stream of results: JSON on one line each, YAML as documents. */
     public void printMore(Report report) {
         switch (format) {
-            case JSON -> console.out().println(Documents.json(report.kind(), report.data(), true));
-            case YAML -> console.out().print("---\n" + Documents.yaml(report.kind(), report.data()));
+            case JSON -> console.out().println(ResultSerializer.json(report.kind(), report.data(), true));
+            case YAML -> console.out().print("---\n" + ResultSerializer.yaml(report.kind(), report.data()));
             case NAME -> printNames(report);
             case MARKDOWN -> console.out().println(String.join("\n", report.markdown()) + "\n");
             case TABLE, WIDE -> printLines(text(report));
@@ -137,17 +129,17 @@ public final class Output {
 
     /** A step that succeeded. */
     public void done(String line) {
-        say(errPalette.paint("✓", Style.GOOD) + " ", line);
+        say(errPalette.paint("✓", TextStyle.GOOD) + " ", line);
     }
 
     /** A step that failed; the error follows. */
     public void failed(String line) {
-        say(errPalette.paint("✗", Style.BAD) + " ", line);
+        say(errPalette.paint("✗", TextStyle.BAD) + " ", line);
     }
 
     /** Something the person should know though the command goes on; also with {@code --quiet}. */
     public void warn(String line) {
-        console.err().println(errPalette.paint("warning:", Style.WARNING) + " " + VisibleText.ofMessage(line));
+        console.err().println(errPalette.paint("warning:", TextStyle.WARNING) + " " + VisibleText.ofMessage(line));
     }
 
     /**
@@ -162,7 +154,7 @@ public final class Output {
     /** Detail for {@code --verbose}. */
     public void detail(String line) {
         if (verbosity == Verbosity.VERBOSE) {
-            console.err().println(errPalette.paint(VisibleText.ofMessage(line), Style.FAINT));
+            console.err().println(errPalette.paint(VisibleText.ofMessage(line), TextStyle.FAINT));
         }
     }
 
@@ -174,20 +166,5 @@ public final class Output {
     /** For a step without a measure: shows the words, the time gone by, and the latest note. */
     public Progress waiting(String what) {
         return new Progress(console, isQuiet(), what, Progress.NO_BYTES);
-    }
-
-    /** How a result is printed. */
-    public enum OutputFormat {
-        TABLE,
-        WIDE,
-        JSON,
-        YAML,
-        NAME,
-        MARKDOWN;
-
-        @Override
-        public String toString() {
-            return name().toLowerCase(java.util.Locale.ROOT);
-        }
     }
 }

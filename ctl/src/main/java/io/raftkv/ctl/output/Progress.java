@@ -1,6 +1,5 @@
 package io.raftkv.ctl.output;
 
-import io.raftkv.ctl.output.Palette.DisplayWidth;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.function.IntSupplier;

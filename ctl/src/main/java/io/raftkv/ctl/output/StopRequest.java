@@ -3,7 +3,6 @@ package io.raftkv.ctl.output;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import sun.misc.Signal;
 import sun.misc.SignalHandler;
 
@@ -51,42 +50,6 @@ public final class StopRequest implements AutoCloseable, BooleanSupplier {
     public synchronized void close() {
         if (!requested) {
             restore();
-        }
-    }
-
-    /**
-     * What to say if Ctrl-C ends the process while a step runs: the current state, and how to continue. The process
-     * ends with 130 by itself. Close this when the step is over.
-     */
-    public static final class Interruption implements AutoCloseable {
-        private final Thread hook;
-
-        private Interruption(Thread hook) {
-            this.hook = hook;
-        }
-
-        /** @param words asked for at the moment of the interruption, from another thread */
-        public static Interruption tell(Output output, Supplier<String> words) {
-            return run(() -> {
-                output.console().err().print("\n");
-                output.say(words.get());
-            });
-        }
-
-        /** @param cleanUp must be short and must not fail */
-        public static Interruption run(Runnable cleanUp) {
-            Thread hook = new Thread(cleanUp, "interruption");
-            Runtime.getRuntime().addShutdownHook(hook);
-            return new Interruption(hook);
-        }
-
-        @Override
-        public void close() {
-            try {
-                Runtime.getRuntime().removeShutdownHook(hook);
-            } catch (IllegalStateException e) {
-                // the process is ending already, and the hook is running
-            }
         }
     }
 }

@@ -45,24 +45,8 @@ public final class Course {
         this.minutes = minutes;
     }
 
-    /**
-     * High minutes that last until now.
-     *
-     * @param level of the last minutes
-     * @param before the level of the half hour before
-     */
-    public record Spell(Vital vital, Instant since, long level, long before) {}
-
-    /** How a spell compares with the earlier days. */
-    public enum Standing {
-        USUAL,
-        UNUSUAL,
-        /** It is far above the hours before it, but there are too few earlier days to compare it with. */
-        NEW
-    }
-
     /** Empty if the figure is harmless now, or has been as high for as long as the minutes go back. */
-    public Optional<Spell> spell(Instant now) {
+    public Optional<Anomaly> spell(Instant now) {
         List<Long> last = minutes.tailMap(now.minus(SPREAD), true).descendingMap().values().stream()
                 .limit(SPELL_MINUTES + 1)
                 .toList();
@@ -79,7 +63,7 @@ public final class Course {
                 .toList();
         return before.size() < SPELL_MINUTES || median(before) >= HIGH * level
                 ? Optional.empty()
-                : Optional.of(new Spell(vital, since, level, median(before)));
+                : Optional.of(new Anomaly(vital, since, level, median(before)));
     }
 
     /** The minute from which on high minutes outnumber low ones the most, so a short lull does not end a spell. */
@@ -100,16 +84,16 @@ public final class Course {
     }
 
     /** A spell is unusual if any of its hours is, so a nightly backup does not hide what began at noon. */
-    public Standing standing(Spell spell, Instant now) {
+    public AnomalyClassification standing(Anomaly spell, Instant now) {
         Course earlier = new Course(vital, new TreeMap<>(minutes.headMap(spell.since(), false)));
         if (!earlier.knowsItsDays()) {
             boolean far = earlier.minutes.size() >= 2 * CALM_MINUTES && spell.level() >= FAR * spell.before();
-            return far ? Standing.NEW : Standing.USUAL;
+            return far ? AnomalyClassification.NEW : AnomalyClassification.USUAL;
         }
         boolean unusual = Stream.iterate(now, time -> !time.isBefore(spell.since()), time -> time.minusSeconds(3600))
                 .limit(24)
                 .anyMatch(time -> spell.level() >= FAR * earlier.usualAt(time).orElseGet(earlier::usualAtAnyTime));
-        return unusual ? Standing.UNUSUAL : Standing.USUAL;
+        return unusual ? AnomalyClassification.UNUSUAL : AnomalyClassification.USUAL;
     }
 
     private boolean knowsItsDays() {

@@ -1,7 +1,7 @@
 package io.raftkv.ctl.past;
 
-import io.raftkv.api.HistoryApi.Measure;
-import io.raftkv.api.HistoryApi.Sample;
+import io.raftkv.api.HistoryMetric;
+import io.raftkv.api.HistorySample;
 import io.raftkv.ctl.output.HumanSize;
 import java.time.Duration;
 import java.time.Instant;
@@ -68,27 +68,28 @@ public sealed interface Forecast {
      *
      * @param hours of one node, the oldest first
      */
-    static Forecast ofDisk(List<Sample> hours, long reserveBytes) {
-        NavigableMap<Integer, List<Sample>> days = days(hours, Measure.DISK_BYTES);
+    static Forecast ofDisk(List<HistorySample> hours, long reserveBytes) {
+        NavigableMap<Integer, List<HistorySample>> days = days(hours, HistoryMetric.DISK_BYTES);
         if (days.size() < DAYS_NEEDED) {
             return new TooFewDays(days.size());
         }
-        ToDoubleFunction<Sample> used =
-                hour -> hour.get(Measure.DISK_BYTES) - hour.get(Measure.FREE_BYTES) - hour.get(Measure.LOG_BYTES);
+        ToDoubleFunction<HistorySample> used = hour -> hour.get(HistoryMetric.DISK_BYTES)
+                - hour.get(HistoryMetric.FREE_BYTES)
+                - hour.get(HistoryMetric.LOG_BYTES);
         NavigableMap<Integer, Double> levels = levels(days, used, 0.5);
         NavigableMap<Integer, Double> peaks = levels(days, used, 1);
         Growth growth = Growth.of(levels);
-        Sample last = last(days);
+        HistorySample last = last(days);
         double halfDay = Math.max(0, growth.likely()) / 2;
         double passing = Quantile.median(levels.keySet().stream().mapToDouble(age -> peaks.get(age) - levels.get(age)));
         double log = Quantile.of(
                 days.headMap(4 * Growth.WEEK).values().stream()
                         .flatMap(List::stream)
-                        .mapToDouble(hour -> hour.get(Measure.LOG_BYTES)),
+                        .mapToDouble(hour -> hour.get(HistoryMetric.LOG_BYTES)),
                 0.95);
         // Room that has just been made counts at once. A file that has just come may be gone in an hour.
         double level = Math.min(used.applyAsDouble(last), levels.firstEntry().getValue() + halfDay);
-        double room = last.get(Measure.DISK_BYTES) - reserveBytes - level;
+        double room = last.get(HistoryMetric.DISK_BYTES) - reserveBytes - level;
         double teeth = log + Math.max(0, passing - halfDay);
         return of(growth, last.time(), room - teeth, teeth);
     }
@@ -99,19 +100,19 @@ public sealed interface Forecast {
      *
      * @param hours of one node, the oldest first
      */
-    static Forecast ofMemory(List<Sample> hours) {
-        NavigableMap<Integer, List<Sample>> days = days(hours, Measure.HEAP_BYTES);
+    static Forecast ofMemory(List<HistorySample> hours) {
+        NavigableMap<Integer, List<HistorySample>> days = days(hours, HistoryMetric.HEAP_BYTES);
         if (days.size() < DAYS_NEEDED) {
             return new TooFewDays(days.size());
         }
-        NavigableMap<Integer, Double> levels = levels(days, hour -> hour.get(Measure.HEAP_BYTES), 0.25);
-        Sample last = last(days);
+        NavigableMap<Integer, Double> levels = levels(days, hour -> hour.get(HistoryMetric.HEAP_BYTES), 0.25);
+        HistorySample last = last(days);
         double level = levels.firstEntry().getValue();
-        double garbage = levels(days, hour -> hour.get(Measure.HEAP_BYTES), 0.75)
+        double garbage = levels(days, hour -> hour.get(HistoryMetric.HEAP_BYTES), 0.75)
                         .firstEntry()
                         .getValue()
                 - level;
-        return of(Growth.of(levels), last.time(), last.get(Measure.HEAP_MAX_BYTES) - level, garbage);
+        return of(Growth.of(levels), last.time(), last.get(HistoryMetric.HEAP_MAX_BYTES) - level, garbage);
     }
 
     /** @param swing how much of the level comes and goes, so that {@code room} is not known exactly */
@@ -139,10 +140,10 @@ public sealed interface Forecast {
     }
 
     /** The hours that know {@code measure}, by their age in days before the last one. Days with few are left out. */
-    private static NavigableMap<Integer, List<Sample>> days(List<Sample> hours, Measure measure) {
-        List<Sample> known =
+    private static NavigableMap<Integer, List<HistorySample>> days(List<HistorySample> hours, HistoryMetric measure) {
+        List<HistorySample> known =
                 hours.stream().filter(hour -> hour.get(measure) > 0).toList();
-        NavigableMap<Integer, List<Sample>> days = known.stream()
+        NavigableMap<Integer, List<HistorySample>> days = known.stream()
                 .collect(Collectors.groupingBy(
                         hour -> (int) Duration.between(
                                         hour.time(), known.get(known.size() - 1).time())
@@ -156,14 +157,14 @@ public sealed interface Forecast {
     }
 
     private static NavigableMap<Integer, Double> levels(
-            NavigableMap<Integer, List<Sample>> days, ToDoubleFunction<Sample> figure, double quantile) {
+            NavigableMap<Integer, List<HistorySample>> days, ToDoubleFunction<HistorySample> figure, double quantile) {
         NavigableMap<Integer, Double> levels = new TreeMap<>();
         days.forEach((age, hours) -> levels.put(age, Quantile.of(hours.stream().mapToDouble(figure), quantile)));
         return levels;
     }
 
-    private static Sample last(NavigableMap<Integer, List<Sample>> days) {
-        List<Sample> lastDay = days.firstEntry().getValue();
+    private static HistorySample last(NavigableMap<Integer, List<HistorySample>> days) {
+        List<HistorySample> lastDay = days.firstEntry().getValue();
         return lastDay.get(lastDay.size() - 1);
     }
 }

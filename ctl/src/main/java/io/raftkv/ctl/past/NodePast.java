@@ -1,7 +1,7 @@
 package io.raftkv.ctl.past;
 
-import io.raftkv.api.HistoryApi.Event;
-import io.raftkv.api.HistoryApi.Sample;
+import io.raftkv.api.HistoryEvent;
+import io.raftkv.api.HistorySample;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -17,8 +17,8 @@ import java.util.Optional;
  */
 public record NodePast(
         String id,
-        List<Sample> samples,
-        List<Event> events,
+        List<HistorySample> samples,
+        List<HistoryEvent> events,
         Optional<Instant> oldest,
         Duration clockAhead,
         Optional<String> missing) {
@@ -31,9 +31,14 @@ public record NodePast(
     }
 
     /** Of a node whose clock is right. */
-    public static NodePast of(String id, List<Sample> samples, List<Event> events) {
+    public static NodePast of(String id, List<HistorySample> samples, List<HistoryEvent> events) {
         return new NodePast(
-                id, samples, events, samples.stream().findFirst().map(Sample::time), Duration.ZERO, Optional.empty());
+                id,
+                samples,
+                events,
+                samples.stream().findFirst().map(HistorySample::time),
+                Duration.ZERO,
+                Optional.empty());
     }
 
     public static NodePast unknown(String id, String why) {

@@ -1,11 +1,11 @@
 package io.raftkv.ctl.past;
 
-import io.raftkv.api.HistoryApi.Event;
-import io.raftkv.api.HistoryApi.Measure;
-import io.raftkv.api.HistoryApi.Sample;
-import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.api.HistoryEvent;
+import io.raftkv.api.HistoryMetric;
+import io.raftkv.api.HistoryResolution;
+import io.raftkv.api.HistorySample;
+import io.raftkv.ctl.cluster.ClusterFinding;
 import io.raftkv.ctl.cluster.ClusterStatus;
-import io.raftkv.ctl.cluster.ClusterStatus.Finding;
 import io.raftkv.ctl.cluster.NodeStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,7 +33,7 @@ public final class Onsets {
     /** Of all nodes, the oldest first. */
     private final List<Told> events;
 
-    private record Told(String node, Instant time, Event event) {
+    private record Told(String node, Instant time, HistoryEvent event) {
         boolean is(String... codes) {
             return List.of(codes).contains(event.code());
         }
@@ -63,16 +63,16 @@ public final class Onsets {
     }
 
     /** What has to be asked for to date a finding of {@code raftkvctl status}. Events come with either step. */
-    public static Set<Step> needs(Finding finding) {
+    public static Set<HistoryResolution> needs(ClusterFinding finding) {
         return switch (finding.code()) {
-            case "NO_LEADER", "LAG" -> Set.of(Step.MINUTE, Step.HOUR);
-            case "NODE_DOWN", "NODE_DEGRADED", "NO_VOTE", "DISK", "DISK_RESERVE" -> Set.of(Step.HOUR);
+            case "NO_LEADER", "LAG" -> Set.of(HistoryResolution.MINUTE, HistoryResolution.HOUR);
+            case "NODE_DOWN", "NODE_DEGRADED", "NO_VOTE", "DISK", "DISK_RESERVE" -> Set.of(HistoryResolution.HOUR);
             default -> Set.of();
         };
     }
 
     /** Since when the finding has been true, in this machine's time zone. */
-    public static Optional<String> inWords(Finding finding) {
+    public static Optional<String> inWords(ClusterFinding finding) {
         return Optional.ofNullable(finding.sinceMillis())
                 .map(millis -> inWords(Instant.ofEpochMilli(millis), Instant.now(), ZoneId.systemDefault()));
     }
@@ -88,17 +88,18 @@ public final class Onsets {
         return day.equals(today.minusDays(1)) ? clock + " yesterday" : day + " " + clock;
     }
 
-    public Optional<Instant> of(Finding finding) {
+    public Optional<Instant> of(ClusterFinding finding) {
         String id = finding.node();
         Optional<Instant> onset = switch (finding.code()) {
             case "NODE_DOWN" -> down(id, now.minus(SIGN_OF_LIFE));
             case "SERVICE_DOWN", "PORT_TAKEN" -> down(id, Instant.MAX);
             case "NO_LEADER" -> leaderless();
-            case "NO_VOTE" -> inThisRun(id, Event.FENCED).or(() -> silent(id));
-            case "NODE_DEGRADED" -> inThisRun(id, Event.FENCED, Event.FILES_GONE, Event.DATA_DIFFERS);
-            case "DATA_DIFFERS" -> inThisRun(id, Event.DATA_DIFFERS);
-            case "SNAPSHOT_DAMAGED" -> inThisRun(id, Event.SNAPSHOT_DAMAGED);
-            case "SNAPSHOTS_FAIL" -> last(id, Event.SNAPSHOT_FAILED).map(Told::time);
+            case "NO_VOTE" -> inThisRun(id, HistoryEvent.FENCED).or(() -> silent(id));
+            case "NODE_DEGRADED" ->
+                inThisRun(id, HistoryEvent.FENCED, HistoryEvent.FILES_GONE, HistoryEvent.DATA_DIFFERS);
+            case "DATA_DIFFERS" -> inThisRun(id, HistoryEvent.DATA_DIFFERS);
+            case "SNAPSHOT_DAMAGED" -> inThisRun(id, HistoryEvent.SNAPSHOT_DAMAGED);
+            case "SNAPSHOTS_FAIL" -> last(id, HistoryEvent.SNAPSHOT_FAILED).map(Told::time);
             case "DISK_RESERVE" -> roomLow(id);
             case "DISK" -> lastWell(id, Onsets::hasRoom);
             case "LAG" -> lagging(id);
@@ -113,8 +114,9 @@ public final class Onsets {
      * @param mayRunAfter with a later sign of life it may still run, and only be out of reach
      */
     private Optional<Instant> down(String id, Instant mayRunAfter) {
-        Optional<Told> own = last(id, Event.STARTED, Event.STOPPED, Event.FAILED, Event.VANISHED);
-        if (own.isPresent() && !own.get().is(Event.STARTED)) {
+        Optional<Told> own =
+                last(id, HistoryEvent.STARTED, HistoryEvent.STOPPED, HistoryEvent.FAILED, HistoryEvent.VANISHED);
+        if (own.isPresent() && !own.get().is(HistoryEvent.STARTED)) {
             return own.map(Told::time);
         }
         Optional<Instant> lastSign = lastWell(id, sample -> true).filter(mayRunAfter::isAfter);
@@ -131,14 +133,14 @@ public final class Onsets {
      */
     private Optional<Instant> silent(String id) {
         List<Instant> silences = events.stream()
-                .filter(told -> told.is(Event.MEMBER_SILENT) && told.isAbout(id))
+                .filter(told -> told.is(HistoryEvent.MEMBER_SILENT) && told.isAbout(id))
                 .map(Told::time)
                 .toList();
         Predicate<Instant> unmissed = won -> won.plus(NOTICED).isBefore(now)
                 && silences.stream()
                         .allMatch(time -> Duration.between(won, time).abs().compareTo(NOTICED) > 0);
-        Instant heard = last(told -> (told.is(Event.MEMBER_BACK) && told.isAbout(id))
-                        || (told.is(Event.LEADER_WON) && unmissed.test(told.time())))
+        Instant heard = last(told -> (told.is(HistoryEvent.MEMBER_BACK) && told.isAbout(id))
+                        || (told.is(HistoryEvent.LEADER_WON) && unmissed.test(told.time())))
                 .map(Told::time)
                 .orElse(Instant.MIN);
         return silences.stream().filter(time -> !time.isBefore(heard)).findFirst();
@@ -147,10 +149,10 @@ public final class Onsets {
     /** A leader that dies writes nothing down, but the samples of the others show that they know none. */
     private Optional<Instant> leaderless() {
         Optional<Instant> known = status.nodes().stream()
-                .flatMap(node -> lastWell(node.id(), sample -> sample.get(Measure.ROLE) != 0).stream())
+                .flatMap(node -> lastWell(node.id(), sample -> sample.get(HistoryMetric.ROLE) != 0).stream())
                 .max(Comparator.naturalOrder());
-        Optional<Instant> lost = last(told -> told.is(Event.LEADER_WON, Event.LEADER_LOST))
-                .filter(told -> told.is(Event.LEADER_LOST))
+        Optional<Instant> lost = last(told -> told.is(HistoryEvent.LEADER_WON, HistoryEvent.LEADER_LOST))
+                .filter(told -> told.is(HistoryEvent.LEADER_LOST))
                 .map(Told::time);
         return Stream.concat(known.stream(), lost.stream()).max(Comparator.naturalOrder());
     }
@@ -159,31 +161,35 @@ public final class Onsets {
     private Optional<Instant> roomLow(String id) {
         long reserve = status.node(id).map(NodeStatus::diskReserveBytes).orElse(0L);
         Optional<Instant> hadRoom = Stream.concat(
-                        lastWell(id, sample -> sample.get(Measure.FREE_BYTES) >= reserve).stream(),
-                        last(id, Event.ROOM_BACK).map(Told::time).stream())
+                        lastWell(id, sample -> sample.get(HistoryMetric.FREE_BYTES) >= reserve).stream(),
+                        last(id, HistoryEvent.ROOM_BACK).map(Told::time).stream())
                 .max(Comparator.naturalOrder());
-        return first(id, hadRoom.orElse(Instant.MIN), Event.ROOM_LOW).or(() -> hadRoom);
+        return first(id, hadRoom.orElse(Instant.MIN), HistoryEvent.ROOM_LOW).or(() -> hadRoom);
     }
 
-    private static boolean hasRoom(Sample sample) {
-        long size = sample.get(Measure.DISK_BYTES);
-        return Math.round(100.0 * (size - sample.get(Measure.FREE_BYTES)) / size) < NodeStatus.DISK_WARNING_PERCENT;
+    private static boolean hasRoom(HistorySample sample) {
+        long size = sample.get(HistoryMetric.DISK_BYTES);
+        return Math.round(100.0 * (size - sample.get(HistoryMetric.FREE_BYTES)) / size)
+                < NodeStatus.DISK_WARNING_PERCENT;
     }
 
     /** A member knows what it has not applied. Only its leader knows what it has not even received. */
     private Optional<Instant> lagging(String id) {
         return Stream.of(id, status.leader())
-                .flatMap(node -> lastWell(node, sample -> sample.get(Measure.LAG) <= NodeStatus.LAG_WARNING).stream())
+                .flatMap(node ->
+                        lastWell(node, sample -> sample.get(HistoryMetric.LAG) <= NodeStatus.LAG_WARNING).stream())
                 .min(Comparator.naturalOrder())
                 .filter(time -> time.isBefore(now));
     }
 
     /** The end of the node's last minute, or else hour, in which it was well. */
-    private Optional<Instant> lastWell(String id, Predicate<Sample> well) {
-        return lastWell(minutes, Step.MINUTE, id, well).or(() -> lastWell(hours, Step.HOUR, id, well));
+    private Optional<Instant> lastWell(String id, Predicate<HistorySample> well) {
+        return lastWell(minutes, HistoryResolution.MINUTE, id, well)
+                .or(() -> lastWell(hours, HistoryResolution.HOUR, id, well));
     }
 
-    private Optional<Instant> lastWell(List<NodePast> pasts, Step step, String id, Predicate<Sample> well) {
+    private Optional<Instant> lastWell(
+            List<NodePast> pasts, HistoryResolution step, String id, Predicate<HistorySample> well) {
         return pasts.stream()
                 .filter(node -> node.id().equals(id))
                 .flatMap(node -> node.samples().stream())
@@ -198,7 +204,7 @@ public final class Onsets {
     }
 
     private Optional<Instant> inThisRun(String id, String... codes) {
-        return first(id, last(id, Event.STARTED).map(Told::time).orElse(Instant.MIN), codes);
+        return first(id, last(id, HistoryEvent.STARTED).map(Told::time).orElse(Instant.MIN), codes);
     }
 
     private Optional<Instant> first(String id, Instant from, String... codes) {

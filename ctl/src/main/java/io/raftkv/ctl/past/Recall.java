@@ -1,23 +1,20 @@
 package io.raftkv.ctl.past;
 
-import io.raftkv.ctl.cluster.AgentLocator;
-import io.raftkv.ctl.context.Context;
-import io.raftkv.ctl.hosts.Hosts;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.HistoryApi.HistoryResponse;
-import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.api.HistoryResponse;
 import io.raftkv.api.Json;
-import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument.StoppedNode;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.AgentException;
+import io.raftkv.ctl.cluster.AgentLocator;
 import io.raftkv.ctl.cluster.AtOnce;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
+import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.context.NodeEntry;
-import io.raftkv.ctl.hosts.Host.ClockOffset;
+import io.raftkv.ctl.hosts.ClockOffset;
+import io.raftkv.ctl.hosts.Hosts;
 import io.raftkv.ctl.output.CtlException;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,32 +26,24 @@ public final class Recall {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
 
     private final ClusterStatus status;
-private final AgentLocator agents;
-private final Context context;
-private final Optional<Hosts> hosts;
+    private final AgentLocator agents;
+    private final Context context;
+    private final Optional<Hosts> hosts;
 
-/** @param hosts gives access to the files of nodes that are down; if empty, those nodes are skipped */
-public Recall(ClusterStatus status, AgentLocator agents, Context context, Optional<Hosts> hosts) {
-this.status = status; this.agents = agents; this.context = context; this.hosts = hosts;
-    }
-
-    /**
-     * Its times are by this machine's clock. Each node is asked for the same stretch by its own.
-     *
-     * @param until exclusive
-     */
-    public record Question(Step step, Instant since, Instant until) {
-        private Question byClockAhead(Duration ahead) {
-            return new Question(step, since.plus(ahead), until.plus(ahead));
-        }
+    /** @param hosts gives access to the files of nodes that are down; if empty, those nodes are skipped */
+    public Recall(ClusterStatus status, AgentLocator agents, Context context, Optional<Hosts> hosts) {
+        this.status = status;
+        this.agents = agents;
+        this.context = context;
+        this.hosts = hosts;
     }
 
     /** Asks all at once. A node that tells nothing is no error: {@link NodePast#missing} says why. */
-    public List<NodePast> of(List<NodeStatus> nodes, Question question) {
+    public List<NodePast> of(List<NodeStatus> nodes, NodeHistoryQuery question) {
         return AtOnce.each(nodes, node -> of(node, question));
     }
 
-    public NodePast of(NodeStatus node, Question question) {
+    public NodePast of(NodeStatus node, NodeHistoryQuery question) {
         try {
             if (node.isUp() && node.http() != null) {
                 return ofAgent(node, question);
@@ -70,7 +59,7 @@ this.status = status; this.agents = agents; this.context = context; this.hosts =
         }
     }
 
-    private NodePast ofAgent(NodeStatus node, Question question) {
+    private NodePast ofAgent(NodeStatus node, NodeHistoryQuery question) {
         AgentClient agent = agents.agentOf(status, node).withTimeout(ANSWER_MAX);
         // Asked for nothing, it answers at once, so the time of that answer is known well.
         long before = System.currentTimeMillis();
@@ -78,14 +67,14 @@ this.status = status; this.agents = agents; this.context = context; this.hosts =
                 agent.history(question.step(), Instant.EPOCH, Instant.EPOCH).nowMillis();
         long after = System.currentTimeMillis();
         Duration ahead = Duration.ofMillis(there >= before && there <= after ? 0 : there - (before + after) / 2);
-        Question shifted = question.byClockAhead(ahead);
+        NodeHistoryQuery shifted = question.byClockAhead(ahead);
         return past(node.id(), agent.history(shifted.step(), shifted.since(), shifted.until()), ahead);
     }
 
-    private static NodePast ofFiles(Hosts hosts, NodeEntry node, Question asked) {
+    private static NodePast ofFiles(Hosts hosts, NodeEntry node, NodeHistoryQuery asked) {
         ClockOffset clock = hosts.host(node).clock();
         Duration ahead = Duration.ofMillis(Math.abs(clock.millis()) <= clock.errorMillis() ? 0 : clock.millis());
-        Question question = asked.byClockAhead(ahead);
+        NodeHistoryQuery question = asked.byClockAhead(ahead);
         StringBuilder answer = new StringBuilder();
         hosts.offlineAgent(node)
                 .run(

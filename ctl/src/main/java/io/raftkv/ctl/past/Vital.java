@@ -1,7 +1,7 @@
 package io.raftkv.ctl.past;
 
-import io.raftkv.api.HistoryApi.Measure;
-import io.raftkv.api.HistoryApi.Sample;
+import io.raftkv.api.HistoryMetric;
+import io.raftkv.api.HistorySample;
 import java.util.Locale;
 
 /** A figure that rises when a cluster is unwell. Times are in microseconds. */
@@ -29,22 +29,23 @@ public enum Vital {
         return value < harmless;
     }
 
-    long of(Sample minute) {
+    long of(HistorySample minute) {
         return switch (this) {
-            case PUTS -> minute.get(Measure.PUT_P99_MICROS);
-            case GETS -> minute.get(Measure.GET_P99_MICROS);
-            case DISK -> minute.get(Measure.FORCE_P99_MICROS);
-            case NETWORK -> minute.get(Measure.ROUND_TRIP_MICROS);
+            case PUTS -> minute.get(HistoryMetric.PUT_P99_MICROS);
+            case GETS -> minute.get(HistoryMetric.GET_P99_MICROS);
+            case DISK -> minute.get(HistoryMetric.FORCE_P99_MICROS);
+            case NETWORK -> minute.get(HistoryMetric.ROUND_TRIP_MICROS);
             case FAILURES -> 1000 * failures(minute) / Math.max(1, requests(minute));
         };
     }
 
     /** @param cluster the same minute of all nodes together, because only the leader counts writes */
-    boolean isMeasured(Sample minute, Sample cluster) {
+    boolean isMeasured(HistorySample minute, HistorySample cluster) {
         return switch (this) {
-            case PUTS -> of(minute) > 0 && cluster.get(Measure.PUTS) >= REQUESTS_MIN;
-            case GETS -> of(minute) > 0 && minute.get(Measure.GETS) >= REQUESTS_MIN;
-            case DISK -> of(minute) > 0 && cluster.get(Measure.PUTS) + cluster.get(Measure.DELETES) >= REQUESTS_MIN;
+            case PUTS -> of(minute) > 0 && cluster.get(HistoryMetric.PUTS) >= REQUESTS_MIN;
+            case GETS -> of(minute) > 0 && minute.get(HistoryMetric.GETS) >= REQUESTS_MIN;
+            case DISK ->
+                of(minute) > 0 && cluster.get(HistoryMetric.PUTS) + cluster.get(HistoryMetric.DELETES) >= REQUESTS_MIN;
             case NETWORK -> of(minute) > 0;
             case FAILURES -> requests(minute) >= REQUESTS_MIN;
         };
@@ -62,15 +63,15 @@ public enum Vital {
         return String.format(Locale.ROOT, format, value).replaceFirst("\\.0$", "");
     }
 
-    private static long failures(Sample minute) {
-        return minute.get(Measure.REFUSALS) + minute.get(Measure.ERRORS);
+    private static long failures(HistorySample minute) {
+        return minute.get(HistoryMetric.REFUSALS) + minute.get(HistoryMetric.ERRORS);
     }
 
-    private static long requests(Sample minute) {
+    private static long requests(HistorySample minute) {
         return failures(minute)
-                + minute.get(Measure.GETS)
-                + minute.get(Measure.PUTS)
-                + minute.get(Measure.DELETES)
-                + minute.get(Measure.LISTS);
+                + minute.get(HistoryMetric.GETS)
+                + minute.get(HistoryMetric.PUTS)
+                + minute.get(HistoryMetric.DELETES)
+                + minute.get(HistoryMetric.LISTS);
     }
 }

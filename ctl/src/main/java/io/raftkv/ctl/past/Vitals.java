@@ -1,8 +1,8 @@
 package io.raftkv.ctl.past;
 
-import io.raftkv.api.HistoryApi.Measure;
-import io.raftkv.api.HistoryApi.Sample;
-import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.api.HistoryMetric;
+import io.raftkv.api.HistoryResolution;
+import io.raftkv.api.HistorySample;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -15,23 +15,23 @@ public final class Vitals {
     /** An agent is slow until its code is compiled and its caches are filled. */
     private static final Duration WARM_UP = Duration.ofMinutes(5);
 
-    private final Map<String, Map<Instant, Sample>> nodes = new HashMap<>();
-    private final Map<Instant, Sample> cluster = new HashMap<>();
+    private final Map<String, Map<Instant, HistorySample>> nodes = new HashMap<>();
+    private final Map<Instant, HistorySample> cluster = new HashMap<>();
 
     /** @param minutes what each node remembers, by the minute */
     public Vitals(Iterable<NodePast> minutes) {
         for (NodePast node : minutes) {
-            Map<Instant, Sample> warm = new HashMap<>();
+            Map<Instant, HistorySample> warm = new HashMap<>();
             Instant warmFrom = Instant.MIN;
-            for (Sample minute : node.samples()) {
-                if (minute.get(Measure.STARTS) > 0) {
+            for (HistorySample minute : node.samples()) {
+                if (minute.get(HistoryMetric.STARTS) > 0) {
                     warmFrom = minute.time().plus(WARM_UP);
                 }
                 if (minute.time().isAfter(warmFrom)) {
-                    Instant time =
-                            Step.MINUTE.startOf(minute.time().plusSeconds(30).minus(node.clockAhead()));
+                    Instant time = HistoryResolution.MINUTE.startOf(
+                            minute.time().plusSeconds(30).minus(node.clockAhead()));
                     warm.put(time, minute);
-                    cluster.merge(time, minute, Sample::and);
+                    cluster.merge(time, minute, HistorySample::and);
                 }
             }
             nodes.put(node.id(), warm);
@@ -47,7 +47,7 @@ public final class Vitals {
         return course(vital, nodes.getOrDefault(id, Map.of()));
     }
 
-    private Course course(Vital vital, Map<Instant, Sample> minutes) {
+    private Course course(Vital vital, Map<Instant, HistorySample> minutes) {
         NavigableMap<Instant, Long> values = new TreeMap<>();
         minutes.forEach((time, minute) -> {
             if (vital.isMeasured(minute, cluster.get(time))) {

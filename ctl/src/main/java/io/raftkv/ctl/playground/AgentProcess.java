@@ -1,7 +1,8 @@
 package io.raftkv.ctl.playground;
 
 import io.raftkv.config.EnvironmentFile;
-import io.raftkv.ctl.hosts.ChildProcess.OwnSession;
+import io.raftkv.ctl.hosts.DetachedSession;
+import io.raftkv.ctl.hosts.LiveProcessState;
 import io.raftkv.ctl.hosts.ProcessIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ final class AgentProcess {
     }
 
     /** @return empty when it does not run */
-    Optional<ProcessIdentity.State> state() throws IOException {
+    Optional<LiveProcessState> state() throws IOException {
         Optional<ProcessIdentity> identity = running();
         return identity.isEmpty() ? Optional.empty() : identity.get().state();
     }
@@ -63,7 +64,7 @@ final class AgentProcess {
     void start(Path agent) throws IOException {
         List<String> command = new ArrayList<>(List.of(agent.toString()));
         command.addAll(arguments());
-        ProcessBuilder builder = new ProcessBuilder(OwnSession.of(command))
+        ProcessBuilder builder = new ProcessBuilder(DetachedSession.of(command))
                 .directory(directory.path().toFile())
                 .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.log().toFile()))

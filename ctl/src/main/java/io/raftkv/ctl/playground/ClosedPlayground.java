@@ -1,15 +1,12 @@
 package io.raftkv.ctl.playground;
 
 import io.raftkv.ctl.access.ClusterSecret;
-import io.raftkv.ctl.access.Login;
+import io.raftkv.ctl.access.NodeTlsSettings;
 import io.raftkv.ctl.access.Protection;
-import io.raftkv.ctl.access.Protection.Certificates;
-import io.raftkv.ctl.access.SelectedContext;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.context.NodeEntry;
-import io.raftkv.ctl.journal.Step.ProgressListener;
-import io.raftkv.ctl.playground.PlaygroundPlan.PlaygroundNode;
+import io.raftkv.ctl.journal.ProgressListener;
 import io.raftkv.ctl.setup.ConfigEdit;
 import io.raftkv.ctl.tls.ClusterCertificates;
 import java.io.IOException;
@@ -33,7 +30,7 @@ record ClosedPlayground(Invocation invocation, Playground playground) {
             certificates.give(entry, List.of());
             List<ConfigEdit> edits = new ArrayList<>(Protection.OPEN.editsTo(
                     Protection.CLOSED,
-                    new Certificates(
+                    new NodeTlsSettings(
                             certificates.nodeFile(entry), certificates.caFile(entry), ClusterCertificates.PEER_NAME)));
             if (playground.nodes().size() > 1) {
                 edits.add(new ConfigEdit("raft.join_addr", others(node)));
@@ -54,7 +51,10 @@ record ClosedPlayground(Invocation invocation, Playground playground) {
     /** Once it serves, and has its context: that gets the CA and an administrator's token. */
     void logIn() throws IOException {
         invocation.useContext(invocation.contextStore().require(playground.name()));
-        invocation.login().throughHostOf(NodeArgument.entry(invocation.context(), playground.nodes().get(0).id()));
+        invocation
+                .login()
+                .throughHostOf(NodeArgument.entry(
+                        invocation.context(), playground.nodes().get(0).id()));
     }
 
     /** What its context trusts. */

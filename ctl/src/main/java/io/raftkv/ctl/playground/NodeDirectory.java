@@ -1,10 +1,9 @@
 package io.raftkv.ctl.playground;
 
 import io.raftkv.config.ConfigFile;
+import io.raftkv.ctl.context.ClientTlsFiles;
 import io.raftkv.ctl.context.Context;
-import io.raftkv.ctl.context.Context.TlsFiles;
 import io.raftkv.ctl.hosts.ProcessIdentity;
-import io.raftkv.ctl.playground.PlaygroundPlan.PlaygroundNode;
 import io.raftkv.disk.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -117,7 +116,7 @@ record NodeDirectory(Path path) {
             return Context.of(node.id(), List.of(node.url()));
         }
         return Context.of(node.id(), List.of(node.secureUrl()))
-                .withTls(new TlsFiles(
+                .withTls(new ClientTlsFiles(
                         settings.get("tls.ca").map(Path::of),
                         settings.get("tls.certificate").map(Path::of),
                         settings.get("tls.key").map(Path::of)));

@@ -1,10 +1,6 @@
 package io.raftkv.ctl.playground;
 
-import com.fasterxml.jackson.annotation.JsonValue;
-import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.hosts.ProcessIdentity;
-import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.playground.PlaygroundPlan.PlaygroundNode;
+import io.raftkv.ctl.hosts.LiveProcessState;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,7 +8,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /** A cluster of agents on this machine, in one directory. Calls may come from any thread; they exclude each other. */
@@ -93,11 +88,11 @@ final class Playground {
                                 plan.nodes().stream().map(PlaygroundNode::id).toList())));
     }
 
-    public List<NodeView> view() throws IOException {
-        List<NodeView> views = new ArrayList<>();
+    public List<PlaygroundNodeStatus> view() throws IOException {
+        List<PlaygroundNodeStatus> views = new ArrayList<>();
         for (PlaygroundNode node : plan.nodes()) {
             NodeDirectory files = filesOf(node);
-            views.add(new NodeView(
+            views.add(new PlaygroundNodeStatus(
                     node.id(),
                     stateOf(node),
                     files.contextOf(node).endpoints().get(0),
@@ -108,11 +103,12 @@ final class Playground {
         return views;
     }
 
-    NodeState stateOf(PlaygroundNode node) throws IOException {
+    PlaygroundNodeState stateOf(PlaygroundNode node) throws IOException {
         return processOf(node)
                 .state()
-                .map(state -> state == ProcessIdentity.State.RUNNING ? NodeState.RUNNING : NodeState.PAUSED)
-                .orElse(NodeState.DOWN);
+                .map(state ->
+                        state == LiveProcessState.RUNNING ? PlaygroundNodeState.RUNNING : PlaygroundNodeState.PAUSED)
+                .orElse(PlaygroundNodeState.DOWN);
     }
 
     /** Starts the process of a node that is down; does nothing for one that runs. */
@@ -120,7 +116,7 @@ final class Playground {
         if (closing) {
             throw new PlaygroundException("interrupted: " + node.id() + " was not started");
         }
-        if (stateOf(node) == NodeState.DOWN) {
+        if (stateOf(node) == PlaygroundNodeState.DOWN) {
             processOf(node).start(programOf(node));
         }
     }
@@ -199,34 +195,6 @@ final class Playground {
     private static boolean isEmpty(Path directory) throws IOException {
         try (var entries = Files.list(directory)) {
             return entries.findAny().isEmpty();
-        }
-    }
-
-    /** What the operating system says of a node's process. */
-    public enum NodeState {
-        RUNNING,
-        PAUSED,
-        DOWN;
-
-        @JsonValue
-        public String word() {
-            return name().toLowerCase(Locale.ROOT);
-        }
-    }
-
-    /**
-     * What a playground knows of one of its nodes without asking it.
-     *
-     * @param pid {@code null} when it does not run
-     */
-    public record NodeView(String id, NodeState state, String url, Long pid, String dataDir, String log) {}
-
-    /** The playground cannot do what was asked; the message says why and what to do about it. */
-    public static final class PlaygroundException extends CtlException {
-        private static final long serialVersionUID = 1L;
-
-        PlaygroundException(String message) {
-            super(ExitCode.REFUSED, message);
         }
     }
 }

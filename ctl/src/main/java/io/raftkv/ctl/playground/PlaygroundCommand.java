@@ -2,23 +2,14 @@ package io.raftkv.ctl.playground;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
+import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.output.Palette.Style;
-import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Cell;
-import io.raftkv.ctl.output.Report.Table;
-import io.raftkv.ctl.output.Report.Table.Column;
-import io.raftkv.ctl.playground.Playground.NodeState;
-import io.raftkv.ctl.playground.Playground.NodeView;
 import io.raftkv.ctl.playground.PlaygroundCommand.PlaygroundKillCommand;
 import io.raftkv.ctl.playground.PlaygroundCommand.PlaygroundListCommand;
 import io.raftkv.ctl.playground.PlaygroundCommand.PlaygroundPauseCommand;
 import io.raftkv.ctl.playground.PlaygroundCommand.PlaygroundResumeCommand;
 import io.raftkv.ctl.playground.PlaygroundCommand.PlaygroundStopCommand;
-import io.raftkv.ctl.playground.PlaygroundPlan.PlaygroundNode;
-import io.raftkv.ctl.playground.PlaygroundStartCommand.PlaygroundContext;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -166,7 +157,7 @@ public final class PlaygroundCommand extends GroupCommand {
             Playground playground = location.require(invocation.environment());
             List<PlaygroundNode> nodes = ids.stream().map(playground::node).toList();
             for (PlaygroundNode node : nodes) {
-                if (playground.stateOf(node) == NodeState.DOWN) {
+                if (playground.stateOf(node) == PlaygroundNodeState.DOWN) {
                     throw new CtlException(
                             ExitCode.REFUSED,
                             node.id() + " is not running",
@@ -184,45 +175,5 @@ public final class PlaygroundCommand extends GroupCommand {
 
         /** @return what was done to it, in words */
         abstract String signal(Playground playground, PlaygroundNode node) throws IOException, InterruptedException;
-    }
-
-    /** What there is of a playground, for people and programs. */
-    static final class PlaygroundReport {
-        private PlaygroundReport() {}
-
-        private record Data(String name, String directory, List<NodeView> nodes) {}
-
-        static Report of(Playground playground) throws IOException {
-            List<NodeView> views = playground.view();
-            Table table = Table.of(
-                    Column.left("NODE"),
-                    Column.left("STATE"),
-                    Column.left("URL"),
-                    Column.right("PID"),
-                    Column.left("DATA").wide(),
-                    Column.left("LOG").wide());
-            for (NodeView view : views) {
-                table.row(
-                        view.id(),
-                        Cell.of(view.state().word(), styleOf(view.state())),
-                        view.url(),
-                        view.pid(),
-                        view.dataDir(),
-                        view.log());
-            }
-            return Report.of(
-                            "Playground",
-                            new Data(playground.name(), playground.directory().toString(), views))
-                    .table(table)
-                    .names(views.stream().map(NodeView::id).toList());
-        }
-
-        private static Style styleOf(NodeState state) {
-            return switch (state) {
-                case RUNNING -> Style.GOOD;
-                case PAUSED -> Style.WARNING;
-                case DOWN -> Style.BAD;
-            };
-        }
     }
 }

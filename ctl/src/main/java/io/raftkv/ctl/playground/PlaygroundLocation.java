@@ -1,7 +1,7 @@
 package io.raftkv.ctl.playground;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.context.ContextStore.StateDirectory;
+import io.raftkv.ctl.context.StateDirectory;
 import io.raftkv.ctl.output.CtlException;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,6 @@ package io.raftkv.ctl.playground;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.hosts.FreePorts;
-import io.raftkv.ctl.playground.PlaygroundPlan.PlaygroundNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,26 +48,5 @@ record PlaygroundPlan(String name, String agent, List<PlaygroundNode> nodes) {
 
     Optional<PlaygroundNode> node(String id) {
         return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
-    }
-
-    /** One node of a playground, as planned. */
-    record PlaygroundNode(String id, int httpPort, int raftPort) {
-        private static final String LOOPBACK = "127.0.0.1";
-
-        String httpAddress() {
-            return LOOPBACK + ":" + httpPort;
-        }
-
-        String raftAddress() {
-            return LOOPBACK + ":" + raftPort;
-        }
-
-        String url() {
-            return "http://" + httpAddress();
-        }
-
-        String secureUrl() {
-            return "https://" + httpAddress();
-        }
     }
 }

@@ -4,13 +4,13 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.Host;
 import io.raftkv.ctl.hosts.HostCommand;
+import io.raftkv.ctl.hosts.LogQuery;
 import io.raftkv.ctl.hosts.NodeFiles;
 import io.raftkv.ctl.hosts.Service;
-import io.raftkv.ctl.hosts.Service.LogQuery;
-import io.raftkv.ctl.hosts.Service.ServiceStatus;
+import io.raftkv.ctl.hosts.ServiceState;
+import io.raftkv.ctl.hosts.ServiceStatus;
 import io.raftkv.ctl.hosts.Software;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.playground.PlaygroundPlan.PlaygroundNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -78,9 +78,9 @@ public final class PlaygroundService implements Service {
         try {
             Optional<Long> pid = new AgentProcess(playground.filesOf(node)).pid();
             return switch (playground.stateOf(node)) {
-                case RUNNING -> new ServiceStatus(ServiceStatus.State.RUNNING, pid, "a process of " + owner());
-                case PAUSED -> new ServiceStatus(ServiceStatus.State.PAUSED, pid, "stopped by a signal");
-                case DOWN -> new ServiceStatus(ServiceStatus.State.STOPPED, Optional.empty(), "no process");
+                case RUNNING -> new ServiceStatus(ServiceState.RUNNING, pid, "a process of " + owner());
+                case PAUSED -> new ServiceStatus(ServiceState.PAUSED, pid, "stopped by a signal");
+                case DOWN -> new ServiceStatus(ServiceState.STOPPED, Optional.empty(), "no process");
             };
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -1,15 +1,13 @@
 package io.raftkv.ctl.playground;
 
-import io.raftkv.api.NodeApi.ProgramFormats;
+import io.raftkv.api.BinaryFormats;
 import io.raftkv.ctl.cli.InitialAccess;
+import io.raftkv.ctl.hosts.AgentBinaryReport;
 import io.raftkv.ctl.hosts.AgentPackage;
 import io.raftkv.ctl.hosts.Host;
 import io.raftkv.ctl.hosts.HostCommand;
 import io.raftkv.ctl.hosts.HostException;
 import io.raftkv.ctl.hosts.Software;
-import io.raftkv.ctl.hosts.Software.ProgramReport;
-import io.raftkv.ctl.playground.Playground.PlaygroundException;
-import io.raftkv.ctl.playground.PlaygroundPlan.PlaygroundNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -78,9 +76,10 @@ final class PlaygroundSoftware implements Software {
     public void keep() {}
 
     @Override
-    public ProgramReport examine(String mark) {
+    public AgentBinaryReport examine(String mark) {
         Path configuration = playground.filesOf(node).config();
-        ProgramReport report = ProgramReport.parse(node.id(), run(EXAMINE + VALIDATE, mark, configuration.toString()));
+        AgentBinaryReport report =
+                AgentBinaryReport.parse(node.id(), run(EXAMINE + VALIDATE, mark, configuration.toString()));
         if (InitialAccess.knowsTokens(report.program())) {
             return report;
         }
@@ -92,7 +91,7 @@ final class PlaygroundSoftware implements Software {
             Path trial = Files.createTempFile(configuration.getParent(), "config", ".yaml");
             try {
                 Files.writeString(trial, fitting.get());
-                return new ProgramReport(
+                return new AgentBinaryReport(
                         report.program(),
                         run(VALIDATE, mark, trial.toString()).stream()
                                 .map(problem -> problem.replace(trial.toString(), configuration.toString()))
@@ -106,9 +105,9 @@ final class PlaygroundSoftware implements Software {
     }
 
     /** @return empty if it does not say what it is */
-    static Optional<ProgramFormats> formatsOf(Path program) {
+    static Optional<BinaryFormats> formatsOf(Path program) {
         try {
-            return Optional.of(ProgramReport.parse(Host.THIS_MACHINE, run(EXAMINE, program.toString(), ""))
+            return Optional.of(AgentBinaryReport.parse(Host.THIS_MACHINE, run(EXAMINE, program.toString(), ""))
                     .program());
         } catch (HostException doesNotRun) {
             return Optional.empty();

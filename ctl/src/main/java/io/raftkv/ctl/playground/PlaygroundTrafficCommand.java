@@ -6,7 +6,7 @@ import io.raftkv.ctl.cli.GivenValue;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.Deadline;
-import io.raftkv.ctl.client.KeyQuery.WriteCondition;
+import io.raftkv.ctl.client.WriteCondition;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;

@@ -7,8 +7,6 @@ import io.raftkv.ctl.client.EarlierAgents;
 import io.raftkv.ctl.client.Readmission;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.playground.Playground.NodeState;
-import io.raftkv.ctl.playground.PlaygroundPlan.PlaygroundNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -58,7 +56,7 @@ final class Readiness {
                 throw new CtlException(
                         ExitCode.INTERRUPTED, "interrupted: the agents that were started are stopped again");
             }
-            if (playground.stateOf(node) == NodeState.DOWN) {
+            if (playground.stateOf(node) == PlaygroundNodeState.DOWN) {
                 throw new CtlException(ExitCode.FAILURE, node.id() + " exited during startup" + endOfLog(node));
             }
             Optional<String> fence = fence(node);

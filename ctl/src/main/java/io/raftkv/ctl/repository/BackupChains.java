@@ -1,10 +1,6 @@
 package io.raftkv.ctl.repository;
 
-import io.raftkv.api.ExitCode;
 import io.raftkv.backup.RestoreTarget;
-import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.repository.BackupChain.ChainLimit;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -51,16 +47,6 @@ public final class BackupChains {
     private record History(String clusterId, long epoch) {
         static History of(BackupChain chain) {
             return new History(chain.end().clusterId(), chain.end().epoch());
-        }
-    }
-
-    /**
-     * @param chain ends with the first archive that holds the target
-     * @param others that hold something else under the same index or time: the best of each other history
-     */
-    public record Choice(BackupChain chain, List<BackupChain> others) {
-        public Choice {
-            others = List.copyOf(others);
         }
     }
 
@@ -159,7 +145,7 @@ public final class BackupChains {
      * @param where for an error: the repository
      * @throws PointNotCoveredException if none does
      */
-    public Choice choose(RestoreTarget target, String where) {
+    public ChainSelection choose(RestoreTarget target, String where) {
         return choose(new ArrayList<>(whole.values()), target, where);
     }
 
@@ -168,7 +154,7 @@ public final class BackupChains {
      *
      * @throws PointNotCoveredException if none of them holds the target
      */
-    public Choice chooseWith(String id, RestoreTarget target, String where) {
+    public ChainSelection chooseWith(String id, RestoreTarget target, String where) {
         BackupChain own = whole.get(id);
         List<BackupChain> related = whole.values().stream()
                 .filter(chain ->
@@ -177,7 +163,7 @@ public final class BackupChains {
         return choose(related, target, where);
     }
 
-    private static Choice choose(List<BackupChain> chains, RestoreTarget target, String where) {
+    private static ChainSelection choose(List<BackupChain> chains, RestoreTarget target, String where) {
         List<BackupChain> best = new ArrayList<>();
         for (List<BackupChain> history : newestHistoryFirst(chains)) {
             best(history, target).ifPresent(best::add);
@@ -186,7 +172,7 @@ public final class BackupChains {
             throw notCovered(chains, target, where);
         }
         boolean latest = target instanceof RestoreTarget.Latest;
-        return new Choice(best.get(0), latest ? List.of() : best.subList(1, best.size()));
+        return new ChainSelection(best.get(0), latest ? List.of() : best.subList(1, best.size()));
     }
 
     private static List<List<BackupChain>> newestHistoryFirst(List<BackupChain> chains) {
@@ -231,153 +217,44 @@ public final class BackupChains {
     }
 
     private static PointNotCoveredException notCovered(List<BackupChain> chains, RestoreTarget target, String where) {
-        Optional<ReachablePoint> before = Optional.empty();
-        Optional<ReachablePoint> after = Optional.empty();
+        Optional<RecoveryPoint> before = Optional.empty();
+        Optional<RecoveryPoint> after = Optional.empty();
         if (target instanceof RestoreTarget.AtIndex at) {
             // Indexes of two histories say nothing of each other: the newest one that has something on that side.
             for (List<BackupChain> history : newestHistoryFirst(chains)) {
-                before = before.or(() -> last(history, at.wanted(), ReachablePoint::index));
-                after = after.or(() -> first(history, BackupChain::firstPoint, at.wanted(), ReachablePoint::index));
+                before = before.or(() -> last(history, at.wanted(), RecoveryPoint::index));
+                after = after.or(() -> first(history, BackupChain::firstPoint, at.wanted(), RecoveryPoint::index));
             }
         } else if (target instanceof RestoreTarget.AtTime at) {
             long wanted = at.wanted().toEpochMilli();
-            before = last(chains, wanted, ReachablePoint::stampMillis);
-            after = first(chains, BackupChain::firstTime, wanted, ReachablePoint::stampMillis);
+            before = last(chains, wanted, RecoveryPoint::stampMillis);
+            after = first(chains, BackupChain::firstTime, wanted, RecoveryPoint::stampMillis);
         }
         return new PointNotCoveredException(target, where, before, after);
     }
 
-    private static Optional<ReachablePoint> last(
-            List<BackupChain> chains, long wanted, ToLongFunction<ReachablePoint> measure) {
+    private static Optional<RecoveryPoint> last(
+            List<BackupChain> chains, long wanted, ToLongFunction<RecoveryPoint> measure) {
         return chains.stream()
                 .map(BackupChain::lastPoint)
                 .filter(point -> measure.applyAsLong(point) < wanted)
                 .max(order(measure));
     }
 
-    private static Optional<ReachablePoint> first(
+    private static Optional<RecoveryPoint> first(
             List<BackupChain> chains,
-            Function<BackupChain, ReachablePoint> begin,
+            Function<BackupChain, RecoveryPoint> begin,
             long wanted,
-            ToLongFunction<ReachablePoint> measure) {
+            ToLongFunction<RecoveryPoint> measure) {
         return chains.stream()
                 .map(begin)
                 .filter(point -> measure.applyAsLong(point) > wanted)
                 .min(order(measure));
     }
 
-    private static Comparator<ReachablePoint> order(ToLongFunction<ReachablePoint> measure) {
+    private static Comparator<RecoveryPoint> order(ToLongFunction<RecoveryPoint> measure) {
         return Comparator.comparingLong(measure)
-                .thenComparingLong(ReachablePoint::index)
-                .thenComparing(ReachablePoint::backup);
-    }
-
-    /**
-     * An instant that a repository can bring back for certain: where one of its backups begins or ends.
-     *
-     * @param backup its id
-     * @param stampMillis leader's time there, milliseconds since 1970; {@code null} where the catalogue does not know
-     *     it
-     */
-    public record ReachablePoint(String backup, long index, Long stampMillis) {
-
-        /** For people: {@code index 4711, 2026-12-17T02:00:00Z (b-20261217T020001Z)}. */
-        public String words() {
-            String time = stampMillis == null ? "" : ", " + Instant.ofEpochMilli(stampMillis);
-            return "index " + index + time + " (" + backup + ")";
-        }
-    }
-
-    /** No backup holds the instant that was asked for. Names the nearest ones that can be brought back. */
-    public static final class PointNotCoveredException extends CtlException {
-        private static final long serialVersionUID = 1L;
-
-        /** The first epoch raises the revisions to this; few logs ever get so far. */
-        private static final long REVISIONS_BEGIN = 1L << 32;
-
-        private final transient Optional<ReachablePoint> before;
-        private final transient Optional<ReachablePoint> after;
-
-        PointNotCoveredException(
-                RestoreTarget target, String where, Optional<ReachablePoint> before, Optional<ReachablePoint> after) {
-            super(
-                    ExitCode.NOT_COVERED,
-                    "no backup in " + where + " covers " + target + "; nearest earlier point: "
-                            + before.map(ReachablePoint::words).orElse("none") + "; nearest later point: "
-                            + after.map(ReachablePoint::words).orElse("none"),
-                    before.or(() -> after)
-                            .map(point -> "raftkvctl restore plan " + point.backup() + " --to-index " + point.index())
-                            .map(nearest -> after.isPresent() ? nearest : afterAll(target, where, nearest))
-                            .orElse(null));
-            this.before = before;
-            this.after = after;
-        }
-
-        /** Usually such a moment lies after the last backup, and the nodes still have what was written since. */
-        private static String afterAll(RestoreTarget target, String where, String nearest) {
-            if (target instanceof RestoreTarget.AtIndex index && index.wanted() >= REVISIONS_BEGIN) {
-                return "if " + index.wanted()
-                        + " is a key's revision, raftkvctl kv history KEY shows when it was written; use that time"
-                        + " with --to-time";
-            }
-            if (target instanceof RestoreTarget.AtTime time && time.wanted().isAfter(Instant.now())) {
-                return "that time is in the future: check the date and time zone, or restore the newest point: "
-                        + nearest;
-            }
-            return "if a node is still running, back up the latest changes, then repeat this command: raftkvctl"
-                    + " backup create --incremental --repo " + where + "; otherwise, restore an earlier point: "
-                    + nearest;
-        }
-
-        public Optional<ReachablePoint> before() {
-            return before;
-        }
-
-        public Optional<ReachablePoint> after() {
-            return after;
-        }
-    }
-
-    /**
-     * Which backup the next one can continue: the newest of the same cluster and epoch, when all of its chain is sound.
-     *
-     * @param parent empty when the next one has to stand alone
-     * @param reason why it has to, in words; empty when it can continue
-     */
-    public record ParentChoice(Optional<CatalogueEntry> parent, String reason) {
-
-        /**
-         * @param entries whose archives are there
-         * @param epoch of the cluster now
-         */
-        public static ParentChoice of(
-                List<CatalogueEntry> entries, String clusterId, long epoch, ChainLimit limit, Instant now) {
-            List<CatalogueEntry> own = entries.stream()
-                    .filter(entry -> entry.clusterId().equals(clusterId))
-                    .toList();
-            if (own.isEmpty()) {
-                return none("there is no backup of this cluster yet");
-            }
-            Optional<CatalogueEntry> newest =
-                    own.stream().filter(entry -> entry.epoch() == epoch).max(CatalogueEntry.PROGRESS);
-            if (newest.isEmpty()) {
-                return none("the cluster has started a new epoch since its last backup");
-            }
-            BackupChains chains = BackupChains.of(own);
-            Optional<BackupChain> chain = chains.chain(newest.get().id());
-            if (chain.isEmpty()) {
-                return none(chains.flaw(newest.get().id()).orElse("the chain of the last backup is broken"));
-            }
-            Optional<CatalogueEntry> unverified = chain.get().unverified();
-            if (unverified.isPresent()) {
-                return none(unverified.get().id() + " is not verified");
-            }
-            Optional<String> reached = limit.reachedBy(chain.get(), now);
-            return reached.isPresent() ? none(reached.get()) : new ParentChoice(newest, "");
-        }
-
-        private static ParentChoice none(String reason) {
-            return new ParentChoice(Optional.empty(), reason);
-        }
+                .thenComparingLong(RecoveryPoint::index)
+                .thenComparing(RecoveryPoint::backup);
     }
 }

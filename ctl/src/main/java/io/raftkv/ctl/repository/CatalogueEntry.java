@@ -1,32 +1,18 @@
 package io.raftkv.ctl.repository;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.raftkv.api.Json;
-import io.raftkv.backup.ArchiveReader.ArchiveInput;
-import io.raftkv.backup.BackupInvalidException;
-import io.raftkv.backup.BackupInvalidException.BackupUnreadableException;
-import io.raftkv.backup.BackupManifest.ArchivedState;
+import io.raftkv.backup.ArchivedState;
 import io.raftkv.backup.BackupStart;
-import io.raftkv.backup.BackupVerifier.VerifiedBackup;
+import io.raftkv.backup.VerifiedBackup;
 import io.raftkv.check.Check;
-import io.raftkv.check.Sha256;
 import io.raftkv.command.LogPosition;
 import io.raftkv.snapshot.SnapshotManifest;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.security.MessageDigest;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
-import java.util.function.LongConsumer;
 
 /**
  * What the catalogue says about one archive: everything needed to choose one without opening any.
@@ -66,8 +52,8 @@ public record CatalogueEntry(
         long contentBytes,
         long createdMillis,
         String createdBy,
-        Outcome verification,
-        Outcome drill,
+        BackupCheckResult verification,
+        BackupCheckResult drill,
         Long deletingSinceMillis) {
     public CatalogueEntry {
         Check.argument(BackupId.isId(id), "'%s' is not a backup ID", id);
@@ -106,43 +92,6 @@ public record CatalogueEntry(
         return furthest.values().stream().max(AGE);
     }
 
-    /** The result of checking the archive. */
-    public record Outcome(long atMillis, boolean good, Proof proof, String problem) {
-        public static Outcome good(long atMillis, Proof proof) {
-            return new Outcome(atMillis, true, proof, null);
-        }
-
-        public static Outcome bad(long atMillis, Proof proof, String problem) {
-            return new Outcome(atMillis, false, proof, problem);
-        }
-
-        /** @param proof that was tried */
-        public static Outcome of(BackupInvalidException bad, Proof proof, long atMillis) {
-            return bad(atMillis, bad instanceof BackupUnreadableException ? Proof.UNREAD : proof, bad.reason());
-        }
-
-        /** Whether the disk could not read it: the next check may succeed. */
-        boolean mayPass() {
-            return !good && proof == Proof.UNREAD;
-        }
-
-        boolean isDamage() {
-            return !good && !mayPass();
-        }
-    }
-
-    /** What was checked. */
-    public enum Proof {
-        /** The file is, byte for byte, the one that was catalogued. */
-        BYTES,
-        /** It was unpacked: every file and every entry of the log is what its manifest says. */
-        CONTENTS,
-        /** An agent was started with it. */
-        RESTORED,
-        /** Nothing: the disk could not read it. */
-        UNREAD
-    }
-
     /** Of an archive that has just been read back. */
     static CatalogueEntry of(BackupId id, StoredArchive stored, VerifiedBackup read, long verifiedMillis) {
         ArchivedState state = read.knownState();
@@ -165,7 +114,7 @@ public record CatalogueEntry(
                 read.sizeBytes(),
                 id.begun().toEpochMilli(),
                 read.manifest().map(manifest -> manifest.createdBy()).orElse(PLAIN_TAR),
-                Outcome.good(verifiedMillis, Proof.CONTENTS),
+                BackupCheckResult.good(verifiedMillis, VerificationLevel.CONTENTS),
                 null,
                 null);
     }
@@ -218,11 +167,11 @@ public record CatalogueEntry(
         return deletingSinceMillis != null;
     }
 
-    public CatalogueEntry withVerification(Outcome outcome) {
+    public CatalogueEntry withVerification(BackupCheckResult outcome) {
         return with(outcome, drill, deletingSinceMillis);
     }
 
-    public CatalogueEntry withDrill(Outcome outcome) {
+    public CatalogueEntry withDrill(BackupCheckResult outcome) {
         return with(verification, outcome, deletingSinceMillis);
     }
 
@@ -230,7 +179,7 @@ public record CatalogueEntry(
         return with(verification, drill, millis);
     }
 
-    private CatalogueEntry with(Outcome verified, Outcome drilled, Long deleting) {
+    private CatalogueEntry with(BackupCheckResult verified, BackupCheckResult drilled, Long deleting) {
         return new CatalogueEntry(
                 id,
                 archive,
@@ -253,93 +202,5 @@ public record CatalogueEntry(
                 verified,
                 drilled,
                 deleting);
-    }
-
-    /**
-     * An archive as a file, without a look at what it holds.
-     *
-     * @param sha256 of its bytes
-     * @param keyId of the key that it is encrypted with
-     */
-    public record StoredArchive(String name, long sizeBytes, String sha256, Optional<String> keyId) {
-        private static final int BUFFER_BYTES = 1 << 20;
-
-        /** @param progress is told the bytes read so far */
-        public static StoredArchive read(Path file, String name, Optional<String> keyId, LongConsumer progress)
-                throws IOException {
-            MessageDigest digest = Sha256.start();
-            long size = 0;
-            try (InputStream input = ArchiveInput.open(file)) {
-                byte[] buffer = new byte[BUFFER_BYTES];
-                for (int count = input.read(buffer); count >= 0; count = input.read(buffer)) {
-                    digest.update(buffer, 0, count);
-                    size += count;
-                    progress.accept(size);
-                }
-            }
-            return new StoredArchive(name, size, HexFormat.of().formatHex(digest.digest()), keyId);
-        }
-    }
-
-    /**
-     * The bytes of a catalogue entry: its JSON on one line, then {@code sha256} and the digest of that line. So a
-     * person can read it, {@code head -n 1} can extract it, and a flipped bit is noticed.
-     */
-    static final class CatalogueCodec {
-        static final int FORMAT_VERSION = 1;
-        private static final String SEAL = "sha256 ";
-
-        private CatalogueCodec() {}
-
-        static byte[] encode(CatalogueEntry entry) {
-            ObjectNode json = Json.mapper().createObjectNode();
-            json.put("format_version", FORMAT_VERSION);
-            json.setAll((ObjectNode) Json.mapper().valueToTree(entry));
-            byte[] line = Json.bytes(json);
-            String text = new String(line, StandardCharsets.UTF_8) + "\n" + SEAL + digest(line) + "\n";
-            return text.getBytes(StandardCharsets.UTF_8);
-        }
-
-        /**
-         * @throws CatalogueDamagedException if it is not, byte for byte, what was written, or written by a newer
-         *     version
-         */
-        static CatalogueEntry decode(String name, byte[] bytes) throws CatalogueDamagedException {
-            String text = new String(bytes, StandardCharsets.UTF_8);
-            int end = text.indexOf('\n');
-            if (end < 0 || !text.endsWith("\n")) {
-                throw new CatalogueDamagedException(name, "it is truncated");
-            }
-            byte[] line = text.substring(0, end).getBytes(StandardCharsets.UTF_8);
-            if (!text.substring(end + 1).equals(SEAL + digest(line) + "\n")) {
-                throw new CatalogueDamagedException(name, "its checksum does not match its content");
-            }
-            try {
-                JsonNode json = Json.mapper().readTree(line);
-                int version = json.path("format_version").asInt();
-                if (version != FORMAT_VERSION) {
-                    throw new CatalogueDamagedException(
-                            name, "format version " + version + ", but this version supports " + FORMAT_VERSION);
-                }
-                return Json.mapper().treeToValue(json, CatalogueEntry.class);
-            } catch (CatalogueDamagedException e) {
-                throw e;
-            } catch (IOException | IllegalArgumentException e) {
-                throw new CatalogueDamagedException(name, "it is not a catalog entry");
-            }
-        }
-
-        private static String digest(byte[] line) {
-            return HexFormat.of().formatHex(Sha256.start().digest(line));
-        }
-    }
-
-    /** An entry of the catalogue cannot be trusted; it can be made again from the archive beside it. */
-    public static final class CatalogueDamagedException extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        CatalogueDamagedException(String name, String reason) {
-            super(name + ": " + reason);
-        }
     }
 }

@@ -4,7 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.PlaceException;
 import io.raftkv.disk.Disk;
-import io.raftkv.disk.Disk.DiskFile;
+import io.raftkv.disk.DiskFile;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -83,13 +83,13 @@ public final class DirectoryStorage implements RepositoryStorage {
     }
 
     @Override
-    public List<Item> list(String subdirectory) throws IOException {
-        List<Item> items = new ArrayList<>();
+    public List<StorageItem> list(String subdirectory) throws IOException {
+        List<StorageItem> items = new ArrayList<>();
         for (Path path : disk.list(directory.resolve(subdirectory))) {
             try {
                 BasicFileAttributes attributes =
                         Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-                items.add(new Item(
+                items.add(new StorageItem(
                         path.getFileName().toString(),
                         !attributes.isRegularFile(),
                         attributes.size(),
@@ -300,7 +300,7 @@ public final class DirectoryStorage implements RepositoryStorage {
 
     @Override
     public void unifyRights() throws IOException {
-        for (Item item : IS_ROOT ? list("") : List.<Item>of()) {
+        for (StorageItem item : IS_ROOT ? list("") : List.<StorageItem>of()) {
             Path path = directory.resolve(item.name());
             if (!item.directory() && !Files.isSymbolicLink(path)) {
                 giveToOwner(path);

@@ -1,7 +1,7 @@
 package io.raftkv.ctl.repository;
 
 import io.raftkv.disk.Disk;
-import io.raftkv.disk.Disk.DiskFile;
+import io.raftkv.disk.DiskFile;
 import io.raftkv.disk.TextFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -47,20 +47,8 @@ public final class FreshnessFile {
     private final FileOwner owner;
     private final String repository;
 
-    /** The label {@code kind}: of a run what it was asked for, of everything else what the backup is. */
-    public enum Kind {
-        FULL,
-        INCREMENTAL,
-        COPY,
-        DRILL;
-
-        static Kind of(CatalogueEntry entry) {
-            return entry.continues().isPresent() ? INCREMENTAL : FULL;
-        }
-    }
-
     /** One line of the file. */
-    private record Series(String name, Kind kind) {}
+    private record Series(String name, BackupMetricKind kind) {}
 
     private FreshnessFile(
             Disk disk, Path directory, String cluster, FileOwner owner, String repository, String suffix) {
@@ -133,7 +121,8 @@ public final class FreshnessFile {
     }
 
     /** @param asked what the run was to make; it may have made a full backup where an incremental one could not be */
-    public void succeeded(Kind asked, List<CatalogueEntry> oldestFirst, long tookMillis) throws IOException {
+    public void succeeded(BackupMetricKind asked, List<CatalogueEntry> oldestFirst, long tookMillis)
+            throws IOException {
         Map<Series, String> values = withBackups(oldestFirst);
         endedWell(values, asked, tookMillis);
         write(values);
@@ -148,9 +137,10 @@ public final class FreshnessFile {
 
     private Map<Series, String> withBackups(List<CatalogueEntry> oldestFirst) throws IOException {
         Map<Series, String> values = read();
-        for (Kind kind : List.of(Kind.FULL, Kind.INCREMENTAL)) {
-            List<CatalogueEntry> entries =
-                    oldestFirst.stream().filter(entry -> Kind.of(entry) == kind).toList();
+        for (BackupMetricKind kind : List.of(BackupMetricKind.FULL, BackupMetricKind.INCREMENTAL)) {
+            List<CatalogueEntry> entries = oldestFirst.stream()
+                    .filter(entry -> BackupMetricKind.of(entry) == kind)
+                    .toList();
             if (entries.isEmpty()) {
                 continue;
             }
@@ -178,22 +168,22 @@ public final class FreshnessFile {
     }
 
     /** For runs that make no backup. */
-    public void endedWell(Kind asked, long tookMillis) throws IOException {
+    public void endedWell(BackupMetricKind asked, long tookMillis) throws IOException {
         Map<Series, String> values = read();
         endedWell(values, asked, tookMillis);
         write(values);
     }
 
-    private static void endedWell(Map<Series, String> values, Kind asked, long tookMillis) {
+    private static void endedWell(Map<Series, String> values, BackupMetricKind asked, long tookMillis) {
         values.put(new Series(PREFIX + "duration_seconds", asked), seconds(tookMillis));
         values.put(new Series(PREFIX + "last_exit_code", asked), "0");
         values.putIfAbsent(new Series(FAILURES, asked), "0");
     }
 
     private static void drills(Map<Series, String> values, List<CatalogueEntry> entries) {
-        for (Kind kind : List.of(Kind.FULL, Kind.INCREMENTAL)) {
+        for (BackupMetricKind kind : List.of(BackupMetricKind.FULL, BackupMetricKind.INCREMENTAL)) {
             OptionalLong last = entries.stream()
-                    .filter(entry -> Kind.of(entry) == kind
+                    .filter(entry -> BackupMetricKind.of(entry) == kind
                             && entry.drill() != null
                             && entry.drill().good())
                     .mapToLong(entry -> entry.drill().atMillis())
@@ -202,19 +192,19 @@ public final class FreshnessFile {
         }
     }
 
-    public void failed(Kind asked, int exitCode) throws IOException {
+    public void failed(BackupMetricKind asked, int exitCode) throws IOException {
         Map<Series, String> values = read();
-        if (asked == Kind.COPY) {
+        if (asked == BackupMetricKind.COPY) {
             // The alarm for old backups sees only repositories that have a date: one that never got a copy is to ring,
             // too.
-            values.putIfAbsent(new Series(PREFIX + "last_verified_timestamp_seconds", Kind.FULL), "0");
+            values.putIfAbsent(new Series(PREFIX + "last_verified_timestamp_seconds", BackupMetricKind.FULL), "0");
         }
         values.put(new Series(PREFIX + "last_exit_code", asked), String.valueOf(exitCode));
         values.merge(new Series(FAILURES, asked), "1", (before, one) -> String.valueOf(Long.parseLong(before) + 1));
         write(values);
     }
 
-    private static void stamp(Map<Series, String> values, Kind kind, String name, OptionalLong millis) {
+    private static void stamp(Map<Series, String> values, BackupMetricKind kind, String name, OptionalLong millis) {
         if (millis.isPresent()) {
             values.put(new Series(PREFIX + name, kind), seconds(millis.getAsLong()));
         }
@@ -232,7 +222,7 @@ public final class FreshnessFile {
     /** In the order of the file. */
     private static List<Series> all() {
         return HELP.keySet().stream()
-                .flatMap(name -> Stream.of(Kind.values()).map(kind -> new Series(name, kind)))
+                .flatMap(name -> Stream.of(BackupMetricKind.values()).map(kind -> new Series(name, kind)))
                 .toList();
     }
 

@@ -1,16 +1,10 @@
 package io.raftkv.ctl.repository;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.backup.BackupVerifier.VerifiedBackup;
+import io.raftkv.backup.VerifiedBackup;
 import io.raftkv.check.ProblemWords;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.PlaceException;
-import io.raftkv.ctl.repository.CatalogueEntry.CatalogueCodec;
-import io.raftkv.ctl.repository.CatalogueEntry.CatalogueDamagedException;
-import io.raftkv.ctl.repository.CatalogueEntry.Outcome;
-import io.raftkv.ctl.repository.CatalogueEntry.Proof;
-import io.raftkv.ctl.repository.CatalogueEntry.StoredArchive;
-import io.raftkv.ctl.repository.RepositoryLock.LockHolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -34,9 +28,6 @@ public final class IncomingBackup implements AutoCloseable {
         this.id = id;
         this.encrypted = encrypted;
     }
-
-    /** The mark of a backup being made, or of one whose maker died. */
-    record Mark(BackupId id, LockHolder maker, boolean stale) {}
 
     static IncomingBackup begin(
             Repository repository, RepositoryLock lock, Instant begun, boolean encrypted, Optional<String> parent)
@@ -111,19 +102,19 @@ public final class IncomingBackup implements AutoCloseable {
     }
 
     /** @param now by the clock of the place */
-    static List<Mark> marks(Repository repository, Instant now) throws IOException {
-        List<Mark> marks = new ArrayList<>();
-        for (RepositoryStorage.Item item : repository.storage().list(DirectoryStorage.INCOMING)) {
+    static List<IncomingBackupMarker> marks(Repository repository, Instant now) throws IOException {
+        List<IncomingBackupMarker> marks = new ArrayList<>();
+        for (StorageItem item : repository.storage().list(DirectoryStorage.INCOMING)) {
             Optional<BackupId> id = Repository.entryId(item.name());
             if (id.isEmpty()) {
                 continue;
             }
             Optional<byte[]> content = repository.storage().read(markName(id.get()));
             if (content.isPresent()) {
-                Optional<LockHolder> maker = LockHolder.decode(content.get());
+                Optional<RepositoryLockHolder> maker = RepositoryLockHolder.decode(content.get());
                 boolean expired =
                         item.modified().plus(repository.times().expiry()).isBefore(now);
-                marks.add(new Mark(
+                marks.add(new IncomingBackupMarker(
                         id.get(),
                         maker.orElse(null),
                         expired || maker.isPresent() && maker.get().isKnownDead()));
@@ -141,7 +132,7 @@ public final class IncomingBackup implements AutoCloseable {
     static List<BackupId> sweep(Repository repository, RepositoryLock lock) throws IOException {
         List<BackupId> swept = new ArrayList<>();
         Instant now = lock.now();
-        for (Mark mark : marks(repository, now)) {
+        for (IncomingBackupMarker mark : marks(repository, now)) {
             if (mark.stale()) {
                 Optional<CatalogueEntry> published = published(repository, mark.id());
                 if (published.isPresent()) {
@@ -166,7 +157,7 @@ public final class IncomingBackup implements AutoCloseable {
     private static void sweepTemporary(Repository repository, Instant now) throws IOException {
         for (String directory : List.of(
                 "", Repository.CATALOGUE + "/", DirectoryStorage.INCOMING + "/", RepositoryLock.DIRECTORY + "/")) {
-            for (RepositoryStorage.Item item : repository.storage().list(directory)) {
+            for (StorageItem item : repository.storage().list(directory)) {
                 boolean old = item.modified().plus(repository.times().expiry()).isBefore(now);
                 if (old && DirectoryStorage.isTemporary(item.name())) {
                     repository.storage().delete(directory + item.name());
@@ -181,13 +172,13 @@ public final class IncomingBackup implements AutoCloseable {
         if (storage.read(Repository.CATALOGUE + "/" + id + Repository.SUFFIX).isPresent()) {
             return Optional.empty();
         }
-        for (RepositoryStorage.Item item : storage.list("")) {
+        for (StorageItem item : storage.list("")) {
             boolean archive = BackupId.ofArchive(item.name()).filter(id::equals).isPresent();
             Optional<byte[]> owed = archive ? storage.read(owedName(item.name())) : Optional.empty();
             if (owed.isPresent()) {
                 try {
                     return Optional.of(Repository.decode(id, owed.get()));
-                } catch (CatalogueDamagedException readFromTheArchiveInstead) {
+                } catch (CorruptCatalogException readFromTheArchiveInstead) {
                     return Optional.empty();
                 }
             }
@@ -232,12 +223,12 @@ public final class IncomingBackup implements AutoCloseable {
      * @param original of the other repository
      */
     public CatalogueEntry publishCopy(CatalogueEntry original, Instant now) throws IOException {
-        return publish(original.withVerification(Outcome.good(now.toEpochMilli(), Proof.BYTES)));
+        return publish(original.withVerification(BackupCheckResult.good(now.toEpochMilli(), VerificationLevel.BYTES)));
     }
 
     private CatalogueEntry publish(CatalogueEntry entry) throws IOException {
         repository.storage().deliver(archive());
-        repository.storage().put(owedName(archive()), CatalogueCodec.encode(entry));
+        repository.storage().put(owedName(archive()), CatalogCodec.encode(entry));
         lock.requireHeld();
         repository.storage().publish(archive());
         try {

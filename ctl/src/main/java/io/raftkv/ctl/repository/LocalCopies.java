@@ -2,9 +2,9 @@ package io.raftkv.ctl.repository;
 
 import io.raftkv.backup.BackupProgress;
 import io.raftkv.backup.InsufficientSpaceException;
+import io.raftkv.ctl.output.InterruptHook;
 import io.raftkv.ctl.output.Output;
 import io.raftkv.ctl.output.Progress;
-import io.raftkv.ctl.output.StopRequest.Interruption;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,7 +43,7 @@ public final class LocalCopies {
         if (scratch == null) {
             ScratchDirectory claimed = ScratchDirectory.claim(
                     parent, left -> output.remark("removed the files of a command that was killed: " + left));
-            Interruption.run(() -> {
+            InterruptHook.run(() -> {
                 try {
                     claimed.close();
                 } catch (IOException leftToTheNext) {

@@ -1,23 +1,16 @@
 package io.raftkv.ctl.repository;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.check.Check;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.repository.Prune.KeepDecisions.Decision;
-import io.raftkv.ctl.repository.Repository.SpareRoom;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.time.temporal.IsoFields;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -41,10 +34,9 @@ public final class Prune {
      * @throws CtlException {@link ExitCode#REFUSED} while an archive is not in the catalogue: nobody knows what it
      *     needs
      */
-    public List<Decision> decide(KeepPolicy policy, Set<String> clusters) throws IOException {
-        for (RepositoryCheck.Difference each : new RepositoryCheck(repository).run()) {
-            if (each.kind() == RepositoryCheck.Kind.ENTRY_MISSING
-                    || each.kind() == RepositoryCheck.Kind.ENTRY_DAMAGED) {
+    public List<RetentionDecision> decide(BackupRetentionPolicy policy, Set<String> clusters) throws IOException {
+        for (RepositoryIssue each : new RepositoryCheck(repository).run()) {
+            if (each.kind() == RepositoryIssueKind.ENTRY_MISSING || each.kind() == RepositoryIssueKind.ENTRY_DAMAGED) {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         each.name() + ": " + each.kind().words() + ", so its dependencies are unknown",
@@ -52,7 +44,7 @@ public final class Prune {
             }
         }
         Map<String, String> held = new HashMap<>();
-        for (IncomingBackup.Mark mark : IncomingBackup.marks(repository, lock.now())) {
+        for (IncomingBackupMarker mark : IncomingBackup.marks(repository, lock.now())) {
             if (mark.maker() != null && mark.maker().parent() != null) {
                 held.put(mark.maker().parent(), "needed by a backup in progress");
             }
@@ -62,10 +54,10 @@ public final class Prune {
                 .filter(entry -> !clusters.isEmpty() && !clusters.contains(entry.clusterId()))
                 .forEach(entry -> held.put(entry.id(), "belongs to another cluster"));
         List<CatalogueEntry> present = repository.present();
-        List<Decision> decisions = KeepDecisions.of(entries, present, policy, held);
+        List<RetentionDecision> decisions = KeepDecisions.of(entries, present, policy, held);
         Map<String, Instant> locked = repository.lockedUntil(decisions.stream()
                 .filter(decision -> !decision.kept())
-                .map(Decision::entry)
+                .map(RetentionDecision::entry)
                 .toList());
         locked.forEach((id, until) -> held.put(id, "locked until " + until));
         return locked.isEmpty() ? decisions : KeepDecisions.of(entries, present, policy, held);
@@ -77,13 +69,13 @@ public final class Prune {
      *
      * @param deleted hears of each
      */
-    public void carryOut(List<Decision> decisions, Consumer<CatalogueEntry> deleted) throws IOException {
+    public void carryOut(List<RetentionDecision> decisions, Consumer<CatalogueEntry> deleted) throws IOException {
         for (CatalogueEntry leaving : repository.catalogue().leaving()) {
             delete(leaving, deleted);
         }
         List<CatalogueEntry> going = new ArrayList<>(decisions.stream()
                 .filter(decision -> !decision.kept())
-                .map(Decision::entry)
+                .map(RetentionDecision::entry)
                 .toList());
         while (!going.isEmpty()) {
             Set<String> needed = new HashSet<>();
@@ -95,82 +87,12 @@ public final class Prune {
             delete(next, deleted);
             going.remove(next);
         }
-        new SpareRoom(repository.storage()).keep();
+        new RepositorySpaceReserve(repository.storage()).keep();
     }
 
     private void delete(CatalogueEntry entry, Consumer<CatalogueEntry> deleted) throws IOException {
         repository.delete(lock, entry, clock.instant());
         deleted.accept(entry);
-    }
-
-    /**
-     * How many backups each rule keeps. The rules for hours, days, ISO weeks and months, all in UTC, keep the newest
-     * backup of each such period. Periods without a backup do not count.
-     */
-    public record KeepPolicy(int last, int hourly, int daily, int weekly, int monthly) {
-        public KeepPolicy {
-            Check.argument(
-                    last >= 0 && hourly >= 0 && daily >= 0 && weekly >= 0 && monthly >= 0,
-                    "the number of backups to keep must not be negative");
-            Check.argument(
-                    (long) last + hourly + daily + weekly + monthly > 0,
-                    "no retention rule was specified, which would delete everything");
-        }
-
-        /** One rule: as many buckets as it keeps, each named by the time it covers. */
-        enum Rule {
-            LAST,
-            HOURLY,
-            DAILY,
-            WEEKLY,
-            MONTHLY;
-
-            private static final DateTimeFormatter HOUR =
-                    DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH", Locale.ROOT).withZone(ZoneOffset.UTC);
-            private static final DateTimeFormatter DAY =
-                    DateTimeFormatter.ofPattern("yyyy-MM-dd", Locale.ROOT).withZone(ZoneOffset.UTC);
-            private static final DateTimeFormatter MONTH =
-                    DateTimeFormatter.ofPattern("yyyy-MM", Locale.ROOT).withZone(ZoneOffset.UTC);
-
-            String bucket(CatalogueEntry entry) {
-                Instant created = Instant.ofEpochMilli(entry.createdMillis());
-                return switch (this) {
-                    case LAST -> entry.id();
-                    case HOURLY -> HOUR.format(created);
-                    case DAILY -> DAY.format(created);
-                    case WEEKLY -> {
-                        var date = created.atZone(ZoneOffset.UTC).toLocalDate();
-                        yield date.get(IsoFields.WEEK_BASED_YEAR) + "-W" + date.get(IsoFields.WEEK_OF_WEEK_BASED_YEAR);
-                    }
-                    case MONTHLY -> MONTH.format(created);
-                };
-            }
-
-            String words() {
-                return name().toLowerCase(Locale.ROOT);
-            }
-        }
-
-        int count(Rule rule) {
-            return switch (rule) {
-                case LAST -> last;
-                case HOURLY -> hourly;
-                case DAILY -> daily;
-                case WEEKLY -> weekly;
-                case MONTHLY -> monthly;
-            };
-        }
-
-        /** For the plan: {@code last 3, daily 7}. */
-        public String words() {
-            List<String> words = new ArrayList<>();
-            for (Rule rule : Rule.values()) {
-                if (count(rule) > 0) {
-                    words.add(rule.words() + " " + count(rule));
-                }
-            }
-            return String.join(", ", words);
-        }
     }
 
     /**
@@ -184,22 +106,15 @@ public final class Prune {
     public static final class KeepDecisions {
         private KeepDecisions() {}
 
-        /** @param reasons why it is kept; for one that goes, one that says why no rule holds it */
-        public record Decision(CatalogueEntry entry, boolean kept, List<String> reasons) {
-            public Decision {
-                reasons = List.copyOf(reasons);
-            }
-        }
-
         /**
          * @param present those of the entries whose archive is there
          * @param held ids that stay whatever the policy says, with the reason
          * @return a decision for each entry, newest first
          */
-        static List<Decision> of(
+        static List<RetentionDecision> of(
                 List<CatalogueEntry> entries,
                 List<CatalogueEntry> present,
-                KeepPolicy policy,
+                BackupRetentionPolicy policy,
                 Map<String, String> held) {
             Map<String, List<String>> reasons = new HashMap<>();
             Map<String, List<CatalogueEntry>> clusters = new TreeMap<>();
@@ -230,7 +145,7 @@ public final class Prune {
         }
 
         private static void ofCluster(
-                List<CatalogueEntry> newestFirst, KeepPolicy policy, Map<String, List<String>> reasons) {
+                List<CatalogueEntry> newestFirst, BackupRetentionPolicy policy, Map<String, List<String>> reasons) {
             BackupChains chains = BackupChains.of(newestFirst);
             CatalogueEntry verified = newestFirst.stream()
                     .filter(entry -> isVerified(chains, entry))
@@ -241,12 +156,12 @@ public final class Prune {
                 return;
             }
             reasons.get(verified.id()).add("the newest verified backup");
-            for (KeepPolicy.Rule rule : KeepPolicy.Rule.values()) {
+            for (BackupRetentionPolicy.Rule rule : BackupRetentionPolicy.Rule.values()) {
                 Set<String> buckets = new HashSet<>();
                 for (CatalogueEntry entry : newestFirst) {
                     boolean usable = isUsable(chains, entry);
                     if (usable && buckets.size() < policy.count(rule) && buckets.add(rule.bucket(entry))) {
-                        String bucket = rule == KeepPolicy.Rule.LAST ? "" : " " + rule.bucket(entry);
+                        String bucket = rule == BackupRetentionPolicy.Rule.LAST ? "" : " " + rule.bucket(entry);
                         reasons.get(entry.id()).add(rule.words() + bucket);
                     }
                 }
@@ -319,12 +234,12 @@ public final class Prune {
             }
         }
 
-        private static Decision decision(CatalogueEntry entry, List<String> reasons) {
+        private static RetentionDecision decision(CatalogueEntry entry, List<String> reasons) {
             if (!reasons.isEmpty()) {
-                return new Decision(entry, true, reasons);
+                return new RetentionDecision(entry, true, reasons);
             }
             boolean bad = entry.verification() != null && !entry.verification().good();
-            return new Decision(
+            return new RetentionDecision(
                     entry,
                     false,
                     List.of(bad ? "it is corrupt: " + entry.verification().problem() : "no retention rule matches"));

@@ -1,16 +1,9 @@
 package io.raftkv.ctl.repository;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.Json;
 import io.raftkv.backup.BackupVerifier;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.PlaceException;
-import io.raftkv.ctl.repository.CatalogueEntry.CatalogueCodec;
-import io.raftkv.ctl.repository.CatalogueEntry.CatalogueDamagedException;
-import io.raftkv.ctl.repository.CatalogueEntry.Outcome;
-import io.raftkv.ctl.repository.RepositoryLock.LockHolder;
-import io.raftkv.ctl.repository.RepositoryLock.LockTimes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -42,33 +34,13 @@ public final class Repository {
     private static final Duration MARKER_AGE_MAX = Duration.ofDays(1);
 
     private final RepositoryStorage storage;
-    private final LockTimes times;
+    private final RepositoryLockTiming times;
     private RepositoryMarker marker;
 
-    private Repository(RepositoryStorage storage, LockTimes times, RepositoryMarker marker) {
+    private Repository(RepositoryStorage storage, RepositoryLockTiming times, RepositoryMarker marker) {
         this.storage = storage;
         this.times = times;
         this.marker = marker;
-    }
-
-    /**
-     * What the catalogue says.
-     *
-     * @param entries oldest first; without those being deleted
-     * @param leaving whose deletion began and did not end
-     * @param damaged that cannot be believed
-     */
-    public record Catalogue(
-            List<CatalogueEntry> entries, List<CatalogueEntry> leaving, List<CatalogueDamagedException> damaged) {
-        public Catalogue {
-            entries = List.copyOf(entries);
-            leaving = List.copyOf(leaving);
-            damaged = List.copyOf(damaged);
-        }
-
-        public Optional<CatalogueEntry> latest() {
-            return CatalogueEntry.newest(entries);
-        }
     }
 
     /**
@@ -81,7 +53,7 @@ public final class Repository {
     public static Repository init(
             RepositoryStorage storage, Optional<String> keyId, Optional<Duration> lockFor, Instant now)
             throws IOException {
-        List<RepositoryStorage.Item> there = storage.list("");
+        List<StorageItem> there = storage.list("");
         if (there.stream().anyMatch(item -> item.name().equals(RepositoryMarker.FILE_NAME))) {
             throw new CtlException(ExitCode.REFUSED, storage.location() + " is already a repository");
         }
@@ -107,12 +79,12 @@ public final class Repository {
                 keyId.orElse(null),
                 now.toEpochMilli(),
                 lockFor.map(Duration::toMillis).orElse(null));
-        Repository made = new Repository(storage, LockTimes.DEFAULT, marker);
+        Repository made = new Repository(storage, RepositoryLockTiming.DEFAULT, marker);
         storage.put(RepositoryMarker.FILE_NAME, marker.encode());
         if (lockFor.isPresent()) {
             made.proveLocks();
         }
-        new SpareRoom(storage).keep();
+        new RepositorySpaceReserve(storage).keep();
         return made;
     }
 
@@ -126,11 +98,11 @@ public final class Repository {
         }
     }
 
-    private static boolean holdsBackups(List<RepositoryStorage.Item> there) {
+    static boolean holdsBackups(List<StorageItem> there) {
         return there.stream().anyMatch(item -> BackupId.ofArchive(item.name()).isPresent());
     }
 
-    private static CtlException withoutItsFile(RepositoryStorage storage) {
+    static CtlException withoutItsFile(RepositoryStorage storage) {
         return new CtlException(
                 ExitCode.NOT_FOUND,
                 storage.location() + " has backups, but its repository marker file is missing: "
@@ -143,7 +115,7 @@ public final class Repository {
      * and for how long they are locked.
      */
     public static Repository openOrRepair(RepositoryStorage storage, Consumer<String> repaired) throws IOException {
-        List<RepositoryStorage.Item> there = storage.list("");
+        List<StorageItem> there = storage.list("");
         if (isIn(storage) || !holdsBackups(there)) {
             return open(storage);
         }
@@ -152,7 +124,7 @@ public final class Repository {
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
         String archive = there.stream()
-                .map(RepositoryStorage.Item::name)
+                .map(StorageItem::name)
                 .filter(name -> BackupId.ofArchive(name).filter(newest::equals).isPresent())
                 .findFirst()
                 .orElseThrow();
@@ -182,10 +154,10 @@ public final class Repository {
 
     /** @throws CtlException when there is none */
     public static Repository open(RepositoryStorage storage) throws IOException {
-        return open(storage, LockTimes.DEFAULT);
+        return open(storage, RepositoryLockTiming.DEFAULT);
     }
 
-    static Repository open(RepositoryStorage storage, LockTimes times) throws IOException {
+    static Repository open(RepositoryStorage storage, RepositoryLockTiming times) throws IOException {
         return new Repository(storage, times, RepositoryMarker.read(storage));
     }
 
@@ -201,34 +173,34 @@ public final class Repository {
         return storage;
     }
 
-    LockTimes times() {
+    RepositoryLockTiming times() {
         return times;
     }
 
-    public Catalogue catalogue() throws IOException {
+    public Catalog catalogue() throws IOException {
         List<CatalogueEntry> entries = new ArrayList<>();
         List<CatalogueEntry> leaving = new ArrayList<>();
-        List<CatalogueDamagedException> damaged = new ArrayList<>();
+        List<CorruptCatalogException> damaged = new ArrayList<>();
         Map<String, byte[]> files =
                 storage.readAll(CATALOGUE, name -> entryId(name).isPresent());
         for (Map.Entry<String, byte[]> file : files.entrySet()) {
             try {
                 CatalogueEntry entry = decode(entryId(file.getKey()).orElseThrow(), file.getValue());
                 (entry.isBeingDeleted() ? leaving : entries).add(entry);
-            } catch (CatalogueDamagedException e) {
+            } catch (CorruptCatalogException e) {
                 damaged.add(e);
             }
         }
         entries.sort(CatalogueEntry.AGE);
         leaving.sort(CatalogueEntry.AGE);
-        return new Catalogue(entries, leaving, damaged);
+        return new Catalog(entries, leaving, damaged);
     }
 
-    static CatalogueEntry decode(BackupId id, byte[] bytes) throws CatalogueDamagedException {
+    static CatalogueEntry decode(BackupId id, byte[] bytes) throws CorruptCatalogException {
         String name = CATALOGUE + "/" + id + SUFFIX;
-        CatalogueEntry entry = CatalogueCodec.decode(name, bytes);
+        CatalogueEntry entry = CatalogCodec.decode(name, bytes);
         if (!entry.id().equals(id.value())) {
-            throw new CatalogueDamagedException(name, "it is the entry for " + entry.id());
+            throw new CorruptCatalogException(name, "it is the entry for " + entry.id());
         }
         return entry;
     }
@@ -289,7 +261,7 @@ public final class Repository {
      * @throws CtlException when there is none, or more than one that begins like this
      */
     public CatalogueEntry require(String id) throws IOException {
-        Catalogue catalogue = catalogue();
+        Catalog catalogue = catalogue();
         if (id.equals(LATEST)) {
             return catalogue
                     .latest()
@@ -355,7 +327,7 @@ public final class Repository {
      */
     public RepositoryLock lockToAdd(String operation, Optional<String> schedule, Consumer<String> takenOver)
             throws IOException {
-        LockHolder holder = LockHolder.ofThisProcess(operation, false, Instant.now());
+        RepositoryLockHolder holder = RepositoryLockHolder.ofThisProcess(operation, false, Instant.now());
         return RepositoryLock.take(
                 storage, times, schedule.map(holder::ofSchedule).orElse(holder), takenOver);
     }
@@ -365,7 +337,7 @@ public final class Repository {
      * replace it, but cannot remove the locked version behind it.
      */
     public void renewMarker(Consumer<String> repaired) throws IOException {
-        Optional<RepositoryStorage.Retention> retention = storage.retention();
+        Optional<ObjectRetention> retention = storage.retention();
         for (byte[] bytes :
                 retention.isEmpty() ? List.<byte[]>of() : retention.get().replaced(RepositoryMarker.FILE_NAME)) {
             RepositoryMarker kept;
@@ -415,7 +387,7 @@ public final class Repository {
         try {
             return lock(operation, exclusive, takenOver);
         } catch (IOException e) {
-            SpareRoom spare = new SpareRoom(storage);
+            RepositorySpaceReserve spare = new RepositorySpaceReserve(storage);
             boolean full = !(e instanceof PlaceException place) || place.exitCode() == ExitCode.NO_ROOM;
             if (!full || !spare.giveUp()) {
                 throw e;
@@ -433,16 +405,16 @@ public final class Repository {
 
     private RepositoryLock lock(String operation, boolean exclusive, Consumer<String> takenOver) throws IOException {
         return RepositoryLock.take(
-                storage, times, LockHolder.ofThisProcess(operation, exclusive, Instant.now()), takenOver);
+                storage, times, RepositoryLockHolder.ofThisProcess(operation, exclusive, Instant.now()), takenOver);
     }
 
     /** Everybody who has a lock now, judged by the clock of this machine. */
-    public List<RepositoryLock.Held> holders() throws IOException {
+    public List<RepositoryLockFile> holders() throws IOException {
         return RepositoryLock.holders(storage, times, Instant.now());
     }
 
     /** Removes a lock whoever has it, and finds out when it is gone already. */
-    public boolean removeLock(RepositoryLock.Held held) throws IOException {
+    public boolean removeLock(RepositoryLockFile held) throws IOException {
         return storage.revoke(held.name());
     }
 
@@ -509,15 +481,15 @@ public final class Repository {
     }
 
     /** Writes what was found out about an archive into its entry, as it stands now. */
-    public CatalogueEntry record(RepositoryLock lock, String id, CatalogueEntry.Outcome outcome) throws IOException {
+    public CatalogueEntry record(RepositoryLock lock, String id, BackupCheckResult outcome) throws IOException {
         lock.requireHeld();
         CatalogueEntry entry = require(id);
-        boolean drill = outcome.proof() == CatalogueEntry.Proof.RESTORED;
+        boolean drill = outcome.proof() == VerificationLevel.RESTORED;
         if (drill) {
             storage.put(
                     LAST_DRILLS,
                     lastDrills()
-                            .with(entry.clusterId(), new LastDrills.Drill(id, outcome))
+                            .with(entry.clusterId(), new RecordedDrill(id, outcome))
                             .encode());
         }
         CatalogueEntry changed = drill ? entry.withDrill(outcome) : entry.withVerification(outcome);
@@ -526,7 +498,7 @@ public final class Repository {
     }
 
     void put(CatalogueEntry entry) throws IOException {
-        storage.put(CATALOGUE + "/" + entry.id() + SUFFIX, CatalogueCodec.encode(entry));
+        storage.put(CATALOGUE + "/" + entry.id() + SUFFIX, CatalogCodec.encode(entry));
     }
 
     /**
@@ -543,9 +515,9 @@ public final class Repository {
     }
 
     /** How the last run that made a backup here ended. */
-    public Optional<LastRun> lastRun() throws IOException {
+    public Optional<LastBackupRun> lastRun() throws IOException {
         Optional<byte[]> bytes = storage.read(LAST_RUN);
-        return bytes.isEmpty() ? Optional.empty() : LastRun.decode(bytes.get());
+        return bytes.isEmpty() ? Optional.empty() : LastBackupRun.decode(bytes.get());
     }
 
     /** Also of backups that are gone. */
@@ -553,189 +525,13 @@ public final class Repository {
         LastDrills drills = storage.read(LAST_DRILLS).map(LastDrills::decode).orElse(LastDrills.NONE);
         for (CatalogueEntry entry : catalogue().entries()) {
             if (entry.drill() != null) {
-                drills = drills.with(entry.clusterId(), new LastDrills.Drill(entry.id(), entry.drill()));
+                drills = drills.with(entry.clusterId(), new RecordedDrill(entry.id(), entry.drill()));
             }
         }
         return drills;
     }
 
-    public void record(LastRun run) throws IOException {
+    public void record(LastBackupRun run) throws IOException {
         storage.put(LAST_RUN, run.encode());
-    }
-
-    /**
-     * The file that makes a directory a repository.
-     *
-     * @param repositoryId random, so that a copy or another disk under the same mount point can be told apart
-     * @param keyId of the key that new archives are encrypted with; {@code null} when they are not
-     * @param lockForMillis how long nobody can delete a backup; {@code null} when they are not locked
-     */
-    public record RepositoryMarker(
-            int formatVersion, String repositoryId, String keyId, long createdMillis, Long lockForMillis) {
-        static final int FORMAT_VERSION = 1;
-        static final String FILE_NAME = "raftkv-repository.json";
-
-        Optional<Duration> lockFor() {
-            return Optional.ofNullable(lockForMillis).map(Duration::ofMillis);
-        }
-
-        byte[] encode() {
-            return (Json.text(this) + "\n").getBytes(java.nio.charset.StandardCharsets.UTF_8);
-        }
-
-        /** @throws CtlException if there is none, or if its version is not known here */
-        static RepositoryMarker read(RepositoryStorage storage) throws IOException {
-            Optional<byte[]> bytes = storage.read(FILE_NAME);
-            if (bytes.isEmpty() && holdsBackups(storage.list(""))) {
-                throw withoutItsFile(storage);
-            }
-            if (bytes.isEmpty()) {
-                throw new CtlException(
-                        ExitCode.NOT_FOUND,
-                        storage.location() + " is not a repository"
-                                + (storage.directory().isPresent() ? ", or its disk is not mounted" : ""),
-                        (storage.directory().isPresent() ? "check the mount" : "check the address")
-                                + (storage.retention().isPresent()
-                                        ? "; if the repository was deleted, append ?as_of=TIME to the"
-                                                + " address to read an earlier version"
-                                        : "")
-                                + "; to create a new repository: raftkvctl repo init " + storage.location());
-            }
-            return decode(storage, bytes.get());
-        }
-
-        private static RepositoryMarker decode(RepositoryStorage storage, byte[] bytes) throws IOException {
-            try {
-                RepositoryMarker marker = Json.mapper().readValue(bytes, RepositoryMarker.class);
-                if (marker.formatVersion() == FORMAT_VERSION && marker.repositoryId() != null) {
-                    return marker;
-                }
-                throw new CtlException(
-                        ExitCode.REFUSED,
-                        storage.location() + " has format version " + marker.formatVersion()
-                                + ", but this version supports " + FORMAT_VERSION,
-                        "use the version that created the repository, or a newer one");
-            } catch (JsonProcessingException e) {
-                throw new CtlException(
-                        ExitCode.DAMAGED,
-                        storage.location() + "/" + FILE_NAME + " is corrupt",
-                        "the archives are not affected: verify them by their paths, then create a new repository",
-                        e);
-            }
-        }
-    }
-
-    /**
-     * A file that only takes up space, and is deleted when the disk is full. Even deleting backups begins with writing
-     * a lock and a mark; without this space, the one command that frees space would be the first to fail.
-     */
-    record SpareRoom(RepositoryStorage storage) {
-        static final String FILE = "spare-room";
-
-        /** A lock, a mark and what is written beside them, in blocks of 4 KiB. */
-        private static final int BYTES = 64 << 10;
-
-        /** Reserves the space if there is any. */
-        void keep() {
-            byte[] content = new byte[BYTES];
-            // A file system that compresses would give zeros no room.
-            ThreadLocalRandom.current().nextBytes(content);
-            try {
-                storage.put(FILE, content);
-            } catch (IOException noRoom) {
-                // Then there is none to spare; the next prune makes some.
-            }
-        }
-
-        /** @return whether there was some */
-        boolean giveUp() {
-            try {
-                return storage.delete(FILE);
-            } catch (IOException notOurs) {
-                return false;
-            }
-        }
-    }
-
-    /**
-     * The last test restores. They are remembered beside the catalogue, which forgets a backup when it is pruned,
-     * mostly long before the next drill.
-     *
-     * @param clusters by id
-     */
-    public record LastDrills(Map<String, OfCluster> clusters) {
-        static final LastDrills NONE = new LastDrills(Map.of());
-
-        public LastDrills {
-            clusters = clusters == null ? Map.of() : Map.copyOf(clusters);
-        }
-
-        /** @param backup id of the backup that was restored */
-        public record Drill(String backup, Outcome outcome) {}
-
-        /**
-         * @param good {@code null} when there was none
-         * @param failed {@code null} when there was none
-         */
-        public record OfCluster(Drill good, Drill failed) {
-            static final OfCluster NONE = new OfCluster(null, null);
-
-            OfCluster with(OfCluster other) {
-                return new OfCluster(later(good, other.good), later(failed, other.failed));
-            }
-
-            private static Drill later(Drill known, Drill drill) {
-                boolean older = known != null
-                        && (drill == null
-                                || known.outcome().atMillis() > drill.outcome().atMillis());
-                return older ? known : drill;
-            }
-        }
-
-        /** @param cluster id of the only one that counts; empty for the last ones of all */
-        public OfCluster of(Optional<String> cluster) {
-            return cluster.map(id -> clusters.getOrDefault(id, OfCluster.NONE))
-                    .orElseGet(() -> clusters.values().stream().reduce(OfCluster.NONE, OfCluster::with));
-        }
-
-        LastDrills with(String cluster, Drill drill) {
-            Map<String, OfCluster> changed = new TreeMap<>(clusters);
-            OfCluster last = drill.outcome().good() ? new OfCluster(drill, null) : new OfCluster(null, drill);
-            changed.merge(cluster, last, OfCluster::with);
-            return new LastDrills(changed);
-        }
-
-        byte[] encode() {
-            return Json.bytes(this);
-        }
-
-        /** What cannot be read is as good as forgotten: the next drill writes it anew. */
-        static LastDrills decode(byte[] bytes) {
-            try {
-                return Json.mapper().readValue(bytes, LastDrills.class);
-            } catch (IOException damaged) {
-                return NONE;
-            }
-        }
-    }
-
-    /**
-     * How the last run of a backup ended.
-     *
-     * @param backup id of the backup; {@code null} when there is none
-     * @param problem {@code null} when it ended well
-     */
-    public record LastRun(long endedMillis, int exitCode, String backup, String problem) {
-        byte[] encode() {
-            return Json.bytes(this);
-        }
-
-        static Optional<LastRun> decode(byte[] bytes) {
-            try {
-                return Optional.of(Json.mapper().readValue(bytes, LastRun.class));
-            } catch (IOException damaged) {
-                return Optional.empty();
-            }
-        }
     }
 }

@@ -1,20 +1,13 @@
 package io.raftkv.ctl.repository;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.Json;
-import io.raftkv.check.Check;
 import io.raftkv.check.Daemon;
-import io.raftkv.ctl.hosts.ProcessIdentity;
 import io.raftkv.ctl.output.CtlException;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,8 +32,8 @@ public final class RepositoryLock implements AutoCloseable {
     private static final long BACK_OFF_MILLIS = 200;
 
     private final RepositoryStorage storage;
-    private final LockTimes times;
-    private final LockHolder holder;
+    private final RepositoryLockTiming times;
+    private final RepositoryLockHolder holder;
     private final String name;
     private final Map<String, byte[]> kept = new ConcurrentHashMap<>();
     private final ScheduledExecutorService heartbeat;
@@ -48,7 +41,8 @@ public final class RepositoryLock implements AutoCloseable {
     private volatile boolean lost;
     private Runnable afterwards = () -> {};
 
-    private RepositoryLock(RepositoryStorage storage, LockTimes times, LockHolder holder, String name) {
+    private RepositoryLock(
+            RepositoryStorage storage, RepositoryLockTiming times, RepositoryLockHolder holder, String name) {
         this.storage = storage;
         this.times = times;
         this.holder = holder;
@@ -57,20 +51,20 @@ public final class RepositoryLock implements AutoCloseable {
         this.heartbeat = Executors.newSingleThreadScheduledExecutor(Daemon.named("repository-lock"));
     }
 
-    /** Someone who holds a lock, and the name of its file. */
-    public record Held(String name, LockHolder holder, Instant lastSeen, boolean stale) {}
-
     /**
      * @param takenOver hears of locks that counted for nothing and were removed
      * @throws CtlException {@link ExitCode#LOCKED} while somebody is in the way
      */
     static RepositoryLock take(
-            RepositoryStorage storage, LockTimes times, LockHolder holder, Consumer<String> takenOver)
+            RepositoryStorage storage,
+            RepositoryLockTiming times,
+            RepositoryLockHolder holder,
+            Consumer<String> takenOver)
             throws IOException {
         for (int attempt = 1; ; attempt++) {
             String name = DIRECTORY + "/" + UUID.randomUUID() + SUFFIX;
             storage.create(name, holder.encode());
-            Optional<Held> inTheWay;
+            Optional<RepositoryLockFile> inTheWay;
             try {
                 inTheWay = inTheWay(storage, times, holder, name, takenOver);
             } catch (IOException | RuntimeException e) {
@@ -90,12 +84,16 @@ public final class RepositoryLock implements AutoCloseable {
         }
     }
 
-    private static Optional<Held> inTheWay(
-            RepositoryStorage storage, LockTimes times, LockHolder holder, String own, Consumer<String> takenOver)
+    private static Optional<RepositoryLockFile> inTheWay(
+            RepositoryStorage storage,
+            RepositoryLockTiming times,
+            RepositoryLockHolder holder,
+            String own,
+            Consumer<String> takenOver)
             throws IOException {
         Instant now = modified(storage, own);
-        Optional<Held> found = Optional.empty();
-        for (Held other : holders(storage, times, now)) {
+        Optional<RepositoryLockFile> found = Optional.empty();
+        for (RepositoryLockFile other : holders(storage, times, now)) {
             if (other.name().equals(own)) {
                 continue;
             }
@@ -113,16 +111,17 @@ public final class RepositoryLock implements AutoCloseable {
     private static Instant modified(RepositoryStorage storage, String name) throws IOException {
         return storage.list(DIRECTORY).stream()
                 .filter(item -> name.equals(DIRECTORY + "/" + item.name()))
-                .map(RepositoryStorage.Item::modified)
+                .map(StorageItem::modified)
                 .findFirst()
                 .orElseThrow(() -> new CtlException(
                         ExitCode.LOCKED, "another process removed the lock on " + storage.location(), "try again"));
     }
 
     /** Everybody who has a file there, whether it still counts or not. */
-    static List<Held> holders(RepositoryStorage storage, LockTimes times, Instant now) throws IOException {
-        List<Held> holders = new ArrayList<>();
-        for (RepositoryStorage.Item item : storage.list(DIRECTORY)) {
+    static List<RepositoryLockFile> holders(RepositoryStorage storage, RepositoryLockTiming times, Instant now)
+            throws IOException {
+        List<RepositoryLockFile> holders = new ArrayList<>();
+        for (StorageItem item : storage.list(DIRECTORY)) {
             if (item.directory() || !item.name().endsWith(SUFFIX) || item.name().startsWith(".")) {
                 continue;
             }
@@ -130,9 +129,9 @@ public final class RepositoryLock implements AutoCloseable {
             if (content.isEmpty()) {
                 continue;
             }
-            Optional<LockHolder> holder = LockHolder.decode(content.get());
-            LockHolder known = holder.orElseGet(() -> unknown(item.modified()));
-            holders.add(new Held(
+            Optional<RepositoryLockHolder> holder = RepositoryLockHolder.decode(content.get());
+            RepositoryLockHolder known = holder.orElseGet(() -> unknown(item.modified()));
+            holders.add(new RepositoryLockFile(
                     DIRECTORY + "/" + item.name(),
                     known,
                     item.modified(),
@@ -141,16 +140,18 @@ public final class RepositoryLock implements AutoCloseable {
         return holders;
     }
 
-    static boolean isStale(LockHolder holder, Instant modified, Instant now, LockTimes times) throws IOException {
+    static boolean isStale(RepositoryLockHolder holder, Instant modified, Instant now, RepositoryLockTiming times)
+            throws IOException {
         return modified.plus(times.expiry()).isBefore(now) || holder.isKnownDead();
     }
 
     /** Somebody who is writing the lock right now, or was killed while doing so: treated as exclusive, to be safe. */
-    private static LockHolder unknown(Instant since) {
-        return new LockHolder("an unknown operation", true, "?", "?", null, "", since.toEpochMilli(), null, null, null);
+    private static RepositoryLockHolder unknown(Instant since) {
+        return new RepositoryLockHolder(
+                "an unknown operation", true, "?", "?", null, "", since.toEpochMilli(), null, null, null);
     }
 
-    private static CtlException locked(RepositoryStorage storage, Held other) {
+    private static CtlException locked(RepositoryStorage storage, RepositoryLockFile other) {
         return new CtlException(
                 ExitCode.LOCKED,
                 storage.location() + " is in use: " + other.holder().words(Instant.now()),
@@ -200,7 +201,7 @@ public final class RepositoryLock implements AutoCloseable {
         kept.remove(file);
     }
 
-    LockHolder holder() {
+    RepositoryLockHolder holder() {
         return holder;
     }
 
@@ -246,137 +247,5 @@ public final class RepositoryLock implements AutoCloseable {
         }
         storage.delete(name);
         afterwards.run();
-    }
-
-    /**
-     * Who is working on a repository, as written in a lock or in the mark of a backup being made.
-     *
-     * @param exclusive whether nobody else may work on it meanwhile
-     * @param process pid, start and boot of the process
-     * @param pidNamespace where that pid counts: a container on the same machine has pids of its own
-     * @param schedule that this is a run of, by the name of its context; {@code null} for anything else
-     * @param subject id of the backup being made, or {@code null}
-     * @param parent of that backup, or {@code null}
-     */
-    public record LockHolder(
-            String operation,
-            boolean exclusive,
-            String user,
-            String host,
-            ProcessIdentity process,
-            String pidNamespace,
-            long sinceMillis,
-            String schedule,
-            String subject,
-            String parent) {
-        private static final Path PID_NAMESPACE = Path.of("/proc/self/ns/pid");
-        private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
-
-        static LockHolder ofThisProcess(String operation, boolean exclusive, Instant since) throws IOException {
-            return new LockHolder(
-                    operation,
-                    exclusive,
-                    System.getProperty("user.name"),
-                    Files.readString(HOST_NAME).strip(),
-                    ProcessIdentity.ofThisProcess(),
-                    namespaceOfThisProcess(),
-                    since.toEpochMilli(),
-                    null,
-                    null,
-                    null);
-        }
-
-        LockHolder ofSchedule(String name) {
-            return new LockHolder(
-                    operation, exclusive, user, host, process, pidNamespace, sinceMillis, name, subject, parent);
-        }
-
-        LockHolder making(BackupId id, String continued) {
-            return new LockHolder(
-                    operation,
-                    exclusive,
-                    user,
-                    host,
-                    process,
-                    pidNamespace,
-                    sinceMillis,
-                    schedule,
-                    id.value(),
-                    continued);
-        }
-
-        /**
-         * Whether the two exclude each other. A machine never runs the same schedule twice at once, however long a run
-         * takes.
-         */
-        boolean excludes(LockHolder other) {
-            boolean sameRun = schedule != null && schedule.equals(other.schedule) && host.equals(other.host);
-            return exclusive || other.exclusive || sameRun && !endedWithItsMachine(other);
-        }
-
-        /**
-         * A process of another boot is gone, though its lock looks held until it expires; or it is on another machine.
-         */
-        private boolean endedWithItsMachine(LockHolder other) {
-            return process != null
-                    && other.process != null
-                    && !Objects.equals(process.bootId(), other.process.bootId());
-        }
-
-        byte[] encode() {
-            return Json.bytes(this);
-        }
-
-        /** Empty while its owner is still writing it, or if it was cut off: then only its age counts. */
-        static Optional<LockHolder> decode(byte[] bytes) {
-            try {
-                return Optional.of(Json.mapper().readValue(bytes, LockHolder.class));
-            } catch (IOException | IllegalArgumentException halfWritten) {
-                return Optional.empty();
-            }
-        }
-
-        /** Whether the process is known to be gone; not known of another machine, another boot or another container. */
-        boolean isKnownDead() throws IOException {
-            boolean judgeable = process != null
-                    && process.bootId().equals(ProcessIdentity.ofThisProcess().bootId())
-                    && namespaceOfThisProcess().equals(pidNamespace);
-            return judgeable && process.state().isEmpty();
-        }
-
-        private static String namespaceOfThisProcess() throws IOException {
-            return Files.readSymbolicLink(PID_NAMESPACE).toString();
-        }
-
-        /** For people: {@code backup create by root on ops1, process 4711, for 3m}. */
-        public String words(Instant now) {
-            return operation + " by " + user + " on " + host + ", process " + (process == null ? "?" : process.pid())
-                    + ", for "
-                    + io.raftkv.ctl.output.HumanDuration.of(Duration.between(Instant.ofEpochMilli(sinceMillis), now)
-                            .abs());
-        }
-    }
-
-    /**
-     * How long a lock lasts without a sign of life.
-     *
-     * @param expiry after which others may take it over; measured by the clock of the place
-     * @param heartbeat pause between two signs of life
-     */
-    public record LockTimes(Duration expiry, Duration heartbeat) {
-        public static final LockTimes DEFAULT = new LockTimes(Duration.ofMinutes(5), Duration.ofSeconds(20));
-
-        public LockTimes {
-            Check.argument(
-                    heartbeat.multipliedBy(4).compareTo(expiry) <= 0,
-                    "the heartbeat interval %s is too long for a lock expiry of %s",
-                    heartbeat,
-                    expiry);
-        }
-
-        /** A holder gives up this long before the expiry: in between, nobody believes that they have the lock. */
-        Duration trust() {
-            return expiry.dividedBy(2);
-        }
     }
 }

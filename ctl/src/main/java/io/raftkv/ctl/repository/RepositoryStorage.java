@@ -1,10 +1,7 @@
 package io.raftkv.ctl.repository;
 
-import io.raftkv.ctl.context.RepositoryAddress;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,39 +15,6 @@ import java.util.function.Predicate;
  * RepositoryLock.LockTimes#expiry} allows, but {@link #deliver} and {@link #file}.
  */
 public interface RepositoryStorage {
-    /**
-     * @param name without its directory
-     * @param modified by the clock of the place, which is the only one that all its users share
-     */
-    record Item(String name, boolean directory, long sizeBytes, Instant modified) {}
-
-    /** One kind of remote place. */
-    interface Opener {
-        /**
-         * Sends nothing yet.
-         *
-         * @param environment of this process
-         * @param location for people, and for {@code --repo}
-         * @param copies where archives are made and read
-         */
-        RepositoryStorage open(
-                RepositoryAddress address, Map<String, String> environment, String location, LocalCopies copies);
-    }
-
-    /**
-     * Keeps files from everybody, also from whoever has all rights there. It can be extended, but neither shortened nor
-     * taken back.
-     */
-    interface Retention {
-        /** Nobody can destroy them before that time. One that is kept longer already stays so. */
-        void extend(Collection<String> names, Instant until) throws IOException;
-
-        /** Until when they are kept; without those that are not. */
-        Map<String, Instant> until(Collection<String> names) throws IOException;
-
-        /** Other contents that a small file had, and that are still kept; none where this user may not see them. */
-        List<byte[]> replaced(String name) throws IOException;
-    }
 
     /** For people, and for {@code --repo}: where it is. */
     String location();
@@ -68,10 +32,10 @@ public interface RepositoryStorage {
     /**
      * What is directly in a directory, sorted by name; empty when there is no such directory. {@code ""} is the top.
      */
-    List<Item> list(String directory) throws IOException;
+    List<StorageItem> list(String directory) throws IOException;
 
     /** Empty for a place that cannot keep its files from their owner. */
-    default Optional<Retention> retention() {
+    default Optional<ObjectRetention> retention() {
         return Optional.empty();
     }
 
@@ -81,7 +45,7 @@ public interface RepositoryStorage {
     /** The content of the small files directly in a directory, by name, as far as they are wanted. */
     default Map<String, byte[]> readAll(String directory, Predicate<String> wanted) throws IOException {
         Map<String, byte[]> contents = new TreeMap<>();
-        for (Item item : list(directory)) {
+        for (StorageItem item : list(directory)) {
             if (wanted.test(item.name())) {
                 read(directory + "/" + item.name()).ifPresent(content -> contents.put(item.name(), content));
             }

@@ -9,11 +9,11 @@ import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.AgentException;
 import io.raftkv.ctl.client.KeyLife;
 import io.raftkv.ctl.client.KeyQuery;
-import io.raftkv.ctl.client.KeyQuery.StoredEntry;
-import io.raftkv.ctl.client.KeyQuery.WriteCondition;
+import io.raftkv.ctl.client.StoredEntry;
+import io.raftkv.ctl.client.WriteCondition;
 import io.raftkv.ctl.kv.KeyPages;
 import io.raftkv.ctl.kv.KeyRecord;
-import io.raftkv.ctl.kv.KeyRecord.Utf8;
+import io.raftkv.ctl.kv.LosslessUtf8;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -48,42 +48,10 @@ final class KeyChanges {
     private static final int BATCH_BYTES_MAX = 400 << 10;
 
     private final Path file;
-    private final Map<Kind, Found> found = new EnumMap<>(Kind.class);
+    private final Map<KeyDiffKind, KeyListPreview> found = new EnumMap<>(KeyDiffKind.class);
     private final List<AbsentKey> absent = new ArrayList<>();
-    private Found ofSessions = Found.NONE;
-    private final Map<Kind, byte[]> firstTimed = new EnumMap<>(Kind.class);
-
-    /** What has happened to a key since. */
-    enum Kind {
-        DELETED,
-        CHANGED,
-        CREATED
-    }
-
-    /** @param shown the first ones, as text */
-    record Found(long count, List<String> shown) {
-        static final Found NONE = new Found(0, List.of());
-
-        Found {
-            shown = List.copyOf(shown);
-        }
-
-        private Found with(String key) {
-            List<String> more = shown;
-            if (shown.size() < SHOWN_MAX) {
-                more = new ArrayList<>(shown);
-                more.add(key);
-            }
-            return new Found(count + 1, more);
-        }
-    }
-
-    /**
-     * What became of the changes.
-     *
-     * @param leftAlone keys that somebody has changed since they were compared
-     */
-    record Written(long count, Found leftAlone) {}
+    private KeyListPreview ofSessions = KeyListPreview.NONE;
+    private final Map<KeyDiffKind, byte[]> firstTimed = new EnumMap<>(KeyDiffKind.class);
 
     private KeyChanges(Path file) {
         this.file = file;
@@ -156,11 +124,11 @@ final class KeyChanges {
             } else if (order >= 0 && after.get().isOfSession()) {
                 ofSessions = ofSessions.with(text(after.get().key()));
             } else if (order < 0) {
-                add(Kind.DELETED, before.get(), 0, writer);
+                add(KeyDiffKind.DELETED, before.get(), 0, writer);
             } else if (order > 0) {
-                add(Kind.CREATED, after.get(), after.get().revision(), writer);
+                add(KeyDiffKind.CREATED, after.get(), after.get().revision(), writer);
             } else if (differ(before.get(), after.get())) {
-                add(Kind.CHANGED, before.get(), after.get().revision(), writer);
+                add(KeyDiffKind.CHANGED, before.get(), after.get().revision(), writer);
             }
             before = order <= 0 ? then.get() : before;
             after = order >= 0 ? now.get() : after;
@@ -175,8 +143,8 @@ final class KeyChanges {
     }
 
     /** @param revision that the key has now; 0 where there is none */
-    private void add(Kind kind, KeyRecord record, long revision, BufferedWriter writer) throws IOException {
-        KeyLife life = kind == Kind.CREATED ? KeyLife.PERMANENT : record.life();
+    private void add(KeyDiffKind kind, KeyRecord record, long revision, BufferedWriter writer) throws IOException {
+        KeyLife life = kind == KeyDiffKind.CREATED ? KeyLife.PERMANENT : record.life();
         if (life.ttl().isPresent()) {
             firstTimed.putIfAbsent(kind, record.key());
         }
@@ -185,25 +153,26 @@ final class KeyChanges {
         writer.write('\n');
         found.merge(
                 kind,
-                Found.NONE.with(text(record.key())),
+                KeyListPreview.NONE.with(text(record.key())),
                 (known, one) -> known.with(one.shown().get(0)));
     }
 
     static String text(byte[] key) {
-        return Utf8.decode(key).orElseGet(() -> "base64:" + Base64.getEncoder().encodeToString(key));
+        return LosslessUtf8.decode(key)
+                .orElseGet(() -> "base64:" + Base64.getEncoder().encodeToString(key));
     }
 
-    Found found(Kind kind) {
-        return found.getOrDefault(kind, Found.NONE);
+    KeyListPreview found(KeyDiffKind kind) {
+        return found.getOrDefault(kind, KeyListPreview.NONE);
     }
 
     /** Keys that belong to a session, then or now. */
-    Found ofSessions() {
+    KeyListPreview ofSessions() {
         return ofSessions;
     }
 
     /** One of the keys of these kinds that would come back with a ttl. */
-    Optional<byte[]> anyTimed(Predicate<Kind> wanted) {
+    Optional<byte[]> anyTimed(Predicate<KeyDiffKind> wanted) {
         return firstTimed.keySet().stream().filter(wanted).findFirst().map(firstTimed::get);
     }
 
@@ -217,14 +186,14 @@ final class KeyChanges {
      *
      * @param beforeEach request; throws when no more shall be sent
      */
-    Written write(AgentClient cluster, Predicate<Kind> wanted, Runnable beforeEach) throws IOException {
+    KeyRestoreResult write(AgentClient cluster, Predicate<KeyDiffKind> wanted, Runnable beforeEach) throws IOException {
         Writing writing = new Writing(cluster, beforeEach);
         List<Change> batch = new ArrayList<>();
         long bytes = 0;
         try (BufferedReader lines = Files.newBufferedReader(file)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 JsonNode json = Json.mapper().readTree(line);
-                Change change = new Change(Kind.valueOf(json.path("kind").asText()), KeyRecord.parse(json));
+                Change change = new Change(KeyDiffKind.valueOf(json.path("kind").asText()), KeyRecord.parse(json));
                 if (!wanted.test(change.kind())) {
                     continue;
                 }
@@ -238,11 +207,11 @@ final class KeyChanges {
             }
         }
         writing.write(batch);
-        return new Written(writing.count, writing.leftAlone);
+        return new KeyRestoreResult(writing.count, writing.leftAlone);
     }
 
     /** @param record the key with its value and its time left of then, and its revision of now */
-    private record Change(Kind kind, KeyRecord record) {
+    private record Change(KeyDiffKind kind, KeyRecord record) {
         WriteCondition condition() {
             return record.revision() == 0 ? WriteCondition.IF_ABSENT : WriteCondition.ifRevision(record.revision());
         }
@@ -251,11 +220,11 @@ final class KeyChanges {
             ObjectNode condition = record.toJson().retain("key", "key_encoding", "value", "encoding", "revision");
             ObjectNode operation = condition.deepCopy();
             operation.remove("revision");
-            if (kind == Kind.CREATED) {
+            if (kind == KeyDiffKind.CREATED) {
                 operation.remove(List.of("value", "encoding"));
             }
             record.life().ttl().ifPresent(ttl -> operation.put("ttl", KeyLife.text(ttl)));
-            operations.add(operation.put("op", kind == Kind.CREATED ? "delete" : "put"));
+            operations.add(operation.put("op", kind == KeyDiffKind.CREATED ? "delete" : "put"));
             condition.remove(List.of("value", "encoding"));
             conditions.add(condition);
         }
@@ -265,7 +234,7 @@ final class KeyChanges {
         private final AgentClient cluster;
         private final Runnable beforeEach;
         private long count;
-        private Found leftAlone = Found.NONE;
+        private KeyListPreview leftAlone = KeyListPreview.NONE;
 
         Writing(AgentClient cluster, Runnable beforeEach) {
             this.cluster = cluster;
@@ -287,7 +256,7 @@ final class KeyChanges {
             for (Change change : changes) {
                 KeyRecord record = change.record();
                 boolean written = succeeds(() -> {
-                    if (change.kind() == Kind.CREATED) {
+                    if (change.kind() == KeyDiffKind.CREATED) {
                         cluster.delete(record.key(), change.condition());
                     } else {
                         cluster.put(

@@ -2,14 +2,14 @@ package io.raftkv.ctl.restore;
 
 import io.raftkv.api.Json;
 import io.raftkv.api.TokenApi;
-import io.raftkv.api.TokenApi.TokensResponse;
+import io.raftkv.api.TokensResponse;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cluster.AtOnce;
 import io.raftkv.ctl.cluster.Node;
 import io.raftkv.ctl.hosts.Host;
 import io.raftkv.ctl.hosts.RemoteFile;
-import io.raftkv.ctl.hosts.RemoteFile.Rights;
+import io.raftkv.ctl.hosts.RemoteFilePermissions;
 import io.raftkv.ctl.output.CtlException;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -41,7 +41,7 @@ record LiveTokens(Invocation invocation, NodeGroup nodes) {
                     String owner =
                             new RemoteFile(host, unpacked.toString()).rights().owner();
                     new RemoteFile(host, unpacked.resolve(TokenApi.CARRIED_FILE).toString())
-                            .write(Json.bytes(newest), new Rights("600", owner));
+                            .write(Json.bytes(newest), new RemoteFilePermissions("600", owner));
                 });
     }
 

@@ -1,19 +1,16 @@
 package io.raftkv.ctl.restore;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.cluster.ClusterSurvey.OutOfSightException;
 import io.raftkv.ctl.cluster.Node;
-import io.raftkv.ctl.cluster.Node.Progress;
-import io.raftkv.ctl.cluster.NodeSteps;
+import io.raftkv.ctl.cluster.NodeProgress;
 import io.raftkv.ctl.cluster.Patience;
-import io.raftkv.ctl.cluster.Patience.Missing;
-import io.raftkv.ctl.journal.Step;
-import io.raftkv.ctl.journal.Step.ProgressListener;
-import io.raftkv.ctl.journal.Step.UndoResult;
+import io.raftkv.ctl.cluster.RunningNodeUnreachableException;
+import io.raftkv.ctl.cluster.UnmetCondition;
+import io.raftkv.ctl.journal.ProgressListener;
 import io.raftkv.ctl.output.CtlException;
+import io.raftkv.move.DataMove;
 import io.raftkv.move.DataPlace;
 import io.raftkv.move.MovedData;
-import io.raftkv.move.MovedData.Move;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +29,7 @@ record NewEpoch(NodeGroup nodes, List<DataPlace> places) {
         places = List.copyOf(places);
     }
 
-    private Node node(int number) {
+    Node node(int number) {
         return nodes.all().get(number);
     }
 
@@ -40,41 +37,17 @@ record NewEpoch(NodeGroup nodes, List<DataPlace> places) {
         return node(number).data(places.get(number));
     }
 
-    /**
-     * Starts one node on its new directory, and waits until it is ready to serve clients.
-     *
-     * @param node its number
-     */
-    record StartStep(String name, NewEpoch epoch, int node) implements Step {
-        @Override
-        public boolean isProven() {
-            Node started = epoch.node(node);
-            return !started.service().status().isDown() && started.isReady();
-        }
-
-        @Override
-        public void act(ProgressListener listener) throws IOException {
-            epoch.start(node, listener);
-        }
-
-        @Override
-        public UndoResult undo(ProgressListener listener) throws IOException {
-            epoch.node(node).service().stop(epoch.patience().stop());
-            return NodeSteps.undone(epoch.data(node).move(Move.KEEP));
-        }
-    }
-
-    private Patience patience() {
+    Patience patience() {
         return nodes.cluster().patience();
     }
 
-    private void start(int number, Step.ProgressListener listener) throws IOException {
+    void start(int number, ProgressListener listener) throws IOException {
         if (number == FOUNDER) {
             found(listener);
             return;
         }
         if (places.get(number).aside().isPresent()) { // an agent may not be allowed to create its own directory
-            data(number).move(Move.PROVIDE);
+            data(number).move(DataMove.PROVIDE);
         }
         node(number).service().start(patience().start());
         awaitServing(node(number), true, listener);
@@ -83,7 +56,7 @@ record NewEpoch(NodeGroup nodes, List<DataPlace> places) {
     /**
      * Also starts nodes that joined before an interruption: they have votes, and the founder cannot serve without them.
      */
-    private void found(Step.ProgressListener listener) {
+    private void found(ProgressListener listener) {
         Node founder = nodes.founder();
         List<String> ids = new ArrayList<>(List.of(founder.id()));
         for (int i = FOUNDER + 1; i < places.size(); i++) {
@@ -101,7 +74,7 @@ record NewEpoch(NodeGroup nodes, List<DataPlace> places) {
         }
         try {
             awaitServing(founder, false, listener);
-        } catch (OutOfSightException e) {
+        } catch (RunningNodeUnreachableException e) {
             if (founder.service().status().isDown()) {
                 throw new CtlException(
                         ExitCode.FAILURE,
@@ -114,7 +87,7 @@ record NewEpoch(NodeGroup nodes, List<DataPlace> places) {
     }
 
     /** A host that is away must not hold up the others: it may not be needed, and has a step of its own. */
-    private boolean hasJoined(int number, Step.ProgressListener listener) {
+    private boolean hasJoined(int number, ProgressListener listener) {
         try {
             return data(number).hasBegunAnew();
         } catch (IOException | CtlException e) {
@@ -128,7 +101,7 @@ record NewEpoch(NodeGroup nodes, List<DataPlace> places) {
      *
      * @param joins whether any answer counts as progress: a joining node does not tell how much it has received
      */
-    private void awaitServing(Node node, boolean joins, Step.ProgressListener listener) {
+    private void awaitServing(Node node, boolean joins, ProgressListener listener) {
         long[] answers = {0};
         patience()
                 .until(
@@ -137,17 +110,17 @@ record NewEpoch(NodeGroup nodes, List<DataPlace> places) {
                             if (node.isReady()) {
                                 return Optional.empty();
                             }
-                            Optional<Progress> now = node.progress();
+                            Optional<NodeProgress> now = node.progress();
                             answers[0] += now.isPresent() ? 1 : 0;
-                            long applied = now.map(Progress::applied).orElse(0L);
+                            long applied = now.map(NodeProgress::applied).orElse(0L);
                             String words = now.filter(told -> told.applied() < told.last())
                                     .map(told -> "applying log entry " + told.applied() + " of " + told.last())
                                     .orElse("not ready yet");
-                            return Optional.of(new Missing(words, joins ? answers[0] : applied));
+                            return Optional.of(new UnmetCondition(words, joins ? answers[0] : applied));
                         },
                         listener::note,
                         words -> answers[0] == 0
-                                ? new OutOfSightException(node.id(), node.http())
+                                ? new RunningNodeUnreachableException(node.id(), node.http())
                                 : new CtlException(
                                         ExitCode.TIMEOUT,
                                         node.id() + " is running, but is not serving clients yet",

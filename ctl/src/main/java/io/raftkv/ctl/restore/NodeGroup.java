@@ -9,7 +9,6 @@ import io.raftkv.ctl.cluster.Cluster;
 import io.raftkv.ctl.cluster.Node;
 import io.raftkv.ctl.hosts.Service;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.restore.RestoreParameters.Place;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -42,10 +41,10 @@ record NodeGroup(Cluster cluster, List<Node> all) {
      *
      * @throws CtlException if a name now stands for another node in the inventory
      */
-    static NodeGroup of(Invocation invocation, List<Place> places) {
+    static NodeGroup of(Invocation invocation, List<RestoreDestination> places) {
         Cluster cluster = invocation.cluster();
         List<Node> nodes = new ArrayList<>();
-        for (Place place : places) {
+        for (RestoreDestination place : places) {
             nodes.add(invocation
                     .context()
                     .node(place.node())

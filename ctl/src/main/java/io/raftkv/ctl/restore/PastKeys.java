@@ -4,13 +4,13 @@ import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.backup.RestorePointSearch;
-import io.raftkv.ctl.backup.BackupDrill.UnrestorableException;
 import io.raftkv.ctl.backup.TemporaryPlace;
 import io.raftkv.ctl.backup.ThrowawayAgent;
+import io.raftkv.ctl.backup.UnrestorableException;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.OperationProgress.StepProgress;
+import io.raftkv.ctl.cli.StepProgress;
 import io.raftkv.ctl.client.AgentClient;
-import io.raftkv.ctl.hosts.OfflineAgent.AgentProgram;
+import io.raftkv.ctl.hosts.AgentBinaryLocator;
 import io.raftkv.ctl.output.Output;
 import io.raftkv.ctl.repository.Repository;
 import io.raftkv.ctl.repository.RepositoryLock;
@@ -41,7 +41,7 @@ final class PastKeys implements AutoCloseable {
 
     /** @param directory with room for all the data of the backup */
     static PastKeys open(Invocation invocation, RestoreSelection selection, Path directory) throws IOException {
-        Path program = AgentProgram.find(invocation.environment());
+        Path program = AgentBinaryLocator.find(invocation.environment());
         Output output = invocation.output();
         Optional<BackupKey> key = RestoreKind.key(selection.keyFile());
         selection.fetch();

@@ -3,8 +3,6 @@ package io.raftkv.ctl.restore;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Quorum;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.restore.SurvivorChoice.Survivor;
-import io.raftkv.ctl.restore.SurvivorChoice.Survivor.Member;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -19,7 +17,7 @@ import java.util.stream.Collectors;
  * @param down survivors whose service does not run
  * @param members of whom the survivors know
  */
-record QuorumLoss(List<Survivor> survivors, Set<String> down, List<Member> members) {
+record QuorumLoss(List<Survivor> survivors, Set<String> down, List<KnownMember> members) {
     /** The epoch of a running survivor that keeps its figures to itself. */
     private static final long UNTOLD = 0;
 
@@ -80,8 +78,10 @@ record QuorumLoss(List<Survivor> survivors, Set<String> down, List<Member> membe
     /** Who has its data counts, running or not; that of an earlier epoch counts for nothing in this one. */
     private void requireNoMajority() {
         long highest = highestEpoch();
-        Set<String> voters =
-                members.stream().filter(Member::voter).map(Member::name).collect(Collectors.toCollection(TreeSet::new));
+        Set<String> voters = members.stream()
+                .filter(KnownMember::voter)
+                .map(KnownMember::name)
+                .collect(Collectors.toCollection(TreeSet::new));
         List<String> left = survivors.stream()
                 .filter(each -> each.isUsable() && (each.epoch() == highest || each.epoch() == UNTOLD))
                 .map(Survivor::node)
@@ -110,7 +110,7 @@ record QuorumLoss(List<Survivor> survivors, Set<String> down, List<Member> membe
     public List<String> missing() {
         Set<String> there = survivors.stream().map(Survivor::node).collect(Collectors.toSet());
         return members.stream()
-                .map(Member::name)
+                .map(KnownMember::name)
                 .filter(name -> !there.contains(name))
                 .toList();
     }

@@ -8,9 +8,8 @@ import io.raftkv.ctl.cli.OperationProgress;
 import io.raftkv.ctl.cli.Operations;
 import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.output.InterruptHook;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.StopRequest.Interruption;
-import io.raftkv.ctl.restore.SurvivorSurvey.Seen;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,22 +31,19 @@ final class QuorumRecovery {
     private final Invocation invocation;
     private final SurvivorSurvey survey;
     private final RecoveryPlanner planner;
-    private final Consent consent;
+    private final DataLossConsent consent;
     private final RecoverKind kind;
     private final Operations operations;
     private final String id;
-    private final Seen seen;
+    private final SurvivorProbeResult seen;
     private final RecoveryParameters parameters;
 
-    /**
-     * What the operator gave up, as far as it was said.
-     *
-     * @param clusterId {@code null} when nothing was accepted
-     */
-    record Consent(Set<String> lost, String clusterId) {}
-
     private QuorumRecovery(
-            Invocation invocation, RecoveryPlanner planner, Consent consent, Seen seen, RecoveryParameters parameters)
+            Invocation invocation,
+            RecoveryPlanner planner,
+            DataLossConsent consent,
+            SurvivorProbeResult seen,
+            RecoveryParameters parameters)
             throws IOException {
         this.invocation = invocation;
         this.survey = new SurvivorSurvey(invocation);
@@ -66,12 +62,12 @@ final class QuorumRecovery {
      * @throws CtlException when there is a better way, or no way
      */
     static QuorumRecovery prepare(
-            Invocation invocation, Consent consent, Optional<String> use, RepositoryOption repository)
+            Invocation invocation, DataLossConsent consent, Optional<String> use, RepositoryOption repository)
             throws IOException {
         new Operations(invocation)
                 .store()
                 .requireFree("context " + invocation.context().name());
-        Seen seen = new SurvivorSurvey(invocation).look();
+        SurvivorProbeResult seen = new SurvivorSurvey(invocation).look();
         QuorumLoss loss = seen.loss();
         loss.require();
         loss.requireLost(consent.lost());
@@ -143,7 +139,7 @@ final class QuorumRecovery {
         }
         Set<String> stopped = new TreeSet<>(seen.running());
         RecoveryParameters exact;
-        try (Interruption ignored = Interruption.tell(invocation.output(), () -> howToGoOn(stopped))) {
+        try (InterruptHook ignored = InterruptHook.tell(invocation.output(), () -> howToGoOn(stopped))) {
             exact = readStopped(stopped, confirmation);
         } catch (IOException | RuntimeException e) {
             startAgain(stopped, e);
@@ -180,7 +176,7 @@ final class QuorumRecovery {
      * @param stopped is told who else was stopped for it
      */
     private RecoveryParameters readStopped(Set<String> stopped, Confirmation confirmation) throws IOException {
-        Seen read = stopAndLook(seen.running());
+        SurvivorProbeResult read = stopAndLook(seen.running());
         for (int more = 0; !read.isExact(); more++) {
             // A machine that was given up came back meanwhile, or something starts agents again that are stopped.
             if (more == STOPS_MORE_MAX) {
@@ -208,7 +204,7 @@ final class QuorumRecovery {
         return exact.parameters;
     }
 
-    private Seen stopAndLook(List<String> running) {
+    private SurvivorProbeResult stopAndLook(List<String> running) {
         try (OperationProgress progress = new OperationProgress(invocation.output())) {
             String stop = "stop " + String.join(", ", running) + " to read their files";
             progress.started(0, stop);
@@ -216,7 +212,7 @@ final class QuorumRecovery {
             progress.done(0, stop);
             String look = "verify the survivors' data";
             progress.started(0, look);
-            Seen read = survey.look();
+            SurvivorProbeResult read = survey.look();
             progress.done(0, look);
             return read;
         }

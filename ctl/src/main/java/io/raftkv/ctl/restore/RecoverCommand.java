@@ -5,7 +5,7 @@ import io.raftkv.ctl.backup.RepositoryOption;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
+import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.restore.RecoverCommand.RecoverQuorumCommand;
 import java.io.IOException;
@@ -74,7 +74,7 @@ public final class RecoverCommand extends GroupCommand {
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             QuorumRecovery recovery = QuorumRecovery.prepare(
-                    invocation, new QuorumRecovery.Consent(lost, accepted), Optional.ofNullable(use), repository);
+                    invocation, new DataLossConsent(lost, accepted), Optional.ofNullable(use), repository);
             if (!change.dryRun()) {
                 recovery.requireConsent();
             }

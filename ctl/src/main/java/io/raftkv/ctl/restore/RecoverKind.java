@@ -5,16 +5,15 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.Quorum;
 import io.raftkv.ctl.cli.InventoryStep;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.LeasePolicy;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.OperationKind;
-import io.raftkv.ctl.cli.OperationKind.LeaseCover;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.journal.Operation;
 import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.journal.Step;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.restore.RecoveryParameters.Point;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -33,7 +32,7 @@ public final class RecoverKind implements OperationKind {
             List<String> voters,
             List<String> lost,
             List<String> setAside,
-            List<RestoredLocks.Lock> locks) {}
+            List<RestoredLock> locks) {}
 
     @Override
     public String name() {
@@ -68,8 +67,8 @@ public final class RecoverKind implements OperationKind {
 
     /** From the moment that the chosen member serves: before that, nobody can give a lease. */
     @Override
-    public LeaseCover lease(JsonNode parameters) {
-        return new LeaseCover(step -> step > RecoverySteps.SERVE, true, false);
+    public LeasePolicy lease(JsonNode parameters) {
+        return new LeasePolicy(step -> step > RecoverySteps.SERVE, true, false);
     }
 
     /** Until the chosen member is started nothing has changed for anybody else. */
@@ -100,7 +99,7 @@ public final class RecoverKind implements OperationKind {
     }
 
     private static List<String> consequences(RecoveryParameters parameters) {
-        Point point = parameters.point();
+        SurvivorPosition point = parameters.point();
         String chosen = parameters.chosen().node();
         String lost = String.join(", ", parameters.lost());
         List<String> consequences = new ArrayList<>();

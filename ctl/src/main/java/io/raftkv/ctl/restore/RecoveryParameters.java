@@ -1,6 +1,5 @@
 package io.raftkv.ctl.restore;
 
-import io.raftkv.ctl.restore.RestoreParameters.Place;
 import java.util.List;
 
 /**
@@ -17,8 +16,8 @@ record RecoveryParameters(
         String cluster,
         String clusterId,
         long epoch,
-        Point point,
-        List<Place> places,
+        SurvivorPosition point,
+        List<RestoreDestination> places,
         List<String> lost,
         List<String> remarks) {
     public RecoveryParameters {
@@ -27,25 +26,15 @@ record RecoveryParameters(
         remarks = List.copyOf(remarks);
     }
 
-    /**
-     * How far the chosen member reaches.
-     *
-     * @param exact whether its files were read, rather than its running agent asked
-     * @param reach in words
-     * @param keyCount {@code null} when not known
-     * @param uncertain entries from here on were never known to be committed; {@code null} for none, or when not known
-     */
-    public record Point(boolean exact, long index, String reach, Long keyCount, Long uncertain) {}
-
-    public Place chosen() {
+    public RestoreDestination chosen() {
         return places.get(0);
     }
 
-    public List<Place> joiners() {
+    public List<RestoreDestination> joiners() {
         return places.subList(1, places.size());
     }
 
     public List<String> nodes() {
-        return places.stream().map(Place::node).toList();
+        return places.stream().map(RestoreDestination::node).toList();
     }
 }

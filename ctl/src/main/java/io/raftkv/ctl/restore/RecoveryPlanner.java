@@ -10,12 +10,6 @@ import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.repository.BackupChains;
 import io.raftkv.ctl.repository.CatalogueEntry;
 import io.raftkv.ctl.repository.Repository;
-import io.raftkv.ctl.restore.JoinOrder.Joiner;
-import io.raftkv.ctl.restore.RecoveryParameters.Point;
-import io.raftkv.ctl.restore.RestoreParameters.Place;
-import io.raftkv.ctl.restore.SurvivorChoice.Survivor;
-import io.raftkv.ctl.restore.SurvivorChoice.Survivor.Extent;
-import io.raftkv.ctl.restore.SurvivorSurvey.Seen;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -33,18 +27,18 @@ import java.util.stream.Collectors;
  */
 record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOption repository) {
     /** @param ran those that ran until they were stopped to be read */
-    RecoveryParameters parameters(Seen seen, List<String> ran) throws IOException {
+    RecoveryParameters parameters(SurvivorProbeResult seen, List<String> ran) throws IOException {
         SurvivorChoice choice = SurvivorChoice.among(seen.survivors(), use);
         Survivor chosen = choice.chosen();
         List<String> remarks = new ArrayList<>(choice.remarks());
         backupAhead(chosen).ifPresent(remarks::add);
-        List<Place> places = new ArrayList<>();
+        List<RestoreDestination> places = new ArrayList<>();
         places.add(place(chosen.node(), false, seen, ran));
         for (String joiner : joiners(seen, chosen)) {
             places.add(place(joiner, true, seen, ran));
         }
-        Extent extent = chosen.extent();
-        Point point = new Point(
+        SurvivorLogExtent extent = chosen.extent();
+        SurvivorPosition point = new SurvivorPosition(
                 seen.isExact(),
                 extent.index(),
                 chosen.reach(),
@@ -61,7 +55,7 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
     }
 
     /** @return {@code null} while no survivor tells it */
-    private static String clusterId(Seen seen) {
+    private static String clusterId(SurvivorProbeResult seen) {
         return seen.survivors().stream()
                 .map(Survivor::clusterId)
                 .filter(id -> id != null)
@@ -73,21 +67,24 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
         return invocation.context().node(node).orElseThrow();
     }
 
-    private Place place(String node, boolean joins, Seen seen, List<String> ran) throws IOException {
+    private RestoreDestination place(String node, boolean joins, SurvivorProbeResult seen, List<String> ran)
+            throws IOException {
         Node there = invocation.cluster().node(entry(node));
         Optional<Path> aside = joins ? there.files().asideFor(there.dataDirectory()) : Optional.empty();
-        return new Place(
+        return new RestoreDestination(
                 node,
                 there.dataDirectory().toString(),
                 aside.map(Path::toString).orElse(null),
                 ran.contains(node) || seen.running().contains(node));
     }
 
-    private List<String> joiners(Seen seen, Survivor chosen) {
-        List<Joiner> joiners = seen.survivors().stream()
+    private List<String> joiners(SurvivorProbeResult seen, Survivor chosen) {
+        List<NodeJoinSettings> joiners = seen.survivors().stream()
                 .map(Survivor::node)
                 .filter(node -> !node.equals(chosen.node()))
-                .map(node -> StartInstructions.of(invocation.client(), invocation.hosts(), invocation.output(), entry(node)).joiner())
+                .map(node -> StartInstructions.of(
+                                invocation.client(), invocation.hosts(), invocation.output(), entry(node))
+                        .joiner())
                 .toList();
         Set<String> lost = seen.loss().missing().stream()
                 .flatMap(node -> invocation.context().node(node).stream())

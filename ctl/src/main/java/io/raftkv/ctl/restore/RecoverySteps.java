@@ -1,18 +1,15 @@
 package io.raftkv.ctl.restore;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.cluster.IrreversibleStep;
 import io.raftkv.ctl.cluster.Node;
-import io.raftkv.ctl.cluster.Node.Progress;
-import io.raftkv.ctl.cluster.NodeSteps.FinalStep;
-import io.raftkv.ctl.cluster.NodeSteps.SetAsideStep;
+import io.raftkv.ctl.cluster.NodeProgress;
 import io.raftkv.ctl.cluster.Patience;
+import io.raftkv.ctl.cluster.SetAsideStep;
+import io.raftkv.ctl.journal.ProgressListener;
 import io.raftkv.ctl.journal.Step;
-import io.raftkv.ctl.journal.Step.ProgressListener;
-import io.raftkv.ctl.journal.Step.UndoResult;
+import io.raftkv.ctl.journal.UndoResult;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.restore.NewEpoch.StartStep;
-import io.raftkv.ctl.restore.RestoreParameters.Place;
-import io.raftkv.ctl.restore.RestoreSteps.StopStep;
 import io.raftkv.move.DataPlace;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,8 +33,10 @@ final class RecoverySteps {
      */
     static List<Step> of(RecoveryParameters parameters, String operation, NodeGroup nodes, StoppedMember chosen) {
         Node first = nodes.founder();
-        List<String> ran =
-                parameters.places().stream().filter(Place::ran).map(Place::node).toList();
+        List<String> ran = parameters.places().stream()
+                .filter(RestoreDestination::ran)
+                .map(RestoreDestination::node)
+                .toList();
         OpenEpochStep open = new OpenEpochStep(
                 first.id() + ": open a new epoch on its data, with it as the only voter",
                 parameters.clusterId(),
@@ -49,7 +48,7 @@ final class RecoverySteps {
                 parameters.places().stream().map(place -> place.in(operation)).toList();
         NewEpoch epoch = new NewEpoch(nodes, places);
         List<Step> steps = new ArrayList<>();
-        steps.add(new StopStep(
+        steps.add(new StopAllNodesStep(
                 "stop " + String.join(", ", parameters.nodes()), nodes, ran, true, open::isProven, () -> {}));
         steps.add(open);
         steps.add(serve(
@@ -58,7 +57,7 @@ final class RecoverySteps {
                 NewEpoch.FOUNDER));
         for (int i = 1; i < places.size(); i++) {
             Node joiner = nodes.all().get(i);
-            steps.add(new FinalStep(
+            steps.add(new IrreversibleStep(
                     new SetAsideStep(
                             joiner.id() + ": set its data aside", nodes.cluster(), joiner, places.get(i), false),
                     "its old data is in "
@@ -72,8 +71,8 @@ final class RecoverySteps {
     }
 
     private static Step serve(String name, NewEpoch epoch, int node) {
-        return new FinalStep(
-                new StartStep(name, epoch, node),
+        return new IrreversibleStep(
+                new StartInNewEpochStep(name, epoch, node),
                 epoch.nodes().all().get(node).id() + " is in the new epoch, and may hold data written since");
     }
 
@@ -92,7 +91,7 @@ final class RecoverySteps {
                     patience.start(),
                     () -> node.service().status().isDown()
                             ? Optional.of(member.epoch())
-                            : node.progress().flatMap(Progress::epoch),
+                            : node.progress().flatMap(NodeProgress::epoch),
                     () -> new CtlException(
                             ExitCode.TIMEOUT,
                             node.id()

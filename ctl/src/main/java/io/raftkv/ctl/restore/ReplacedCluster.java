@@ -2,7 +2,7 @@ package io.raftkv.ctl.restore;
 
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandCodec;
-import io.raftkv.command.CommandCodec.CommandFormatException;
+import io.raftkv.command.CommandFormatException;
 import io.raftkv.command.Space;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.EarlierAgents;
@@ -10,17 +10,15 @@ import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.restore.RestoreParameters.Point;
-import io.raftkv.ctl.restore.RestoreSelection.RestoreSubject;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.snapshot.SnapshotStore;
-import io.raftkv.wal.SegmentHeader.SegmentInfo;
+import io.raftkv.wal.SegmentInfo;
 import io.raftkv.wal.WalEntry;
-import io.raftkv.wal.WalEntry.EntryType;
+import io.raftkv.wal.WalEntryType;
+import io.raftkv.wal.WalReport;
 import io.raftkv.wal.WalScan;
-import io.raftkv.wal.WalScan.WalReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -47,11 +45,11 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
     }
 
     /** As its agents tell it, or its files where they are on this machine, and as the context names it. */
-    static ReplacedCluster of(Invocation invocation, NodeGroup nodes, ClusterStatus now, RestoreSubject subject) {
+    static ReplacedCluster of(Invocation invocation, NodeGroup nodes, ClusterStatus now, RestorePreview subject) {
         Map<String, Path> local = invocation.context().nodes().stream()
                 .filter(node -> node.isLocal() && nodes.ids().contains(node.id()))
                 .collect(Collectors.toMap(NodeEntry::id, NodeEntry::dataDirectory));
-        Point point = subject.point();
+        RestorePointSummary point = subject.point();
         Optional<ReplacedState> there = ReplacedState.ofCluster(now, local, point.index(), Instant.now());
         List<String> notes = new ArrayList<>(there.map(state -> state.lostBy(subject))
                 .orElse(List.of("LOST: everything written after that point. The amount is unknown, because no"
@@ -84,7 +82,7 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
     }
 
     /** One data directory: what is in it, whatever else of its cluster lives. */
-    static ReplacedCluster ofDirectory(RestoreParameters parameters, ClusterStatus now, RestoreSubject subject) {
+    static ReplacedCluster ofDirectory(RestoreParameters parameters, ClusterStatus now, RestorePreview subject) {
         Path directory = Path.of(parameters.places().get(0).data());
         Optional<ReplacedState> stored = ReplacedState.stored(
                 "the existing log", directory, subject.point().index());
@@ -100,7 +98,7 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
         return new ReplacedCluster(notes, Optional.empty());
     }
 
-    private static Optional<String> other(ReplacedState there, Point point) {
+    private static Optional<String> other(ReplacedState there, RestorePointSummary point) {
         return there.holdsKeys() && there.isOfAnotherCluster(point) ? Optional.of(there.clusterId()) : Optional.empty();
     }
 
@@ -198,13 +196,13 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
             return new ReplacedState(clusterId, epoch, lastIndex, counted, holdsKeys, words);
         }
 
-        boolean isOfAnotherCluster(Point point) {
+        boolean isOfAnotherCluster(RestorePointSummary point) {
             return !clusterId.equals(point.clusterId());
         }
 
         /** For the operator, before it is done. */
-        List<String> lostBy(RestoreSubject subject) {
-            Point point = subject.point();
+        List<String> lostBy(RestorePreview subject) {
+            RestorePointSummary point = subject.point();
             if (isOfAnotherCluster(point)) {
                 return List.of(
                         holdsKeys
@@ -306,7 +304,7 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
             }
 
             void entry(WalEntry entry) {
-                if (entry.type() != EntryType.DATA) {
+                if (entry.type() != WalEntryType.DATA) {
                     return;
                 }
                 try {

@@ -14,19 +14,13 @@ import io.raftkv.ctl.cluster.Node;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.HostException;
-import io.raftkv.ctl.hosts.HostException.HostProblem;
+import io.raftkv.ctl.hosts.HostProblem;
 import io.raftkv.ctl.hosts.NodeFiles;
 import io.raftkv.ctl.journal.Operation;
 import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.repository.Repository;
-import io.raftkv.ctl.restore.JoinOrder.FounderChoice;
-import io.raftkv.ctl.restore.JoinOrder.FounderChoice.Candidate;
-import io.raftkv.ctl.restore.RestoreCommand.NodeSelection;
-import io.raftkv.ctl.restore.RestoreCommand.RestoreOptions;
-import io.raftkv.ctl.restore.RestoreParameters.Place;
-import io.raftkv.ctl.restore.RestoreSelection.RestoreSubject;
 import io.raftkv.disk.LocalDisk;
 import java.io.Closeable;
 import java.io.IOException;
@@ -73,7 +67,7 @@ record Restore(
                 RestoreSelection.of(invocation, options.point(), Optional.ofNullable(now.clusterId()));
         Closeable lock = lock(invocation, selection);
         try {
-            RestoreSubject subject = subject(invocation, selection, verify);
+            RestorePreview subject = subject(invocation, selection, verify);
             return prepare(invocation, options, nodes, now, selection, subject, lock);
         } catch (IOException | RuntimeException e) {
             lock.close();
@@ -87,7 +81,7 @@ record Restore(
             NodeGroup nodes,
             ClusterStatus now,
             RestoreSelection selection,
-            RestoreSubject subject,
+            RestorePreview subject,
             Closeable lock)
             throws IOException {
         List<String> archives = subject.archives().stream().map(Path::toString).toList();
@@ -133,20 +127,20 @@ record Restore(
                 lock);
     }
 
-    private static RestoreSubject subject(Invocation invocation, RestoreSelection selection, boolean verify)
+    private static RestorePreview subject(Invocation invocation, RestoreSelection selection, boolean verify)
             throws IOException {
         Optional<BackupKey> key = RestoreKind.key(selection.keyFile());
-        Optional<RestoreSubject> catalogued = RestoreSubject.catalogued(selection, key);
+        Optional<RestorePreview> catalogued = RestorePreview.catalogued(selection, key);
         if (catalogued.isPresent()) {
             return catalogued.get();
         }
         selection.fetch();
-        Optional<RestoreSubject> told = verify ? Optional.empty() : RestoreSubject.told(selection, key);
+        Optional<RestorePreview> told = verify ? Optional.empty() : RestorePreview.told(selection, key);
         if (told.isPresent()) {
             return told.get();
         }
         try (OperationProgress progress = new OperationProgress(invocation.output())) {
-            return RestoreSubject.of(new RestorePointSearch(new LocalDisk(), key)
+            return RestorePreview.of(new RestorePointSearch(new LocalDisk(), key)
                     .find(selection.archives(), selection.target(), progress.started(0, "verify")::bytes));
         }
     }
@@ -176,8 +170,8 @@ record Restore(
         lock.close();
     }
 
-    private static List<Place> places(NodeGroup nodes) throws IOException {
-        List<Place> places = new ArrayList<>();
+    private static List<RestoreDestination> places(NodeGroup nodes) throws IOException {
+        List<RestoreDestination> places = new ArrayList<>();
         for (Node node : nodes.all()) {
             boolean runs = !node.service().status().isDown();
             places.add(place(node.id(), node.files(), node.dataDirectory(), runs));
@@ -185,9 +179,10 @@ record Restore(
         return places;
     }
 
-    private static Place place(String node, NodeFiles files, Path data, boolean runs) throws IOException {
+    private static RestoreDestination place(String node, NodeFiles files, Path data, boolean runs) throws IOException {
         Optional<Path> aside = files.asideFor(data);
-        return new Place(node, data.toString(), aside.map(Path::toString).orElse(null), runs);
+        return new RestoreDestination(
+                node, data.toString(), aside.map(Path::toString).orElse(null), runs);
     }
 
     /**
@@ -244,7 +239,7 @@ record Restore(
          * @return the founder first
          * @throws CtlException with the remedy, when the restore would not end well
          */
-        NodeGroup select(NodeSelection selection) {
+        NodeGroup select(RestoreNodeOptions selection) {
             if (context.nodes().isEmpty()) {
                 throw new CtlException(
                         ExitCode.USAGE,
@@ -269,8 +264,8 @@ record Restore(
                     .filter(node -> !chosen.contains(node))
                     .map(StartInstructions::url)
                     .collect(Collectors.toSet());
-            List<String> order =
-                    FounderChoice.order(chosen.stream().map(this::candidate).toList(), leftOut);
+            List<String> order = BootstrapNodeSelector.order(
+                    chosen.stream().map(this::candidate).toList(), leftOut);
             return NodeGroup.of(invocation, order);
         }
 
@@ -337,8 +332,9 @@ record Restore(
                     });
         }
 
-        private Candidate candidate(NodeEntry node) {
-            StartInstructions told = StartInstructions.of(invocation.client(), invocation.hosts(), invocation.output(), node);
+        private BootstrapCandidate candidate(NodeEntry node) {
+            StartInstructions told =
+                    StartInstructions.of(invocation.client(), invocation.hosts(), invocation.output(), node);
             told.next()
                     .value("storage.data_dir")
                     .map(Path::of)
@@ -351,7 +347,7 @@ record Restore(
                                 "raftkvctl context add " + context.name() + " --replace, with data_dir=" + directory
                                         + " for that node");
                     });
-            return new Candidate(told.joiner(), told.isTrue("raft.enabled"), told.isTrue("raft.bootstrap"));
+            return new BootstrapCandidate(told.joiner(), told.isTrue("raft.enabled"), told.isTrue("raft.bootstrap"));
         }
     }
 }

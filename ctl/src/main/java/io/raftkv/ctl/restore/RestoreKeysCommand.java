@@ -3,23 +3,19 @@ package io.raftkv.ctl.restore;
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.backup.RestoreTarget;
-import io.raftkv.ctl.backup.BackupListCommand.BackupIds;
-import io.raftkv.ctl.cli.FreshBackup;
-import io.raftkv.ctl.backup.TemporaryPlace.WorkDirectory;
+import io.raftkv.ctl.backup.BackupIdCompletions;
+import io.raftkv.ctl.backup.WorkDirectoryOption;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.FreshBackup;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyPrefix;
 import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.kv.TimedWrites;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.repository.BackupChains.PointNotCoveredException;
-import io.raftkv.ctl.restore.KeyChanges.Found;
-import io.raftkv.ctl.restore.KeyChanges.Kind;
-import io.raftkv.ctl.restore.KeyChanges.Written;
-import io.raftkv.ctl.restore.RestoreCommand.PointOptions;
+import io.raftkv.ctl.repository.PointNotCoveredException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -72,12 +68,12 @@ final class RestoreKeysCommand extends CtlCommand {
     private List<String> prefixes = List.of();
 
     @Mixin
-    private PointOptions point;
+    private RestorePointOptions point;
 
     @Option(
             names = "--backup",
             paramLabel = "ID|FILE",
-            completionCandidates = BackupIds.class,
+            completionCandidates = BackupIdCompletions.class,
             description = "Backup to restore from (default: the repository's backup that covers the restore"
                     + " point). For a chain of files, specify the full backup first, then its"
                     + " incremental backups.")
@@ -90,7 +86,7 @@ final class RestoreKeysCommand extends CtlCommand {
     private boolean deleteNew;
 
     @Mixin
-    private WorkDirectory workDirectory;
+    private WorkDirectoryOption workDirectory;
 
     @Mixin
     private ChangeOptions change;
@@ -105,11 +101,11 @@ final class RestoreKeysCommand extends CtlCommand {
             long index,
             String time,
             long written,
-            Found deleted,
-            Found changed,
-            Found created,
-            Found leftAlone,
-            Found ofSessions,
+            KeyListPreview deleted,
+            KeyListPreview changed,
+            KeyListPreview created,
+            KeyListPreview leftAlone,
+            KeyListPreview ofSessions,
             List<AbsentKey> absent) {}
 
     @Override
@@ -128,23 +124,25 @@ final class RestoreKeysCommand extends CtlCommand {
         try (PastKeys then = PastKeys.open(invocation, selection(invocation, living), directory)) {
             KeyChanges changes =
                     KeyChanges.compare(then.client(), invocation.client(), prefixes, keys, then.file("changes"));
-            TimedWrites timed = new TimedWrites(invocation::client, invocation.output(), changes.anyTimed(this::isWanted));
+            TimedWrites timed =
+                    new TimedWrites(invocation::client, invocation.output(), changes.anyTimed(this::isWanted));
             Plan plan = plan(invocation.context().name(), living, then.point(), changes, timed);
             if (count(changes) == 0) {
-                invocation.print(report(invocation, then.point(), changes, new Written(0, Found.NONE)));
+                invocation.print(
+                        report(invocation, then.point(), changes, new KeyRestoreResult(0, KeyListPreview.NONE)));
                 return changes.absent().isEmpty() ? ExitCode.OK : ExitCode.NOT_FOUND;
             }
             if (!new Confirmation(invocation, change).aloud().permits(plan)) {
                 return ExitCode.OK;
             }
             timed.begin();
-            Written written = changes.write(invocation.client(), this::isWanted, then::requireUninterrupted);
+            KeyRestoreResult written = changes.write(invocation.client(), this::isWanted, then::requireUninterrupted);
             invocation.print(report(invocation, then.point(), changes, written));
             return written.leftAlone().count() == 0 && changes.absent().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
         }
     }
 
-    private boolean isWanted(Kind kind) {
+    private boolean isWanted(KeyDiffKind kind) {
         return switch (kind) {
             case DELETED -> true;
             case CHANGED -> overwrite;
@@ -154,7 +152,7 @@ final class RestoreKeysCommand extends CtlCommand {
 
     private long count(KeyChanges changes) {
         long count = 0;
-        for (Kind kind : Kind.values()) {
+        for (KeyDiffKind kind : KeyDiffKind.values()) {
             count += isWanted(kind) ? changes.found(kind).count() : 0;
         }
         return count;
@@ -196,10 +194,10 @@ final class RestoreKeysCommand extends CtlCommand {
     private Plan plan(
             String cluster, Optional<String> living, RestorePoint then, KeyChanges changes, TimedWrites timed) {
         List<String> steps = new ArrayList<>();
-        for (Kind kind : Kind.values()) {
-            Found found = changes.found(kind);
+        for (KeyDiffKind kind : KeyDiffKind.values()) {
+            KeyListPreview found = changes.found(kind);
             if (isWanted(kind) && found.count() > 0) {
-                steps.add((kind == Kind.CREATED ? "delete " : "restore ") + words(kind, found));
+                steps.add((kind == KeyDiffKind.CREATED ? "delete " : "restore ") + words(kind, found));
             }
         }
         List<String> remarks = leftAsTheyAre(changes);
@@ -217,14 +215,14 @@ final class RestoreKeysCommand extends CtlCommand {
 
     private List<String> leftAsTheyAre(KeyChanges changes) {
         List<String> left = new ArrayList<>();
-        for (Kind kind : Kind.values()) {
-            Found found = changes.found(kind);
+        for (KeyDiffKind kind : KeyDiffKind.values()) {
+            KeyListPreview found = changes.found(kind);
             if (!isWanted(kind) && found.count() > 0) {
-                String option = kind == Kind.CREATED ? "--delete-new" : "--overwrite";
+                String option = kind == KeyDiffKind.CREATED ? "--delete-new" : "--overwrite";
                 left.add("skipped without " + option + ": " + words(kind, found));
             }
         }
-        Found bound = changes.ofSessions();
+        KeyListPreview bound = changes.ofSessions();
         if (bound.count() > 0) {
             left.add(bound.count()
                     + (bound.count() == 1 ? " session key is" : " session keys are")
@@ -246,12 +244,12 @@ final class RestoreKeysCommand extends CtlCommand {
     }
 
     /** For example {@code 2 deleted keys: app/a, app/b}. */
-    private static String words(Kind kind, Found found) {
-        String what = kind == Kind.CREATED ? "new" : kind.name().toLowerCase(Locale.ROOT);
+    private static String words(KeyDiffKind kind, KeyListPreview found) {
+        String what = kind == KeyDiffKind.CREATED ? "new" : kind.name().toLowerCase(Locale.ROOT);
         return found.count() + " " + what + (found.count() == 1 ? " key: " : " keys: ") + names(found);
     }
 
-    private static String names(Found found) {
+    private static String names(KeyListPreview found) {
         List<String> shown =
                 found.shown().subList(0, Math.min(NAMED_MAX, found.shown().size()));
         long more = found.count() - shown.size();
@@ -262,7 +260,7 @@ final class RestoreKeysCommand extends CtlCommand {
         return "index " + then.last().index() + ", " + Instant.ofEpochMilli(then.stampMillis());
     }
 
-    private Report report(Invocation invocation, RestorePoint then, KeyChanges changes, Written written) {
+    private Report report(Invocation invocation, RestorePoint then, KeyChanges changes, KeyRestoreResult written) {
         String cluster = invocation.context().name();
         Report report = Report.of(
                 "KeysRestored",
@@ -271,9 +269,9 @@ final class RestoreKeysCommand extends CtlCommand {
                         then.last().index(),
                         Instant.ofEpochMilli(then.stampMillis()).toString(),
                         written.count(),
-                        changes.found(Kind.DELETED),
-                        changes.found(Kind.CHANGED),
-                        changes.found(Kind.CREATED),
+                        changes.found(KeyDiffKind.DELETED),
+                        changes.found(KeyDiffKind.CHANGED),
+                        changes.found(KeyDiffKind.CREATED),
                         written.leftAlone(),
                         changes.ofSessions(),
                         changes.absent()));

@@ -6,27 +6,22 @@ import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.ctl.backup.RepositoryOption;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.LeasePolicy;
 import io.raftkv.ctl.cli.NodeArgument;
-import io.raftkv.ctl.cli.NodeArgument.StoppedNode;
 import io.raftkv.ctl.cli.OperationKind;
-import io.raftkv.ctl.cli.OperationKind.LeaseCover;
 import io.raftkv.ctl.client.Readmission;
 import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.hosts.AgentBinaryLocator;
 import io.raftkv.ctl.hosts.NodeFiles;
 import io.raftkv.ctl.hosts.OfflineAgent;
-import io.raftkv.ctl.hosts.OfflineAgent.AgentProgram;
 import io.raftkv.ctl.journal.Operation;
-import io.raftkv.ctl.journal.Operation.StepState;
 import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.journal.Step;
+import io.raftkv.ctl.journal.StepState;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.playground.PlaygroundService;
 import io.raftkv.ctl.repository.Repository;
-import io.raftkv.ctl.restore.RestoreParameters.Point;
-import io.raftkv.ctl.restore.Unpacker.HostUnpacker;
-import io.raftkv.ctl.restore.Unpacker.LocalUnpacker;
-import io.raftkv.move.MovedData.Move;
+import io.raftkv.move.DataMove;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +39,7 @@ public final class RestoreKind implements OperationKind {
     }
 
     private record Restored(
-            long index, String stamp, List<String> restored, List<String> setAside, List<RestoredLocks.Lock> locks) {}
+            long index, String stamp, List<String> restored, List<String> setAside, List<RestoredLock> locks) {}
 
     @Override
     public String name() {
@@ -142,7 +137,7 @@ public final class RestoreKind implements OperationKind {
         if (whyUnproven(parameters).isPresent()) {
             return Optional.empty();
         }
-        String program = AgentProgram.find(invocation.environment()).toString();
+        String program = AgentBinaryLocator.find(invocation.environment()).toString();
         return Optional.of(new OfflineAgent(invocation.hosts().thisMachine(), program, false));
     }
 
@@ -152,7 +147,7 @@ public final class RestoreKind implements OperationKind {
             return Optional.empty();
         }
         try {
-            AgentProgram.find(invocation.environment());
+            AgentBinaryLocator.find(invocation.environment());
             return Optional.empty();
         } catch (CtlException noProgram) {
             return Optional.of(noProgram.getMessage());
@@ -164,12 +159,12 @@ public final class RestoreKind implements OperationKind {
      * cluster, the steps until it is stopped need it, and again those from the moment that the founder serves.
      */
     @Override
-    public LeaseCover lease(JsonNode parameters) {
+    public LeasePolicy lease(JsonNode parameters) {
         RestoreParameters known = Procedure.readParameters(parameters, RestoreParameters.class);
         if (known.cluster() == null) {
-            return LeaseCover.NONE;
+            return LeasePolicy.NONE;
         }
-        return new LeaseCover(step -> step <= RestoreSteps.STOP || step > known.foundingStep(), true, false);
+        return new LeasePolicy(step -> step <= RestoreSteps.STOP || step > known.foundingStep(), true, false);
     }
 
     /** Until the founder serves, nobody can have written anything: putting the old data back loses nothing. */
@@ -207,7 +202,7 @@ public final class RestoreKind implements OperationKind {
     }
 
     private List<String> consequences(RestoreParameters parameters, List<String> notes) {
-        Point point = parameters.point();
+        RestorePointSummary point = parameters.point();
         List<String> consequences = new ArrayList<>(
                 List.of("KEPT: the state at index " + point.index() + ", " + point.stamp() + ": " + extent(point)));
         consequences.addAll(notes);
@@ -234,7 +229,7 @@ public final class RestoreKind implements OperationKind {
         return consequences;
     }
 
-    private static String extent(Point point) {
+    private static String extent(RestorePointSummary point) {
         String keys = point.keyCount() == 1 ? "1 key" : point.keyCount() + " keys";
         if (point.logEntries() == 0) {
             return keys;
@@ -262,13 +257,13 @@ public final class RestoreKind implements OperationKind {
         NodeFiles files = parameters.cluster() == null
                 ? NodeFiles.HERE
                 : NodeGroup.of(invocation, parameters.places()).founder().files();
-        files.data(parameters.places().get(0).in(ended.id())).move(Move.TIDY);
+        files.data(parameters.places().get(0).in(ended.id())).move(DataMove.TIDY);
     }
 
     @Override
     public Report report(Operation done) {
         RestoreParameters parameters = done.parameters(RestoreParameters.class);
-        Point point = parameters.point();
+        RestorePointSummary point = parameters.point();
         List<String> restored = parameters.places().stream()
                 .map(place -> place.node() == null ? place.data() : place.node())
                 .toList();

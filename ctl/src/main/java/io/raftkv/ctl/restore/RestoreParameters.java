@@ -1,16 +1,10 @@
 package io.raftkv.ctl.restore;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.backup.BackupManifest;
-import io.raftkv.backup.BackupManifest.ArchivedState;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.backup.RestoreTarget;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.repository.BackupChain;
-import io.raftkv.ctl.repository.CatalogueEntry;
-import io.raftkv.move.DataPlace;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -35,10 +29,10 @@ record RestoreParameters(
         String archive,
         List<String> continued,
         String keyFile,
-        Point point,
+        RestorePointSummary point,
         String newClusterId,
         String cluster,
-        List<Place> places,
+        List<RestoreDestination> places,
         long contentBytes,
         String repository) {
     public RestoreParameters {
@@ -85,84 +79,6 @@ record RestoreParameters(
         return Optional.ofNullable(newClusterId).map(UUID::fromString);
     }
 
-    /**
-     * What the archives bring back: tells them from others that were put at their paths since.
-     *
-     * @param stateHash of the last state before the point that the archives know, like {@code keyCount}
-     * @param logEntries between that state and the point
-     */
-    public record Point(
-            String clusterId,
-            long term,
-            long index,
-            long stampMillis,
-            String stateHash,
-            long keyCount,
-            long logEntries,
-            List<String> warnings) {
-        public Point {
-            warnings = List.copyOf(warnings);
-        }
-
-        /** What a manifest says, the same as of the archive once that was verified. */
-        public static Point of(BackupManifest manifest, ArchivedState state) {
-            return new Point(
-                    manifest.clusterId().toString(),
-                    manifest.last().term(),
-                    manifest.last().index(),
-                    manifest.lastStampMillis(),
-                    state.stateHash(),
-                    state.keyCount(),
-                    manifest.last().index() - state.index(),
-                    List.of());
-        }
-
-        /** The end of a chain whose last state is known, as its catalogue says. */
-        static Point of(BackupChain chain) {
-            CatalogueEntry end = chain.end();
-            return new Point(
-                    end.clusterId(),
-                    end.last().term(),
-                    end.last().index(),
-                    chain.archives().stream()
-                            .mapToLong(CatalogueEntry::lastStampMillis)
-                            .max()
-                            .orElseThrow(),
-                    end.stateHash(),
-                    end.keyCount(),
-                    0,
-                    List.of());
-        }
-
-        public static Point of(RestorePoint point) {
-            ArchivedState state = point.state().orElseGet(() -> ArchivedState.of(point.snapshot()));
-            return new Point(
-                    point.clusterId().toString(),
-                    point.last().term(),
-                    point.last().index(),
-                    point.stampMillis(),
-                    state.stateHash(),
-                    state.keyCount(),
-                    point.last().index() - state.index(),
-                    point.warnings());
-        }
-
-        public String stamp() {
-            return Instant.ofEpochMilli(stampMillis).toString();
-        }
-    }
-
-    /**
-     * @param node its id; {@code null} for a data directory alone
-     * @param aside where the data from before goes; {@code null} when there was none
-     * @param ran whether the node ran before
-     */
-    public record Place(String node, String data, String aside, boolean ran) {
-        public DataPlace in(String operation) {
-            return new DataPlace(Path.of(data), Optional.ofNullable(aside).map(Path::of), operation);
-        }
-    }
-
     /** Number of the step after which a cluster serves again. */
     public int foundingStep() {
         long setAside =
@@ -172,12 +88,12 @@ record RestoreParameters(
 
     /** Ids of the nodes of a cluster, the founder first. */
     public List<String> nodes() {
-        return places.stream().map(Place::node).toList();
+        return places.stream().map(RestoreDestination::node).toList();
     }
 
     /** @throws CtlException when these are other archives than those that the restore began with */
     RestorePoint require(RestorePoint found) {
-        if (!Point.of(found).equals(point)) {
+        if (!RestorePointSummary.of(found).equals(point)) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     archive + " is not the archive that this restore started with: the original contained index "

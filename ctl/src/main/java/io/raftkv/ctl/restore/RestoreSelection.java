@@ -1,25 +1,18 @@
 package io.raftkv.ctl.restore;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.backup.BackupKey;
-import io.raftkv.backup.BackupManifest;
-import io.raftkv.backup.BackupManifest.ArchivedState;
 import io.raftkv.backup.BackupVerifier;
-import io.raftkv.backup.BackupVerifier.VerifiedBackup;
-import io.raftkv.backup.RestorePoint;
 import io.raftkv.backup.RestoreTarget;
 import io.raftkv.ctl.backup.RepositoryOption;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.context.ContextFile.NamedRepository;
+import io.raftkv.ctl.context.NamedRepository;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.repository.BackupChain;
 import io.raftkv.ctl.repository.BackupChains;
-import io.raftkv.ctl.repository.BackupChains.PointNotCoveredException;
 import io.raftkv.ctl.repository.CatalogueEntry;
+import io.raftkv.ctl.repository.ChainSelection;
+import io.raftkv.ctl.repository.PointNotCoveredException;
 import io.raftkv.ctl.repository.Repository;
-import io.raftkv.ctl.restore.RestoreCommand.PointOptions;
-import io.raftkv.ctl.restore.RestoreParameters.Point;
-import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +43,7 @@ record RestoreSelection(
         List<String> notes) {
 
     /** @param living id of the cluster that is to be replaced, where it answers: its backups are preferred */
-    static RestoreSelection of(Invocation invocation, PointOptions options, Optional<String> living)
+    static RestoreSelection of(Invocation invocation, RestorePointOptions options, Optional<String> living)
             throws IOException {
         if (options.namesNothing()) {
             throw new CtlException(
@@ -106,7 +99,7 @@ record RestoreSelection(
         }
     }
 
-    private boolean isRemote() {
+    boolean isRemote() {
         return repository.filter(each -> each.directory().isEmpty()).isPresent();
     }
 
@@ -143,7 +136,7 @@ record RestoreSelection(
         List<CatalogueEntry> among = among(repository, there, living, pinned);
         BackupChains chains = BackupChains.of(among);
         if (target.isPresent()) {
-            BackupChains.Choice choice = choose(chains, there, target.get(), repository.location());
+            ChainSelection choice = choose(chains, there, target.get(), repository.location());
             choice.others().forEach(other -> notes.add(alternative(other)));
             return choice.chain();
         }
@@ -204,7 +197,7 @@ record RestoreSelection(
     }
 
     /** Where this cluster has backups, another one's never take their place unless they are named. */
-    private static BackupChains.Choice choose(
+    private static ChainSelection choose(
             BackupChains own, List<CatalogueEntry> there, RestoreTarget target, String where) {
         try {
             return own.choose(target, where);
@@ -243,71 +236,5 @@ record RestoreSelection(
         CatalogueEntry end = other.end();
         return "another backup chain also covers that point: cluster " + end.clusterId() + ", epoch " + end.epoch()
                 + "; the newest chain is used. To use the other chain, specify " + end.id();
-    }
-
-    /**
-     * What a restore would bring back, as an operator is told before saying yes.
-     *
-     * @param epoch of the last entry
-     * @param contentBytes that it needs at most
-     * @param verified empty where an archive only says so, and is verified while it is unpacked
-     */
-    record RestoreSubject(
-            List<Path> archives, Point point, long epoch, long contentBytes, Optional<RestorePoint> verified) {
-
-        static RestoreSubject of(RestorePoint found) {
-            List<VerifiedBackup> archives = found.archives();
-            return new RestoreSubject(
-                    archives.stream().map(VerifiedBackup::archive).toList(),
-                    Point.of(found),
-                    archives.get(archives.size() - 1).epoch(),
-                    found.sizeBytes(),
-                    Optional.of(found));
-        }
-
-        /**
-         * By the catalogue of a remote repository, where that is enough: nobody wants to wait for all archives to read a plan.
-         * They are verified while they are unpacked.
-         *
-         * @return empty also if the key does not open them, which reading them explains
-         */
-        static Optional<RestoreSubject> catalogued(RestoreSelection selection, Optional<BackupKey> key) {
-            Optional<String> keyId = key.map(BackupKey::id);
-            return selection
-                    .chain()
-                    .filter(chain -> selection.isRemote() && chain.isWholly(selection.target()))
-                    .filter(chain -> chain.archives().stream()
-                            .allMatch(entry -> entry.keyId() == null
-                                    || keyId.filter(entry.keyId()::equals).isPresent()))
-                    .map(chain -> new RestoreSubject(
-                            selection.archives(),
-                            Point.of(chain),
-                            chain.end().epoch(),
-                            chain.archives().stream()
-                                    .mapToLong(CatalogueEntry::contentBytes)
-                                    .sum(),
-                            Optional.empty()));
-        }
-
-        /** By the manifest of the archive alone, where that is enough: the end of one archive of ours is wanted. */
-        static Optional<RestoreSubject> told(RestoreSelection selection, Optional<BackupKey> key) throws IOException {
-            if (selection.archives().size() != 1) {
-                return Optional.empty();
-            }
-            Path archive = selection.archives().get(0).toAbsolutePath().normalize();
-            return new BackupVerifier(new LocalDisk(), key)
-                    .manifestOf(archive)
-                    .filter(manifest -> manifest.isWholly(selection.target()))
-                    .flatMap(manifest -> manifest.stateAtLast().map(state -> told(archive, manifest, state)));
-        }
-
-        private static RestoreSubject told(Path archive, BackupManifest manifest, ArchivedState state) {
-            return new RestoreSubject(
-                    List.of(archive),
-                    Point.of(manifest, state),
-                    manifest.epoch(),
-                    manifest.sizeBytes(),
-                    Optional.empty());
-        }
     }
 }

@@ -3,25 +3,21 @@ package io.raftkv.ctl.restore;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
+import io.raftkv.ctl.cluster.AwaitVotersStep;
 import io.raftkv.ctl.cluster.Cluster;
 import io.raftkv.ctl.cluster.Node;
 import io.raftkv.ctl.cluster.NodeSteps;
-import io.raftkv.ctl.cluster.NodeSteps.SetAsideStep;
-import io.raftkv.ctl.cluster.NodeSteps.VotesStep;
+import io.raftkv.ctl.cluster.SetAsideStep;
 import io.raftkv.ctl.hosts.NodeFiles;
 import io.raftkv.ctl.hosts.OfflineAgent;
-import io.raftkv.ctl.hosts.OfflineAgent.WaitingCommand;
+import io.raftkv.ctl.hosts.PrestartedCommand;
+import io.raftkv.ctl.journal.ProgressListener;
 import io.raftkv.ctl.journal.Step;
-import io.raftkv.ctl.journal.Step.ProgressListener;
-import io.raftkv.ctl.journal.Step.UndoResult;
+import io.raftkv.ctl.journal.UndoResult;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.output.HumanSize;
-import io.raftkv.ctl.restore.NewEpoch.StartStep;
-import io.raftkv.ctl.restore.RestoreParameters.Point;
+import io.raftkv.move.DataMove;
 import io.raftkv.move.DataPlace;
-import io.raftkv.move.FileView;
 import io.raftkv.move.MovedData;
-import io.raftkv.move.MovedData.Move;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -46,7 +42,7 @@ record RestoreSteps(RestoreParameters parameters, String operation, Unpacker unp
     /** Of one data directory on this machine, whose agent an operator has stopped and will start. */
     public List<Step> ofDirectory() {
         MovedData data = NodeFiles.HERE.data(place(0));
-        Requirement unused = () -> data.move(Move.REQUIRE_UNUSED);
+        Requirement unused = () -> data.move(DataMove.REQUIRE_UNUSED);
         String swap = place(0).aside()
                 .map(aside -> "set " + place(0).data() + " aside as "
                         + place(0).data().getParent().relativize(aside)
@@ -60,12 +56,12 @@ record RestoreSteps(RestoreParameters parameters, String operation, Unpacker unp
     /** @param beforeStop is given the directory that was unpacked, while the cluster still runs */
     public List<Step> ofCluster(NodeGroup nodes, Consumer<Path> beforeStop) {
         Cluster cluster = nodes.cluster();
-        List<RestoreParameters.Place> places = parameters.places();
+        List<RestoreDestination> places = parameters.places();
         List<String> all = parameters.nodes();
         String founder = all.get(0);
         List<String> ran = places.stream()
-                .filter(RestoreParameters.Place::ran)
-                .map(RestoreParameters.Place::node)
+                .filter(RestoreDestination::ran)
+                .map(RestoreDestination::node)
                 .toList();
         NewEpoch epoch = new NewEpoch(
                 nodes, places.stream().map(place -> place.in(operation)).toList());
@@ -73,7 +69,7 @@ record RestoreSteps(RestoreParameters parameters, String operation, Unpacker unp
         List<Step> steps = new ArrayList<>();
         steps.add(new UnpackStep(
                 founder + ": unpack the archive beside its data", this, founding, () -> requireRoomAtJoiners(nodes)));
-        steps.add(new StopStep(
+        steps.add(new StopAllNodesStep(
                 "stop " + String.join(", ", all),
                 nodes,
                 ran,
@@ -98,9 +94,9 @@ record RestoreSteps(RestoreParameters parameters, String operation, Unpacker unp
                 () -> {},
                 () -> nodes.founder().service().stop(cluster.patience().stop())));
         String founds = "start " + founder + ": it founds a new epoch from the archive";
-        steps.add(new StartStep(founds, epoch, NewEpoch.FOUNDER));
+        steps.add(new StartInNewEpochStep(founds, epoch, NewEpoch.FOUNDER));
         for (int i = 1; i < places.size(); i++) {
-            steps.add(new StartStep("start " + all.get(i) + ": it joins and receives the data", epoch, i));
+            steps.add(new StartInNewEpochStep("start " + all.get(i) + ": it joins and receives the data", epoch, i));
         }
         if (places.size() > 1) {
             steps.add(strong(cluster, all));
@@ -110,14 +106,16 @@ record RestoreSteps(RestoreParameters parameters, String operation, Unpacker unp
 
     /** A restore or a recovery is over when the cluster is as strong as before. */
     static Step strong(Cluster cluster, List<String> ids) {
-        return new VotesStep("wait until all " + ids.size() + " nodes have a vote and have caught up", cluster, ids);
+        return new AwaitVotersStep(
+                "wait until all " + ids.size() + " nodes have a vote and have caught up", cluster, ids);
     }
 
     /** Each of them receives all data; one that could not would be noticed when the cluster is down already. */
     private void requireRoomAtJoiners(NodeGroup nodes) throws IOException {
         for (int i = 1; i < parameters.places().size(); i++) {
             Node joiner = nodes.all().get(i);
-            Room.require(joiner.id(), joiner.files().view(), place(i).surroundings(), parameters.contentBytes());
+            RestoreSpaceCheck.require(
+                    joiner.id(), joiner.files().view(), place(i).surroundings(), parameters.contentBytes());
         }
     }
 
@@ -147,44 +145,6 @@ record RestoreSteps(RestoreParameters parameters, String operation, Unpacker unp
         return parameters.places().get(index).in(operation);
     }
 
-    /**
-     * Stops all nodes, so that two epochs never run at the same time.
-     *
-     * @param ran those that ran before the operation
-     * @param early whether they were stopped before it began, so that a rollback starts them in any case
-     * @param over whether a later step was done: then this one was, too, whatever runs now
-     * @param before the last thing to do while they run
-     */
-    record StopStep(String name, NodeGroup nodes, List<String> ran, boolean early, Question over, Runnable before)
-            implements Step {
-        @FunctionalInterface
-        interface Question {
-            boolean ask() throws IOException;
-        }
-
-        @Override
-        public boolean isProven() throws IOException {
-            return over.ask() || nodes.areDown();
-        }
-
-        @Override
-        public boolean isBegunEarly() {
-            return early && !ran.isEmpty();
-        }
-
-        @Override
-        public void act(ProgressListener listener) {
-            before.run();
-            nodes.stop();
-        }
-
-        @Override
-        public UndoResult undo(ProgressListener listener) {
-            nodes.start(ran);
-            return UndoResult.UNDONE;
-        }
-    }
-
     /** Fails where something does not hold that must, before it is worth beginning. */
     interface Requirement {
         void check() throws IOException;
@@ -203,19 +163,19 @@ record RestoreSteps(RestoreParameters parameters, String operation, Unpacker unp
 
         @Override
         public void act(ProgressListener listener) throws IOException {
-            data.move(Move.BEGIN_UNPACKING);
+            data.move(DataMove.BEGIN_UNPACKING);
             try {
                 restore.unpack(data.place().unpacking(), listener);
-                data.move(Move.END_UNPACKING);
+                data.move(DataMove.END_UNPACKING);
             } catch (IOException | RuntimeException e) {
-                data.move(Move.DISCARD);
+                data.move(DataMove.DISCARD);
                 throw e;
             }
         }
 
         @Override
         public UndoResult undo(ProgressListener listener) throws IOException {
-            data.move(Move.DISCARD);
+            data.move(DataMove.DISCARD);
             return UndoResult.UNDONE;
         }
     }
@@ -239,13 +199,13 @@ record RestoreSteps(RestoreParameters parameters, String operation, Unpacker unp
         @Override
         public void act(ProgressListener listener) throws IOException {
             stop.run();
-            data.move(Move.PUT_IN_PLACE);
+            data.move(DataMove.PUT_IN_PLACE);
         }
 
         @Override
         public UndoResult undo(ProgressListener listener) throws IOException {
             stop.run();
-            return NodeSteps.undone(data.move(Move.TAKE_OUT));
+            return NodeSteps.undone(data.move(DataMove.TAKE_OUT));
         }
     }
 
@@ -255,11 +215,11 @@ record RestoreSteps(RestoreParameters parameters, String operation, Unpacker unp
      * unpacking begins, so that the program has started by the time that ends.
      */
     static final class StateProof implements Closeable {
-        private final Point point;
-        private final WaitingCommand hash;
+        private final RestorePointSummary point;
+        private final PrestartedCommand hash;
 
         /** @param directory that {@code point} will have been unpacked into */
-        StateProof(OfflineAgent agent, Point point, Path directory) {
+        StateProof(OfflineAgent agent, RestorePointSummary point, Path directory) {
             this.point = point;
             this.hash = agent.prepare(List.of(
                     "hash",
@@ -290,26 +250,6 @@ record RestoreSteps(RestoreParameters parameters, String operation, Unpacker unp
         @Override
         public void close() {
             hash.close();
-        }
-    }
-
-    /** Checks, before anything is stopped, that there is room for the restored data beside the current data. */
-    static final class Room {
-        private static final long OVERHEAD_BYTES = 16L << 20;
-
-        private Room() {}
-
-        /** @throws CtlException {@link ExitCode#NO_ROOM} when there is too little */
-        static void require(String node, FileView files, Path place, long contentBytes) throws IOException {
-            long usable = files.usableBytes(place);
-            long needed = contentBytes + OVERHEAD_BYTES;
-            if (usable < needed) {
-                throw new CtlException(
-                        ExitCode.NO_ROOM,
-                        node + ": " + HumanSize.of(usable) + " are free on the data directory's file system, but "
-                                + HumanSize.of(needed) + " are needed, because the old data is kept",
-                        "check with df -h " + place + " on that node; move older *.backup.* directories away");
-            }
         }
     }
 }

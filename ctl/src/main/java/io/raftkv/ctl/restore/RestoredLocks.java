@@ -1,11 +1,11 @@
 package io.raftkv.ctl.restore;
 
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.SessionApi.SessionResponse;
-import io.raftkv.api.SessionApi.SessionsResponse;
+import io.raftkv.api.SessionResponse;
+import io.raftkv.api.SessionsResponse;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.AgentException;
-import io.raftkv.ctl.client.KeyQuery.StoredEntry;
+import io.raftkv.ctl.client.StoredEntry;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
 import java.nio.charset.StandardCharsets;
@@ -20,18 +20,16 @@ import java.util.function.Supplier;
  *
  * @param incomplete why the list may lack some keys
  */
-record RestoredLocks(List<Lock> locks, Optional<String> incomplete) {
+record RestoredLocks(List<RestoredLock> locks, Optional<String> incomplete) {
     static final RestoredLocks NONE = new RestoredLocks(List.of(), Optional.empty());
 
     private static final int LISTED_MAX = 100;
     /** A new epoch raises the revision counter by at least this much, which separates restored keys from new ones. */
     private static final long EPOCH_REVISION_GAP = 1L << 32;
 
-    record Lock(String key, long revision, String session, String sessionName) {}
-
     /** Reports errors in the result, because the restore itself has already succeeded. */
     static RestoredLocks find(Supplier<AgentClient> cluster) {
-        List<Lock> locks = new ArrayList<>();
+        List<RestoredLock> locks = new ArrayList<>();
         try {
             AgentClient client = cluster.get();
             // A copy of the client has not seen the previous epoch, so it accepts responses from the new one.
@@ -44,7 +42,7 @@ record RestoredLocks(List<Lock> locks, Optional<String> incomplete) {
         }
     }
 
-    private static boolean collect(AgentClient client, List<Lock> locks) {
+    private static boolean collect(AgentClient client, List<RestoredLock> locks) {
         SessionsResponse page = client.sessions(LISTED_MAX);
         long lastRestored = client.hash().revision() - EPOCH_REVISION_GAP;
         for (SessionResponse session : page.sessions()) {
@@ -59,7 +57,8 @@ record RestoredLocks(List<Lock> locks, Optional<String> incomplete) {
                 unlessGone(() -> client.read(key.getBytes(StandardCharsets.UTF_8), false))
                         .map(StoredEntry::revision)
                         .filter(revision -> revision <= lastRestored)
-                        .ifPresent(revision -> locks.add(new Lock(key, revision, session.session(), session.name())));
+                        .ifPresent(revision ->
+                                locks.add(new RestoredLock(key, revision, session.session(), session.name())));
             }
         }
         return !page.hasMore();
@@ -81,7 +80,7 @@ record RestoredLocks(List<Lock> locks, Optional<String> incomplete) {
     }
 
     void addTo(Report report) {
-        for (Lock lock : locks) {
+        for (RestoredLock lock : locks) {
             String holder = ("session " + lock.session() + " " + lock.sessionName()).strip();
             report.line("  restored lock  ", lock.key(), "  revision ", lock.revision(), "  ", holder);
         }

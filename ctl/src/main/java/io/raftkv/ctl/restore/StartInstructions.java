@@ -1,18 +1,15 @@
 package io.raftkv.ctl.restore;
 
-import io.raftkv.ctl.client.AgentClient;
-import io.raftkv.ctl.output.Output;
-import io.raftkv.ctl.hosts.Hosts;
-import io.raftkv.api.NodeApi.ConfigResponse;
+import io.raftkv.api.ConfigResponse;
 import io.raftkv.config.ConfigFile;
-import io.raftkv.config.EffectiveSettings.EffectiveSetting;
-import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.config.EffectiveSetting;
+import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.Endpoint;
 import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.hosts.Hosts;
 import io.raftkv.ctl.hosts.RemoteFile;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.playground.PlaygroundService;
-import io.raftkv.ctl.restore.JoinOrder.Joiner;
+import io.raftkv.ctl.output.Output;
 import io.raftkv.ctl.restore.StartInstructions.NextStart;
 import java.time.Duration;
 import java.util.HashMap;
@@ -41,8 +38,7 @@ public record StartInstructions(NodeEntry node, String file, NextStart next) {
 
     private static Optional<ConfigResponse> running(AgentClient client, NodeEntry node) {
         try {
-            return Optional.of(
-                    client.at(node.http()).withTimeout(ANSWER_MAX).config());
+            return Optional.of(client.at(node.http()).withTimeout(ANSWER_MAX).config());
         } catch (CtlException downOrNotForThisUser) {
             return Optional.empty();
         }
@@ -69,13 +65,13 @@ public record StartInstructions(NodeEntry node, String file, NextStart next) {
     }
 
     /** Whom it would ask for admission. */
-    Joiner joiner() {
+    NodeJoinSettings joiner() {
         List<String> asks =
                 next.value("raft.join_addr").map(StartInstructions::urls).orElse(null);
-        return new Joiner(node.id(), url(node), asks, file);
+        return new NodeJoinSettings(node.id(), url(node), asks, file);
     }
 
-    /** As {@link Joiner} compares them. */
+    /** As {@link NodeJoinSettings} compares them. */
     static String url(NodeEntry node) {
         return Endpoint.parse(node.http()).toString();
     }

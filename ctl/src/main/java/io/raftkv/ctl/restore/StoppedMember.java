@@ -5,15 +5,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.NodeArgument.StoppedNode;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.HostException;
 import io.raftkv.ctl.hosts.OfflineAgent;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.restore.SurvivorChoice.Survivor;
-import io.raftkv.ctl.restore.SurvivorChoice.Survivor.Extent;
-import io.raftkv.ctl.restore.SurvivorChoice.Survivor.Health;
-import io.raftkv.ctl.restore.SurvivorChoice.Survivor.Member;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -48,17 +43,17 @@ final class StoppedMember {
         String start = report.path("start").asText("ok");
         String fenced = report.path("fenced").asText("");
         if (!start.equals("ok")) {
-            return Optional.of(survivor(report, Health.UNUSABLE, "its agent would fail to start: " + start));
+            return Optional.of(survivor(report, SurvivorHealth.UNUSABLE, "its agent would fail to start: " + start));
         }
         if (!fenced.isEmpty()) {
-            return Optional.of(survivor(report, Health.UNUSABLE, "it is " + fenced));
+            return Optional.of(survivor(report, SurvivorHealth.UNUSABLE, "it is " + fenced));
         }
         Answer check = run("check");
         return Optional.of(
                 switch (check.exitCode()) {
-                    case OK -> survivor(report, Health.WHOLE, null);
-                    case UNHEALTHY -> survivor(report, Health.DEGRADED, worst(check.json(), "WARNING"));
-                    default -> survivor(report, Health.UNUSABLE, worst(check.json(), "DAMAGE"));
+                    case OK -> survivor(report, SurvivorHealth.WHOLE, null);
+                    case UNHEALTHY -> survivor(report, SurvivorHealth.DEGRADED, worst(check.json(), "WARNING"));
+                    default -> survivor(report, SurvivorHealth.UNUSABLE, worst(check.json(), "DAMAGE"));
                 });
     }
 
@@ -83,10 +78,10 @@ final class StoppedMember {
         }
     }
 
-    private Survivor survivor(JsonNode report, Health health, String problem) {
-        List<Member> members = new ArrayList<>();
+    private Survivor survivor(JsonNode report, SurvivorHealth health, String problem) {
+        List<KnownMember> members = new ArrayList<>();
         for (JsonNode member : report.path("members")) {
-            members.add(new Member(
+            members.add(new KnownMember(
                     member.path("self").asBoolean() ? node : member.path("name").asText(),
                     member.path("suffrage").asText().equals("Voter")));
         }
@@ -101,7 +96,7 @@ final class StoppedMember {
                 members);
     }
 
-    private static Extent extent(JsonNode report) {
+    private static SurvivorLogExtent extent(JsonNode report) {
         JsonNode log = report.path("wal");
         long term = log.path("last_term").asLong();
         long index = log.path("last_index").asLong();
@@ -118,7 +113,7 @@ final class StoppedMember {
             }
         }
         JsonNode keys = report.path("state").path("key_count");
-        return new Extent(
+        return new SurvivorLogExtent(
                 term,
                 index,
                 log.path("last_stamp").asText(null),

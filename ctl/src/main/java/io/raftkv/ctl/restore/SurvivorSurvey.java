@@ -1,9 +1,9 @@
 package io.raftkv.ctl.restore;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.NodeApi.HealthResponse;
-import io.raftkv.api.NodeApi.StatsResponse;
+import io.raftkv.api.HealthResponse;
 import io.raftkv.api.Problem;
+import io.raftkv.api.StatsResponse;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.Deadline;
@@ -14,12 +14,9 @@ import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.Service;
-import io.raftkv.ctl.hosts.Service.ServiceStatus;
+import io.raftkv.ctl.hosts.ServiceState;
+import io.raftkv.ctl.hosts.ServiceStatus;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.restore.SurvivorChoice.Survivor;
-import io.raftkv.ctl.restore.SurvivorChoice.Survivor.Extent;
-import io.raftkv.ctl.restore.SurvivorChoice.Survivor.Health;
-import io.raftkv.ctl.restore.SurvivorChoice.Survivor.Member;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,7 +24,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * What is left of a cluster without a majority: asked of the agents, of the hosts, and of the files of stopped nodes.
@@ -47,25 +43,6 @@ final class SurvivorSurvey {
     SurvivorSurvey(Invocation invocation) {
         this.invocation = invocation;
         this.context = invocation.context();
-    }
-
-    /**
-     * @param running survivors whose service runs; while there are any, how far they reach is only what their agents
-     *     say
-     * @param gone why other nodes of the inventory are no survivors, by id
-     */
-    record Seen(List<Survivor> survivors, List<String> running, Map<String, String> gone, List<Member> members) {
-        boolean isExact() {
-            return running.isEmpty();
-        }
-
-        QuorumLoss loss() {
-            List<String> down = survivors.stream()
-                    .map(Survivor::node)
-                    .filter(node -> !running.contains(node))
-                    .toList();
-            return new QuorumLoss(survivors, Set.copyOf(down), members);
-        }
     }
 
     private record Glance(Optional<Survivor> survivor, boolean runs, String gone) {
@@ -101,7 +78,7 @@ final class SurvivorSurvey {
      *
      * @throws CtlException when a node leads: then nothing is lost
      */
-    Seen look() {
+    SurvivorProbeResult look() {
         Deadline deadline = Deadline.in(invocation
                 .givenTimeout()
                 .filter(given -> given.compareTo(GIVEN_UP_MAX) < 0)
@@ -120,7 +97,7 @@ final class SurvivorSurvey {
     }
 
     /** @param patient whether there is time left to look again */
-    private Seen lookOnce(boolean patient) {
+    private SurvivorProbeResult lookOnce(boolean patient) {
         if (context.nodes().isEmpty()) {
             throw new CtlException(
                     ExitCode.USAGE,
@@ -160,11 +137,11 @@ final class SurvivorSurvey {
             // files.
             survivors.replaceAll(SurvivorSurvey::withoutTerm);
         }
-        return new Seen(survivors, running, gone, members(survivors, clusterStatus));
+        return new SurvivorProbeResult(survivors, running, gone, members(survivors, clusterStatus));
     }
 
     /** As known by the survivor with the newest data; otherwise, as known by the agents that answer. */
-    private List<Member> members(List<Survivor> survivors, ClusterStatus clusterStatus) {
+    private List<KnownMember> members(List<Survivor> survivors, ClusterStatus clusterStatus) {
         return survivors.stream()
                 .filter(each -> !each.members().isEmpty())
                 .max(Comparator.comparingLong(Survivor::epoch)
@@ -175,13 +152,13 @@ final class SurvivorSurvey {
     }
 
     /** If no agent reports them, the inventory is used until files are read. */
-    private List<Member> membersOf(ClusterStatus clusterStatus) {
-        List<Member> told = clusterStatus.members().stream()
-                .map(node -> new Member(node.id(), node.isVoter()))
+    private List<KnownMember> membersOf(ClusterStatus clusterStatus) {
+        List<KnownMember> told = clusterStatus.members().stream()
+                .map(node -> new KnownMember(node.id(), node.isVoter()))
                 .toList();
         return told.isEmpty()
                 ? context.nodes().stream()
-                        .map(node -> new Member(node.id(), true))
+                        .map(node -> new KnownMember(node.id(), true))
                         .toList()
                 : told;
     }
@@ -190,12 +167,12 @@ final class SurvivorSurvey {
      * An agent reports the members as of the last entry that it knows to be committed. After a restart without a
      * leader, it may know only itself. The inventory is used then, until files are read.
      */
-    private List<Member> withInventory(List<Member> told) {
-        List<Member> members = new ArrayList<>(told);
+    private List<KnownMember> withInventory(List<KnownMember> told) {
+        List<KnownMember> members = new ArrayList<>(told);
         context.nodes().stream()
                 .map(NodeEntry::id)
                 .filter(id -> told.stream().noneMatch(member -> member.name().equals(id)))
-                .forEach(id -> members.add(new Member(id, true)));
+                .forEach(id -> members.add(new KnownMember(id, true)));
         return members;
     }
 
@@ -205,7 +182,7 @@ final class SurvivorSurvey {
         boolean starting = false;
         try {
             ServiceStatus status = service.status();
-            starting = status.state() == ServiceStatus.State.STARTING;
+            starting = status.state() == ServiceState.STARTING;
             if (status.isDown() || status.isBetweenStarts()) {
                 return new StoppedMember(invocation, node)
                         .read()
@@ -240,8 +217,8 @@ final class SurvivorSurvey {
     private Survivor told(NodeEntry node, ClusterStatus clusterStatus) {
         String cluster = null;
         long epoch = 0;
-        Extent extent = Extent.told(0, 0);
-        List<Member> members = withInventory(membersOf(clusterStatus));
+        SurvivorLogExtent extent = SurvivorLogExtent.told(0, 0);
+        List<KnownMember> members = withInventory(membersOf(clusterStatus));
         String leader = "";
         Optional<String> fence = Optional.empty();
         try {
@@ -250,7 +227,8 @@ final class SurvivorSurvey {
             leader = stats.raft().leader();
             cluster = stats.node().clusterId();
             epoch = stats.node().epoch();
-            extent = Extent.told(stats.raft().lastIndex(), stats.raft().commitIndex());
+            extent = SurvivorLogExtent.told(
+                    stats.raft().lastIndex(), stats.raft().commitIndex());
             if (stats.raft().commitIndex() >= stats.raft().lastIndex()) {
                 members = membersOf(clusterStatus);
             }
@@ -261,7 +239,7 @@ final class SurvivorSurvey {
         if (leader != null && !leader.isEmpty()) {
             throw leaderFollowed(node.id() + " follows", leader);
         }
-        Health health = fence.isEmpty() ? Health.WHOLE : Health.UNUSABLE;
+        SurvivorHealth health = fence.isEmpty() ? SurvivorHealth.WHOLE : SurvivorHealth.UNUSABLE;
         return new Survivor(node.id(), cluster, epoch, extent, health, 0, fence.orElse(null), members);
     }
 
@@ -280,7 +258,8 @@ final class SurvivorSurvey {
     }
 
     private static Survivor withoutTerm(Survivor survivor) {
-        Extent told = Extent.told(survivor.extent().index(), survivor.extent().committed());
+        SurvivorLogExtent told = SurvivorLogExtent.told(
+                survivor.extent().index(), survivor.extent().committed());
         return new Survivor(
                 survivor.node(),
                 survivor.clusterId(),

@@ -1,9 +1,7 @@
 package io.raftkv.ctl.review;
 
-import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.api.HistoryResolution;
 import io.raftkv.ctl.output.Stretch;
-import io.raftkv.ctl.review.Facts.SignOff;
-import io.raftkv.ctl.review.Item.Draft;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -32,7 +30,7 @@ abstract class Checks {
 
     /** Shows what happened around a time. */
     static String timeline(Instant time) {
-        Instant hour = Step.HOUR.startOf(time);
+        Instant hour = HistoryResolution.HOUR.startOf(time);
         return "raftkvctl timeline --since " + hour.minus(Duration.ofHours(1)) + " --until "
                 + hour.plus(Duration.ofHours(2));
     }
@@ -41,7 +39,7 @@ abstract class Checks {
      * Something that happened cannot be repaired, only looked into. So it is due for one round of its list or until it is
      * signed off, and a note after that.
      */
-    void happened(Draft item, Instant time, String words, String command) {
+    void happened(ChecklistResultBuilder item, Instant time, String words, String command) {
         if (time.isBefore(facts.openSince(item.chore()))) {
             item.note(words, command);
         } else {
@@ -56,7 +54,7 @@ abstract class Checks {
     }
 
     /** Each kind of event of each node once, with its last time. */
-    void happened(Draft item, Happening.Kind kind) {
+    void happened(ChecklistResultBuilder item, ReportEventKind kind) {
         Map<String, List<Happening>> alike = facts.happenings(lookBack(item.chore())).stream()
                 .filter(each -> each.kind() == kind)
                 .collect(Collectors.groupingBy(Happening::words, LinkedHashMap::new, Collectors.toList()));
@@ -68,7 +66,7 @@ abstract class Checks {
     }
 
     /** Says so if the figures from the nodes' history are incomplete; false if there are none. */
-    boolean hasHistory(Draft item) {
+    boolean hasHistory(ChecklistResultBuilder item) {
         item.notSeen(facts.pasts().gaps());
         if (facts.current().isEmpty() && facts.pasts().gaps().isEmpty()) {
             item.notSeen(List.of("the nodes have no history for this period"));
@@ -77,7 +75,7 @@ abstract class Checks {
     }
 
     /** A count against that of the time before, for sources that are not the history. */
-    void compare(Draft item, String noun, List<Instant> times) {
+    void compare(ChecklistResultBuilder item, String noun, List<Instant> times) {
         if (!facts.begun().isAfter(facts.earlier())) {
             Stretch before = new Stretch(facts.earlier(), facts.period().since());
             item.trend(Words.count(times.stream().filter(before::contains).count(), noun)
@@ -91,7 +89,7 @@ abstract class Checks {
      * @param evidence when the product last saw it done
      * @return when it was last done, by that or by somebody's word
      */
-    Optional<Instant> lastDone(Draft item, Optional<Instant> evidence) {
+    Optional<Instant> lastDone(ChecklistResultBuilder item, Optional<Instant> evidence) {
         Optional<SignOff> signed = Optional.ofNullable(facts.signOffs().get(item.chore()))
                 .filter(word -> evidence.isEmpty() || word.time().isAfter(evidence.get()));
         signed.ifPresent(word -> item.figure("signed off on " + facts.day(word.time()) + " by " + word.by()));
@@ -99,14 +97,14 @@ abstract class Checks {
     }
 
     /** A person's task is due one round after it was last done, or after the cluster began. */
-    void recurring(Draft item, Optional<Instant> done, String task, String... commands) {
+    void recurring(ChecklistResultBuilder item, Optional<Instant> done, String task, String... commands) {
         if (done.isEmpty()) {
             item.later();
         }
         oneRoundAfter(item, done.orElse(facts.begun()), task, commands);
     }
 
-    private void oneRoundAfter(Draft item, Instant time, String task, String... commands) {
+    private void oneRoundAfter(ChecklistResultBuilder item, Instant time, String task, String... commands) {
         Instant next = time.plus(item.chore().cadence().length());
         if (next.isAfter(facts.now())) {
             item.next(task + " (due " + facts.day(next) + ")");
@@ -120,9 +118,9 @@ abstract class Checks {
     }
 
     /** A person's task that is due one round after something gave cause for it. */
-    void afterCauses(Draft item, String noun, List<Cause> causes, String task) {
+    void afterCauses(ChecklistResultBuilder item, String noun, List<TaskTrigger> causes, String task) {
         Optional<Instant> done = lastDone(item, Optional.empty());
-        List<Cause> open = causes.stream()
+        List<TaskTrigger> open = causes.stream()
                 .filter(cause -> done.isEmpty() || cause.time().isAfter(done.get()))
                 .toList();
         String since = done.isPresent() ? " since then" : " recorded";
@@ -131,11 +129,11 @@ abstract class Checks {
             return;
         }
         item.figure(Words.count(open.size(), noun) + since + ": "
-                + Words.tally(open.stream().map(Cause::words)));
+                + Words.tally(open.stream().map(TaskTrigger::words)));
         item.later();
         oneRoundAfter(
-                item, Collections.min(open, Comparator.comparing(Cause::time)).time(), task);
+                item,
+                Collections.min(open, Comparator.comparing(TaskTrigger::time)).time(),
+                task);
     }
-
-    record Cause(Instant time, String words) {}
 }

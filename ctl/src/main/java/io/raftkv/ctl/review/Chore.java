@@ -1,9 +1,6 @@
 package io.raftkv.ctl.review;
 
 import com.fasterxml.jackson.annotation.JsonValue;
-import java.time.Duration;
-import java.util.Iterator;
-import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
@@ -35,43 +32,13 @@ enum Chore {
         this.page = page;
     }
 
-    /** How often an item is looked at, and so for how long something that happened keeps it due. */
-    enum Cadence {
-        DAILY("Daily", 1),
-        WEEKLY("Weekly", 7),
-        MONTHLY("Monthly", 31),
-        QUARTERLY("Quarterly", 92);
-
-        private final String title;
-        private final int days;
-
-        Cadence(String title, int days) {
-            this.title = title;
-            this.days = days;
-        }
-
-        String title() {
-            return title;
-        }
-
-        Duration length() {
-            return Duration.ofDays(days);
-        }
-
-        @JsonValue
-        @Override
-        public String toString() {
-            return name().toLowerCase(Locale.ROOT);
-        }
-    }
-
     /** @throws IllegalArgumentException if no item has this id */
     static Chore named(String id) {
         return Stream.of(values())
                 .filter(chore -> chore.name().equalsIgnoreCase(id.strip()))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "there is no item '" + id + "'; choose from " + String.join(", ", new Ids().all())));
+                .orElseThrow(() -> new IllegalArgumentException("there is no item '" + id + "'; choose from "
+                        + String.join(", ", new ChecklistItemIds().all())));
     }
 
     Cadence cadence() {
@@ -95,17 +62,5 @@ enum Chore {
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);
-    }
-
-    /** For help and completion. */
-    static final class Ids implements Iterable<String> {
-        private List<String> all() {
-            return Stream.of(values()).map(Chore::toString).toList();
-        }
-
-        @Override
-        public Iterator<String> iterator() {
-            return all().iterator();
-        }
     }
 }

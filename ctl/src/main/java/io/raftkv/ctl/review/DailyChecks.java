@@ -1,11 +1,10 @@
 package io.raftkv.ctl.review;
 
-import io.raftkv.api.HistoryApi.Measure;
-import io.raftkv.api.HistoryApi.Step;
-import io.raftkv.ctl.cluster.ClusterStatus.Finding;
+import io.raftkv.api.HistoryMetric;
+import io.raftkv.api.HistoryResolution;
+import io.raftkv.ctl.cluster.ClusterFinding;
 import io.raftkv.ctl.cluster.NodeStatus;
-import io.raftkv.ctl.monitor.FiredAlerts.Episode;
-import io.raftkv.ctl.review.Item.Draft;
+import io.raftkv.ctl.monitor.FiredAlert;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -29,7 +28,7 @@ final class DailyChecks extends Checks {
     }
 
     private Item alerts() {
-        Draft item = new Draft(Chore.ALERTS);
+        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.ALERTS);
         item.figure(
                 "the cluster is currently " + facts.status().verdict().name().toLowerCase(Locale.ROOT));
         facts.status().findings().stream()
@@ -39,11 +38,11 @@ final class DailyChecks extends Checks {
         if (facts.alerts().isBlind()) {
             return item.item();
         }
-        List<Episode> all = facts.alerts().found();
-        List<Episode> fired = firedSince(facts.period().since());
+        List<FiredAlert> all = facts.alerts().found();
+        List<FiredAlert> fired = firedSince(facts.period().since());
         item.figure(Words.count(fired.size(), "alert") + " fired"
-                + (fired.isEmpty() ? "" : ": " + Words.tally(fired.stream().map(Episode::name))));
-        compare(item, "alert", all.stream().map(Episode::since).toList());
+                + (fired.isEmpty() ? "" : ": " + Words.tally(fired.stream().map(FiredAlert::name))));
+        compare(item, "alert", all.stream().map(FiredAlert::since).toList());
         all.stream()
                 .filter(alert -> alert.until() == null)
                 .forEach(alert -> item.due(
@@ -52,7 +51,7 @@ final class DailyChecks extends Checks {
                         "raftkvctl doctor"));
         firedSince(lookBack(Chore.ALERTS)).stream()
                 .filter(alert -> alert.until() != null)
-                .max(Comparator.comparing(Episode::until))
+                .max(Comparator.comparing(FiredAlert::until))
                 .ifPresent(last -> happened(
                         item,
                         last.until(),
@@ -61,15 +60,15 @@ final class DailyChecks extends Checks {
         return item.item();
     }
 
-    private List<Episode> firedSince(Instant time) {
+    private List<FiredAlert> firedSince(Instant time) {
         return facts.alerts().found().stream()
                 .filter(alert -> alert.until() == null || alert.until().isAfter(time))
                 .toList();
     }
 
     private Item errors() {
-        Draft item = new Draft(Chore.ERRORS);
-        happened(item, Happening.Kind.FAULT);
+        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.ERRORS);
+        happened(item, ReportEventKind.FAULT);
         // A node that died records that when it starts again.
         item.notSeen(facts.pasts().found().stream()
                 .filter(past -> !facts.status().require(past.id()).isUp())
@@ -81,7 +80,7 @@ final class DailyChecks extends Checks {
         History current = facts.current();
         item.figure(failures(current));
         facts.before().ifPresent(before -> item.trend(failures(before) + " in the previous period"));
-        History hours = facts.hours().from(Step.HOUR.startOf(lookBack(Chore.ERRORS)));
+        History hours = facts.hours().from(HistoryResolution.HOUR.startOf(lookBack(Chore.ERRORS)));
         NavigableMap<Instant, Long> served = hours.sums(History.REQUESTS);
         hours.sums(History.FAILURES).descendingMap().entrySet().stream()
                 .filter(hour -> hour.getValue() >= FAILURES_MIN
@@ -97,12 +96,12 @@ final class DailyChecks extends Checks {
     }
 
     private static String failures(History history) {
-        return Words.count(history.sum(List.of(Measure.REFUSALS)), "rejected request") + " and "
-                + Words.count(history.sum(List.of(Measure.ERRORS)), "error");
+        return Words.count(history.sum(List.of(HistoryMetric.REFUSALS)), "rejected request") + " and "
+                + Words.count(history.sum(List.of(HistoryMetric.ERRORS)), "error");
     }
 
     private Item disk() {
-        Draft item = new Draft(Chore.DISK);
+        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.DISK);
         List<NodeStatus> nodes = facts.status().nodes();
         item.notSeen(nodes.stream()
                 .filter(node -> node.diskFreeBytes() == null)
@@ -117,26 +116,26 @@ final class DailyChecks extends Checks {
                                     + "% used)" + (nodes.size() > 1 ? ", the least of all nodes" : ""));
                     facts.current()
                             .ofNode(node.id())
-                            .perWeek(Measure.FREE_BYTES)
+                            .perWeek(HistoryMetric.FREE_BYTES)
                             .ifPresent(change -> item.trend("free space " + (change > 0 ? "up" : "down") + " "
                                     + Words.bytes(Math.abs(change)) + " per week"));
                 });
-        for (Finding finding : facts.status().findings()) {
+        for (ClusterFinding finding : facts.status().findings()) {
             if (isAboutDisk(finding) && finding.isFailure()) {
                 item.due(words(finding), "raftkvctl doctor");
             } else if (isAboutDisk(finding)) {
                 item.note(words(finding));
             }
         }
-        happened(item, Happening.Kind.ROOM);
+        happened(item, ReportEventKind.ROOM);
         return item.item();
     }
 
-    private static boolean isAboutDisk(Finding finding) {
+    private static boolean isAboutDisk(ClusterFinding finding) {
         return finding.code().equals("DISK") || finding.code().equals("DISK_RESERVE");
     }
 
-    private static String words(Finding finding) {
+    private static String words(ClusterFinding finding) {
         return (finding.node() == null ? "" : finding.node() + ": ") + Words.discreet(finding.evidence());
     }
 }

@@ -1,12 +1,9 @@
 package io.raftkv.ctl.review;
 
-import io.raftkv.api.HistoryApi.Step;
-import io.raftkv.ctl.access.Protection;
-import io.raftkv.ctl.backup.ScheduledRuns;
-import io.raftkv.ctl.client.CertificateExpiry;
+import io.raftkv.api.HistoryResolution;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
-import io.raftkv.ctl.monitor.FiredAlerts.Episode;
+import io.raftkv.ctl.monitor.FiredAlert;
 import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.ctl.output.Stretch;
 import io.raftkv.ctl.past.Forecast;
@@ -19,10 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -40,89 +35,14 @@ record Facts(
         ClusterStatus status,
         Seen<NodePast> pasts,
         History detail,
-        Seen<Episode> alerts,
-        Seen<Request> requests,
-        Seen<Run> commands,
-        Seen<Snapshots> snapshots,
-        Seen<Guard> guards,
-        Seen<Credential> tokens,
-        Seen<Shelf> shelves,
+        Seen<FiredAlert> alerts,
+        Seen<AuditLogRequest> requests,
+        Seen<CompletedCommand> commands,
+        Seen<NodeSnapshotSummary> snapshots,
+        Seen<NodeSecuritySummary> guards,
+        Seen<TokenUsageSummary> tokens,
+        Seen<ClusterBackupSummary> shelves,
         Map<Chore, SignOff> signOffs) {
-
-    /**
-     * A line of an audit trail.
-     *
-     * @param denials how many requests were answered with 401 or 403; one line can stand for many
-     */
-    record Request(Instant time, String who, String address, String route, boolean succeeded, int denials) {}
-
-    /**
-     * A command that ended well.
-     *
-     * @param name one of {@link #KNOWN}, without arguments
-     * @param ours whether it was about this cluster
-     */
-    record Run(Instant time, String name, boolean ours) {
-        static final List<String> CHANGES = List.of(
-                "config apply",
-                "access enable",
-                "access disable",
-                "auth enable",
-                "auth disable",
-                "access close",
-                "access open",
-                "restore run",
-                "recover quorum");
-        static final List<String> RECOVERIES = List.of("restore run", "recover quorum");
-        static final List<String> BENCHMARKS = List.of("bench run", "bench compare");
-        static final Set<String> KNOWN = Stream.of(CHANGES, RECOVERIES, BENCHMARKS)
-                .flatMap(List::stream)
-                .collect(Collectors.toUnmodifiableSet());
-    }
-
-    /** @param logEntries since the newest snapshot */
-    record Snapshots(String node, Optional<Instant> newest, long logEntries) {}
-
-    /** What protects one node. */
-    record Guard(String node, Protection protection, List<CertificateExpiry> certificates) {}
-
-    /**
-     * A token, as one node knows it.
-     *
-     * @param renewed when it got its secret
-     * @param forBackups whether that is all it may do, as with the token of a schedule
-     */
-    record Credential(
-            String name, Instant renewed, Optional<Instant> end, boolean used, boolean admin, boolean forBackups) {}
-
-    /**
-     * This cluster's part of a repository.
-     *
-     * @param option that names the repository in a command, with a blank before it; empty if none is needed
-     * @param copy whether it only gets copies of another one
-     * @param lost the id of the newest backup, if that cannot be restored
-     * @param maxAge of the newest verified backup
-     */
-    record Shelf(
-            String name,
-            String option,
-            boolean copy,
-            List<Backup> verified,
-            Optional<String> lost,
-            boolean lastRunFailed,
-            Optional<Instant> goodDrill,
-            Optional<Instant> failedDrill,
-            ScheduledRuns scheduled,
-            Duration maxAge) {}
-
-    record Backup(Instant time, long sizeBytes, boolean full) {}
-
-    /** Somebody said that an item is done. */
-    record SignOff(long atMillis, String by) {
-        Instant time() {
-            return Instant.ofEpochMilli(atMillis);
-        }
-    }
 
     Instant now() {
         return period.until();
@@ -134,7 +54,7 @@ record Facts(
     }
 
     History hours() {
-        return History.of(Step.HOUR, pasts.found());
+        return History.of(HistoryResolution.HOUR, pasts.found());
     }
 
     History current() {

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.review;
 
-import io.raftkv.api.HistoryApi.Event;
+import io.raftkv.api.HistoryEvent;
 import io.raftkv.ctl.past.NodePast;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -12,42 +12,35 @@ import java.util.function.BiConsumer;
  *
  * @param words begin with the node's id
  */
-record Happening(Instant time, String node, Kind kind, String words) {
-    enum Kind {
-        START,
-        UPGRADE,
-        LEADER,
-        FAULT,
-        ROOM,
-        SNAPSHOT
-    }
+record Happening(Instant time, String node, ReportEventKind kind, String words) {
 
     static List<Happening> of(NodePast past) {
         List<Happening> all = new ArrayList<>();
         String version = null;
-        for (Event event : past.events()) {
-            BiConsumer<Kind, String> add = (kind, words) ->
+        for (HistoryEvent event : past.events()) {
+            BiConsumer<ReportEventKind, String> add = (kind, words) ->
                     all.add(new Happening(event.time().minus(past.clockAhead()), past.id(), kind, past.id() + words));
             switch (event.code()) {
-                case Event.STARTED -> {
+                case HistoryEvent.STARTED -> {
                     String before = version;
                     version = event.details().getOrDefault("version", before);
                     if (before == null || before.equals(version)) {
-                        add.accept(Kind.START, " started");
+                        add.accept(ReportEventKind.START, " started");
                     } else {
-                        add.accept(Kind.UPGRADE, " started with version " + version);
+                        add.accept(ReportEventKind.UPGRADE, " started with version " + version);
                     }
                 }
-                case Event.LEADER_WON -> add.accept(Kind.LEADER, " became leader");
-                case Event.FAILED -> add.accept(Kind.FAULT, " failed");
-                case Event.VANISHED -> add.accept(Kind.FAULT, " terminated unexpectedly");
-                case Event.NOT_STARTED -> add.accept(Kind.FAULT, " could not start");
-                case Event.FILES_GONE -> add.accept(Kind.FAULT, " lost data files while running");
-                case Event.DATA_DIFFERS -> add.accept(Kind.FAULT, " detected replica divergence");
-                case Event.FENCED -> add.accept(Kind.FAULT, " was fenced");
-                case Event.ROOM_LOW -> add.accept(Kind.ROOM, " ran out of disk space");
-                case Event.SNAPSHOT_FAILED -> add.accept(Kind.SNAPSHOT, " could not take a snapshot");
-                case Event.SNAPSHOT_DAMAGED -> add.accept(Kind.SNAPSHOT, " detected a corrupt snapshot");
+                case HistoryEvent.LEADER_WON -> add.accept(ReportEventKind.LEADER, " became leader");
+                case HistoryEvent.FAILED -> add.accept(ReportEventKind.FAULT, " failed");
+                case HistoryEvent.VANISHED -> add.accept(ReportEventKind.FAULT, " terminated unexpectedly");
+                case HistoryEvent.NOT_STARTED -> add.accept(ReportEventKind.FAULT, " could not start");
+                case HistoryEvent.FILES_GONE -> add.accept(ReportEventKind.FAULT, " lost data files while running");
+                case HistoryEvent.DATA_DIFFERS -> add.accept(ReportEventKind.FAULT, " detected replica divergence");
+                case HistoryEvent.FENCED -> add.accept(ReportEventKind.FAULT, " was fenced");
+                case HistoryEvent.ROOM_LOW -> add.accept(ReportEventKind.ROOM, " ran out of disk space");
+                case HistoryEvent.SNAPSHOT_FAILED -> add.accept(ReportEventKind.SNAPSHOT, " could not take a snapshot");
+                case HistoryEvent.SNAPSHOT_DAMAGED ->
+                    add.accept(ReportEventKind.SNAPSHOT, " detected a corrupt snapshot");
                 default -> {} // the timeline has them all
             }
         }
@@ -55,6 +48,6 @@ record Happening(Instant time, String node, Kind kind, String words) {
     }
 
     boolean isTrouble() {
-        return kind == Kind.FAULT || kind == Kind.ROOM || kind == Kind.SNAPSHOT;
+        return kind == ReportEventKind.FAULT || kind == ReportEventKind.ROOM || kind == ReportEventKind.SNAPSHOT;
     }
 }

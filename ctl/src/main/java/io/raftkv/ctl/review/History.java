@@ -1,8 +1,8 @@
 package io.raftkv.ctl.review;
 
-import io.raftkv.api.HistoryApi.Measure;
-import io.raftkv.api.HistoryApi.Sample;
-import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.api.HistoryMetric;
+import io.raftkv.api.HistoryResolution;
+import io.raftkv.api.HistorySample;
 import io.raftkv.ctl.past.NodePast;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,12 +21,13 @@ import java.util.function.ToLongFunction;
  *
  * @param nodes the samples of each node, the oldest first
  */
-record History(Step step, SortedMap<String, List<Sample>> nodes) {
-    static final List<Measure> REQUESTS = List.of(Measure.GETS, Measure.PUTS, Measure.DELETES, Measure.LISTS);
-    static final List<Measure> FAILURES = List.of(Measure.REFUSALS, Measure.ERRORS);
+record History(HistoryResolution step, SortedMap<String, List<HistorySample>> nodes) {
+    static final List<HistoryMetric> REQUESTS =
+            List.of(HistoryMetric.GETS, HistoryMetric.PUTS, HistoryMetric.DELETES, HistoryMetric.LISTS);
+    static final List<HistoryMetric> FAILURES = List.of(HistoryMetric.REFUSALS, HistoryMetric.ERRORS);
 
-    static History of(Step step, List<NodePast> pasts) {
-        SortedMap<String, List<Sample>> nodes = new TreeMap<>();
+    static History of(HistoryResolution step, List<NodePast> pasts) {
+        SortedMap<String, List<HistorySample>> nodes = new TreeMap<>();
         pasts.forEach(past -> nodes.put(past.id(), past.samples()));
         return new History(step, nodes);
     }
@@ -40,8 +41,8 @@ record History(Step step, SortedMap<String, List<Sample>> nodes) {
         return only(sample -> sample.time().isBefore(time));
     }
 
-    private History only(Predicate<Sample> wanted) {
-        SortedMap<String, List<Sample>> part = new TreeMap<>();
+    private History only(Predicate<HistorySample> wanted) {
+        SortedMap<String, List<HistorySample>> part = new TreeMap<>();
         nodes.forEach(
                 (id, samples) -> part.put(id, samples.stream().filter(wanted).toList()));
         return new History(step, part);
@@ -51,21 +52,21 @@ record History(Step step, SortedMap<String, List<Sample>> nodes) {
         return nodes.values().stream().allMatch(List::isEmpty);
     }
 
-    long sum(List<Measure> measures) {
+    long sum(List<HistoryMetric> measures) {
         return sums(measures).values().stream().mapToLong(Long::longValue).sum();
     }
 
     /** For each minute or hour in which any node ran, the sum over all nodes. */
-    NavigableMap<Instant, Long> sums(List<Measure> measures) {
+    NavigableMap<Instant, Long> sums(List<HistoryMetric> measures) {
         return merged(sample -> measures.stream().mapToLong(sample::get).sum(), Long::sum);
     }
 
     /** For each minute or hour in which any node ran, the highest figure of all nodes. */
-    NavigableMap<Instant, Long> highest(Measure measure) {
+    NavigableMap<Instant, Long> highest(HistoryMetric measure) {
         return merged(sample -> sample.get(measure), Math::max);
     }
 
-    private NavigableMap<Instant, Long> merged(ToLongFunction<Sample> figure, BinaryOperator<Long> both) {
+    private NavigableMap<Instant, Long> merged(ToLongFunction<HistorySample> figure, BinaryOperator<Long> both) {
         NavigableMap<Instant, Long> merged = new TreeMap<>();
         nodes.values()
                 .forEach(samples -> samples.forEach(each -> merged.merge(each.time(), figure.applyAsLong(each), both)));
@@ -73,7 +74,7 @@ record History(Step step, SortedMap<String, List<Sample>> nodes) {
     }
 
     /** The median of a time, over the minutes or hours in which there was something to measure; 0 without any. */
-    long usual(Measure time) {
+    long usual(HistoryMetric time) {
         List<Long> sorted = highest(time).values().stream()
                 .filter(micros -> micros > 0)
                 .sorted()
@@ -81,7 +82,7 @@ record History(Step step, SortedMap<String, List<Sample>> nodes) {
         return sorted.isEmpty() ? 0 : sorted.get((sorted.size() - 1) / 2);
     }
 
-    Optional<Map.Entry<Instant, Long>> peak(Measure measure) {
+    Optional<Map.Entry<Instant, Long>> peak(HistoryMetric measure) {
         return highest(measure).entrySet().stream()
                 .filter(each -> each.getValue() > 0)
                 .max(Map.Entry.comparingByValue());
@@ -89,7 +90,7 @@ record History(Step step, SortedMap<String, List<Sample>> nodes) {
 
     /** Each node counts the same change, unless it was down. */
     long leaderChanges() {
-        return highest(Measure.LEADER_CHANGES).values().stream()
+        return highest(HistoryMetric.LEADER_CHANGES).values().stream()
                 .mapToLong(Long::longValue)
                 .sum();
     }
@@ -99,7 +100,7 @@ record History(Step step, SortedMap<String, List<Sample>> nodes) {
     }
 
     /** By how much a state has changed in a week, on average; empty for less than a day. */
-    Optional<Long> perWeek(Measure state) {
+    Optional<Long> perWeek(HistoryMetric state) {
         NavigableMap<Instant, Long> figures = highest(state);
         long hours = figures.isEmpty()
                 ? 0

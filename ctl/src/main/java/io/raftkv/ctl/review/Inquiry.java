@@ -1,47 +1,39 @@
 package io.raftkv.ctl.review;
 
-import io.raftkv.ctl.client.PrometheusClient;
-import io.raftkv.ctl.cli.PrometheusOptions;
-import io.raftkv.api.AuditResponse.AuditEntry;
+import io.raftkv.api.AuditEntry;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.HistoryApi.Step;
-import io.raftkv.api.NodeApi.StatsResponse;
+import io.raftkv.api.Grant;
+import io.raftkv.api.HistoryResolution;
 import io.raftkv.api.Role;
-import io.raftkv.api.TokenApi.Grant;
-import io.raftkv.api.TokenApi.SecretHash;
-import io.raftkv.api.TokenApi.Token;
-import io.raftkv.api.TokenApi.TokensResponse;
+import io.raftkv.api.SecretHash;
+import io.raftkv.api.StatsResponse;
+import io.raftkv.api.StoredToken;
+import io.raftkv.api.TokensResponse;
 import io.raftkv.check.ProblemWords;
 import io.raftkv.ctl.access.Protection;
-import io.raftkv.ctl.cli.CommandAudit.CommandEntry;
-import io.raftkv.ctl.cli.CommandAudit.UserTrail;
+import io.raftkv.ctl.cli.CommandAuditEntry;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.PrometheusOptions;
+import io.raftkv.ctl.cli.UserAuditLog;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.AgentException;
 import io.raftkv.ctl.client.CertificateExpiry;
 import io.raftkv.ctl.client.MetricsSample;
+import io.raftkv.ctl.client.PrometheusClient;
 import io.raftkv.ctl.cluster.AtOnce;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
-import io.raftkv.ctl.context.Context.Prometheus;
-import io.raftkv.ctl.hosts.Host.Redaction;
+import io.raftkv.ctl.context.PrometheusEndpoint;
+import io.raftkv.ctl.hosts.HostOutputRedactor;
+import io.raftkv.ctl.monitor.FiredAlert;
 import io.raftkv.ctl.monitor.FiredAlerts;
-import io.raftkv.ctl.monitor.FiredAlerts.Episode;
-import io.raftkv.ctl.op.AuditCommand.AgentTrails;
-import io.raftkv.ctl.op.AuditCommand.AuditRow;
+import io.raftkv.ctl.op.AuditRow;
+import io.raftkv.ctl.op.NodeAuditLogReader;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Stretch;
+import io.raftkv.ctl.past.NodeHistoryQuery;
 import io.raftkv.ctl.past.NodePast;
 import io.raftkv.ctl.past.Recall;
-import io.raftkv.ctl.past.Recall.Question;
-import io.raftkv.ctl.review.Chore.Cadence;
-import io.raftkv.ctl.review.Facts.Credential;
-import io.raftkv.ctl.review.Facts.Guard;
-import io.raftkv.ctl.review.Facts.Request;
-import io.raftkv.ctl.review.Facts.Run;
-import io.raftkv.ctl.review.Facts.Shelf;
-import io.raftkv.ctl.review.Facts.SignOff;
-import io.raftkv.ctl.review.Facts.Snapshots;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -79,14 +71,18 @@ final class Inquiry {
         this.status = status;
         this.period = period;
         this.earlier = period.since().minus(period.length());
-        this.earliest = Step.HOUR.startOf(
+        this.earliest = HistoryResolution.HOUR.startOf(
                 Collections.min(List.of(earlier, period.until().minus(LOOKS_BACK))));
     }
 
     /** @param hosts whether to read the history of a node that is down from its machine */
-    Facts facts(boolean hosts, Optional<Prometheus> prometheus, Seen<Shelf> shelves, Map<Chore, SignOff> signOffs) {
+    Facts facts(
+            boolean hosts,
+            Optional<PrometheusEndpoint> prometheus,
+            Seen<ClusterBackupSummary> shelves,
+            Map<Chore, SignOff> signOffs) {
         Recall recall = invocation.history(status, hosts);
-        Seen<NodePast> hours = pasts(recall, status.nodes(), Step.HOUR, earliest);
+        Seen<NodePast> hours = pasts(recall, status.nodes(), HistoryResolution.HOUR, earliest);
         return new Facts(
                 period,
                 ZoneId.systemDefault(),
@@ -109,11 +105,11 @@ final class Inquiry {
         return Words.discreet(ProblemWords.of(problem));
     }
 
-    private Seen<NodePast> pasts(Recall recall, List<NodeStatus> nodes, Step step, Instant since) {
+    private Seen<NodePast> pasts(Recall recall, List<NodeStatus> nodes, HistoryResolution step, Instant since) {
         SortedMap<String, Seen<NodePast>> told = new TreeMap<>();
         // A node whose clock is ahead has its newest samples in our future.
-        Question question =
-                new Question(step, step.startOf(since), period.until().plus(Duration.ofDays(1)));
+        NodeHistoryQuery question =
+                new NodeHistoryQuery(step, step.startOf(since), period.until().plus(Duration.ofDays(1)));
         for (NodePast past : recall.of(nodes, question)) {
             told.put(
                     past.id(),
@@ -132,25 +128,27 @@ final class Inquiry {
         if (young || period.length().compareTo(SHORT) <= 0) {
             List<NodeStatus> nodes =
                     hours.stream().map(past -> status.require(past.id())).toList();
-            Seen<NodePast> minutes = pasts(recall, nodes, Step.MINUTE, earlier);
+            Seen<NodePast> minutes = pasts(recall, nodes, HistoryResolution.MINUTE, earlier);
             if (minutes.gaps().isEmpty()) {
-                return History.of(Step.MINUTE, minutes.found());
+                return History.of(HistoryResolution.MINUTE, minutes.found());
             }
         }
-        return History.of(Step.HOUR, hours);
+        return History.of(HistoryResolution.HOUR, hours);
     }
 
-    private Seen<Episode> alerts(Prometheus server) {
+    private Seen<FiredAlert> alerts(PrometheusEndpoint server) {
         Instant since = Collections.min(List.of(earlier, period.until().minus(Cadence.DAILY.length())));
-        try (PrometheusClient client = PrometheusOptions.client(server, invocation)) { return Seen.of(FiredAlerts.of(client, invocation.context().name(), status, new Stretch(since, period.until())));
+        try (PrometheusClient client = PrometheusOptions.client(server, invocation)) {
+            return Seen.of(
+                    FiredAlerts.of(client, invocation.context().name(), status, new Stretch(since, period.until())));
         } catch (IOException | CtlException e) {
             return Seen.failure(words(e));
         }
     }
 
-    private Seen<Request> requests() {
+    private Seen<AuditLogRequest> requests() {
         Seen<AuditEntry> lines = ofAgents((id, agent) -> {
-            List<AuditEntry> entries = AgentTrails.read(agent, earliest, AUDIT_LINES_MAX);
+            List<AuditEntry> entries = NodeAuditLogReader.read(agent, earliest, AUDIT_LINES_MAX);
             String oldest = entries.size() < AUDIT_LINES_MAX
                     ? null
                     : entries.get(entries.size() - 1).time();
@@ -166,12 +164,12 @@ final class Inquiry {
                 AuditRow.ofAgents(lines.found()).stream().map(Inquiry::request).toList());
     }
 
-    private static Request request(AuditRow row) {
+    private static AuditLogRequest request(AuditRow row) {
         boolean denied = row.result().equals(ErrorCode.UNAUTHENTICATED.name())
                 || row.result().equals(ErrorCode.FORBIDDEN.name());
-        return new Request(
+        return new AuditLogRequest(
                 Instant.parse(row.time()),
-                Redaction.of(String.valueOf(row.who())),
+                HostOutputRedactor.of(String.valueOf(row.who())),
                 String.valueOf(row.from()).replaceFirst(" via .*", ""),
                 row.what(),
                 row.succeeded(),
@@ -179,16 +177,17 @@ final class Inquiry {
     }
 
     /** This trail has names of keys, so nothing is taken from it but the names of a few commands. */
-    private Seen<Run> commands() {
+    private Seen<CompletedCommand> commands() {
         try {
-            List<Run> runs = new ArrayList<>();
-            for (CommandEntry entry : UserTrail.of(invocation.environment()).since(Instant.EPOCH)) {
+            List<CompletedCommand> runs = new ArrayList<>();
+            for (CommandAuditEntry entry :
+                    UserAuditLog.of(invocation.environment()).since(Instant.EPOCH)) {
                 String name = entry.argv().stream().limit(2).collect(Collectors.joining(" "));
-                if (Run.KNOWN.contains(name) && Objects.equals(entry.exitCode(), 0)) {
+                if (CompletedCommand.KNOWN.contains(name) && Objects.equals(entry.exitCode(), 0)) {
                     boolean ours = entry.cluster() == null || status.clusterId() == null
                             ? status.name().equals(entry.context())
                             : entry.cluster().startsWith(status.clusterId());
-                    runs.add(new Run(Instant.parse(entry.time()), name, ours));
+                    runs.add(new CompletedCommand(Instant.parse(entry.time()), name, ours));
                 }
             }
             return Seen.of(runs);
@@ -197,31 +196,31 @@ final class Inquiry {
         }
     }
 
-    private static Seen<Snapshots> snapshots(String id, AgentClient agent) {
+    private static Seen<NodeSnapshotSummary> snapshots(String id, AgentClient agent) {
         StatsResponse stats = agent.stats();
         Optional<Instant> newest = Optional.of(stats.snapshot().lastTimestampMillis())
                 .filter(millis -> millis > 0)
                 .map(Instant::ofEpochMilli);
-        return Seen.of(List.of(new Snapshots(id, newest, stats.raft().logEntries())));
+        return Seen.of(List.of(new NodeSnapshotSummary(id, newest, stats.raft().logEntries())));
     }
 
-    private static Seen<Guard> guard(String id, AgentClient agent) {
+    private static Seen<NodeSecuritySummary> guard(String id, AgentClient agent) {
         Protection protection = Protection.of(agent.config());
         List<CertificateExpiry> certificates = CertificateExpiry.of(MetricsSample.parse(agent.metrics()));
-        return Seen.of(List.of(new Guard(id, protection, certificates)));
+        return Seen.of(List.of(new NodeSecuritySummary(id, protection, certificates)));
     }
 
     /** Each node knows all tokens, but only their use on itself. */
-    private Seen<Credential> tokens() {
+    private Seen<TokenUsageSummary> tokens() {
         Seen<TokensResponse> answers = ofAgents((id, agent) -> Seen.of(List.of(agent.tokens(true))));
         Set<String> used = answers.found().stream()
                 .flatMap(answer -> answer.tokens().stream())
                 .filter(token -> token.lastUsedMs() != null)
-                .map(Token::name)
+                .map(StoredToken::name)
                 .collect(Collectors.toSet());
         return answers.with(answers.found().stream().max(Comparator.comparingLong(TokensResponse::revision)).stream()
                 .flatMap(newest -> newest.tokens().stream())
-                .map(token -> new Credential(
+                .map(token -> new TokenUsageSummary(
                         token.name(),
                         Instant.ofEpochMilli(token.secrets().stream()
                                 .mapToLong(SecretHash::sinceMs)

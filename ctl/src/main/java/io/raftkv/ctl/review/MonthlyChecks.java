@@ -1,14 +1,8 @@
 package io.raftkv.ctl.review;
 
-import io.raftkv.api.HistoryApi.Measure;
-import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.api.HistoryMetric;
+import io.raftkv.api.HistoryResolution;
 import io.raftkv.ctl.past.Forecast;
-import io.raftkv.ctl.review.Checks.Cause;
-import io.raftkv.ctl.review.Facts.Credential;
-import io.raftkv.ctl.review.Facts.Request;
-import io.raftkv.ctl.review.Facts.Run;
-import io.raftkv.ctl.review.Facts.Shelf;
-import io.raftkv.ctl.review.Item.Draft;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -49,38 +43,46 @@ final class MonthlyChecks extends Checks {
     }
 
     private Item audit() {
-        Draft item = new Draft(Chore.AUDIT);
+        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.AUDIT);
         item.notSeen(facts.requests().gaps());
         if (facts.requests().isBlind()) {
             return item.item();
         }
-        List<Request> done =
-                facts.requests().found().stream().filter(Request::succeeded).toList();
-        List<Request> lately = since(done, facts.period().since());
+        List<AuditLogRequest> done = facts.requests().found().stream()
+                .filter(AuditLogRequest::succeeded)
+                .toList();
+        List<AuditLogRequest> lately = since(done, facts.period().since());
         item.figure(Words.count(lately.size(), "administrative request")
-                + (lately.isEmpty() ? "" : " by " + Words.tally(lately.stream().map(Request::who))));
-        compare(item, "administrative request", done.stream().map(Request::time).toList());
-        List<Request> denied = facts.requests().found().stream()
+                + (lately.isEmpty() ? "" : " by " + Words.tally(lately.stream().map(AuditLogRequest::who))));
+        compare(
+                item,
+                "administrative request",
+                done.stream().map(AuditLogRequest::time).toList());
+        List<AuditLogRequest> denied = facts.requests().found().stream()
                 .filter(each -> each.denials() > 0)
                 .toList();
-        List<Request> deniedLately = since(denied, facts.period().since());
-        item.figure(
-                Words.count(deniedLately.stream().mapToLong(Request::denials).sum(), "request") + " denied"
-                        + (deniedLately.isEmpty() ? "" : ", from " + addresses(deniedLately)));
+        List<AuditLogRequest> deniedLately = since(denied, facts.period().since());
+        item.figure(Words.count(
+                        deniedLately.stream()
+                                .mapToLong(AuditLogRequest::denials)
+                                .sum(),
+                        "request") + " denied" + (deniedLately.isEmpty() ? "" : ", from " + addresses(deniedLately)));
         String list = "raftkvctl audit list --since " + lookBack(Chore.AUDIT).truncatedTo(ChronoUnit.SECONDS);
         since(denied, lookBack(Chore.AUDIT)).stream()
                 .collect(Collectors.groupingBy(
-                        each -> Step.HOUR.startOf(each.time()), TreeMap::new, Collectors.toList()))
+                        each -> HistoryResolution.HOUR.startOf(each.time()), TreeMap::new, Collectors.toList()))
                 .descendingMap()
                 .entrySet()
                 .stream()
-                .filter(hour ->
-                        hour.getValue().stream().mapToLong(Request::denials).sum() >= DENIALS_AN_HOUR)
+                .filter(hour -> hour.getValue().stream()
+                                .mapToLong(AuditLogRequest::denials)
+                                .sum()
+                        >= DENIALS_AN_HOUR)
                 .findFirst()
                 .ifPresent(hour -> happened(
                         item,
                         hour.getValue().stream()
-                                .map(Request::time)
+                                .map(AuditLogRequest::time)
                                 .max(Comparator.naturalOrder())
                                 .orElseThrow(),
                         "many requests from " + addresses(hour.getValue()) + " were denied in the hour starting "
@@ -88,10 +90,10 @@ final class MonthlyChecks extends Checks {
                         list));
         Set<String> known = done.stream()
                 .filter(each -> each.time().isBefore(facts.period().since()))
-                .map(Request::who)
+                .map(AuditLogRequest::who)
                 .collect(Collectors.toSet());
         List<String> unknown = lately.stream()
-                .map(Request::who)
+                .map(AuditLogRequest::who)
                 .filter(who -> !known.contains(who))
                 .distinct()
                 .toList();
@@ -101,46 +103,47 @@ final class MonthlyChecks extends Checks {
         return item.item();
     }
 
-    private static List<Request> since(List<Request> requests, Instant time) {
+    private static List<AuditLogRequest> since(List<AuditLogRequest> requests, Instant time) {
         return requests.stream().filter(each -> !each.time().isBefore(time)).toList();
     }
 
-    private static String addresses(List<Request> requests) {
-        return Words.some(requests.stream().map(Request::address).distinct().toList());
+    private static String addresses(List<AuditLogRequest> requests) {
+        return Words.some(
+                requests.stream().map(AuditLogRequest::address).distinct().toList());
     }
 
     private Item tokens() {
-        Draft item = new Draft(Chore.TOKENS);
+        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.TOKENS);
         item.notSeen(facts.tokens().gaps());
         if (facts.tokens().isBlind()) {
             return item.item();
         }
-        List<Credential> tokens = facts.tokens().found();
+        List<TokenUsageSummary> tokens = facts.tokens().found();
         item.figure(Words.count(tokens.size(), "token"));
-        tokens.stream().min(Comparator.comparing(Credential::renewed)).ifPresent(oldest -> {
+        tokens.stream().min(Comparator.comparing(TokenUsageSummary::renewed)).ifPresent(oldest -> {
             item.figure("the oldest secret (" + oldest.name() + ") was issued " + facts.ago(oldest.renewed()));
             item.trend(Words.count(
                             tokens.stream()
-                                    .map(Credential::renewed)
+                                    .map(TokenUsageSummary::renewed)
                                     .filter(facts.period()::contains)
                                     .count(),
                             "secret")
                     + " issued in this period");
         });
-        Predicate<Credential> ended =
+        Predicate<TokenUsageSummary> ended =
                 token -> token.end().filter(facts.now()::isAfter).isPresent();
-        Predicate<Credential> ending = ended.negate()
+        Predicate<TokenUsageSummary> ending = ended.negate()
                 .and(token -> token.end()
                         .filter(facts.now().plus(TOKEN_NOTICE)::isAfter)
                         .isPresent());
         // One that was made for a few days is meant to end.
-        Predicate<Credential> lasting = token ->
+        Predicate<TokenUsageSummary> lasting = token ->
                 token.end().filter(token.renewed().plus(TOKEN_NOTICE)::isAfter).isEmpty();
-        Predicate<Credential> old = ended.negate()
+        Predicate<TokenUsageSummary> old = ended.negate()
                 .and(token -> !token.forBackups()
                         && token.renewed().plus(SECRET_AGE_MAX).isBefore(facts.now()));
         String rotate = "raftkvctl token rotate NAME";
-        names(ending.and(lasting).and(Credential::used))
+        names(ending.and(lasting).and(TokenUsageSummary::used))
                 .ifPresent(names -> item.due("in use and expiring within two weeks: " + names, rotate));
         names(old).ifPresent(names -> item.due("not rotated for more than a year: " + names, rotate));
         names(ending.and(lasting).and(token -> !token.used()))
@@ -150,42 +153,42 @@ final class MonthlyChecks extends Checks {
         return item.item();
     }
 
-    private Optional<String> names(Predicate<Credential> wanted) {
+    private Optional<String> names(Predicate<TokenUsageSummary> wanted) {
         List<String> names = facts.tokens().found().stream()
                 .filter(wanted)
-                .map(Credential::name)
+                .map(TokenUsageSummary::name)
                 .toList();
         return names.isEmpty() ? Optional.empty() : Optional.of(Words.some(names));
     }
 
     private Item docs() {
-        Draft item = new Draft(Chore.DOCS);
+        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.DOCS);
         item.notSeen(facts.pasts().gaps());
         item.notSeen(facts.requests().gaps());
         item.notSeen(facts.commands().gaps());
-        List<Cause> changes = new ArrayList<>();
+        List<TaskTrigger> changes = new ArrayList<>();
         facts.requests().found().stream()
                 .filter(request -> request.succeeded() && MEMBERSHIP.containsKey(request.route()))
-                .forEach(request -> changes.add(new Cause(request.time(), MEMBERSHIP.get(request.route()))));
+                .forEach(request -> changes.add(new TaskTrigger(request.time(), MEMBERSHIP.get(request.route()))));
         facts.happenings(Instant.EPOCH).stream()
-                .filter(each -> each.kind() == Happening.Kind.UPGRADE)
-                .forEach(each -> changes.add(new Cause(each.time(), "a node's version changed")));
+                .filter(each -> each.kind() == ReportEventKind.UPGRADE)
+                .forEach(each -> changes.add(new TaskTrigger(each.time(), "a node's version changed")));
         facts.commands().found().stream()
-                .filter(run -> run.ours() && Run.CHANGES.contains(run.name()))
-                .forEach(run -> changes.add(new Cause(run.time(), run.name())));
+                .filter(run -> run.ours() && CompletedCommand.CHANGES.contains(run.name()))
+                .forEach(run -> changes.add(new TaskTrigger(run.time(), run.name())));
         afterCauses(item, "cluster change", changes, "update your cluster documentation");
         return item.item();
     }
 
     private Item restore() {
-        Draft item = new Draft(Chore.RESTORE);
-        Optional<Shelf> first =
+        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.RESTORE);
+        Optional<ClusterBackupSummary> first =
                 facts.shelves().found().stream().filter(shelf -> !shelf.copy()).findFirst();
         if (first.isEmpty()) {
             item.notSeen(facts.shelves().gaps());
             return item.item();
         }
-        Shelf shelf = first.get();
+        ClusterBackupSummary shelf = first.get();
         String drill = "raftkvctl backup drill" + shelf.option();
         item.figure(shelf.goodDrill()
                 .map(time -> "the last successful drill was " + facts.ago(time))
@@ -209,15 +212,16 @@ final class MonthlyChecks extends Checks {
     }
 
     private Item capacity() {
-        Draft item = new Draft(Chore.CAPACITY);
+        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.CAPACITY);
         if (!hasHistory(item)) {
             return item.item();
         }
         History current = facts.current();
-        item.figure(Words.count(current.highest(Measure.KEYS).lastEntry().getValue(), "key") + " with "
-                + Words.bytes(current.highest(Measure.DATA_BYTES).lastEntry().getValue()) + " of data");
-        current.perWeek(Measure.KEYS).ifPresent(keys -> {
-            long bytes = current.perWeek(Measure.DATA_BYTES).orElseThrow();
+        item.figure(Words.count(current.highest(HistoryMetric.KEYS).lastEntry().getValue(), "key") + " with "
+                + Words.bytes(
+                        current.highest(HistoryMetric.DATA_BYTES).lastEntry().getValue()) + " of data");
+        current.perWeek(HistoryMetric.KEYS).ifPresent(keys -> {
+            long bytes = current.perWeek(HistoryMetric.DATA_BYTES).orElseThrow();
             item.trend((keys < 0 ? "" : "+") + Words.number(keys) + " keys and " + (bytes < 0 ? "" : "+")
                     + Words.bytes(bytes) + " per week");
         });
@@ -228,7 +232,7 @@ final class MonthlyChecks extends Checks {
         return item.item();
     }
 
-    private void forecast(Draft item, String what, SortedMap<String, Forecast> nodes) {
+    private void forecast(ChecklistResultBuilder item, String what, SortedMap<String, Forecast> nodes) {
         List<String> young = nodes.keySet().stream()
                 .filter(id -> nodes.get(id) instanceof Forecast.TooFewDays)
                 .toList();

@@ -1,95 +1,29 @@
 package io.raftkv.ctl.review;
 
-import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.api.HistoryResolution;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.DoubleStream;
-import java.util.stream.IntStream;
 
 /**
  * One plot, as SVG. Its lines stretch to any width and its labels keep their size, so it needs no script to fit a phone.
  *
  * @param about what the figures are, with their unit
  */
-record Plot(String title, String about, Scale scale, List<Series> series) {
+record Plot(String title, String about, ChartScale scale, List<ChartSeries> series) {
     /** However long the time is, a line has no more points than this. */
     static final int COLUMNS = 400;
 
     private static final int WIDTH = 1000;
     private static final int HEIGHT = 140;
     private static final int COLOURS = 7;
-    private static final int LINES_MAX = 4;
-
-    enum Scale {
-        NUMBER,
-        /** Of things that have no halves. */
-        WHOLE,
-        PERCENT,
-        BYTES,
-        /** Logarithmic, so that one slow minute does not flatten a month. */
-        MICROS;
-
-        String label(double value) {
-            return switch (this) {
-                case NUMBER, WHOLE -> Words.rounded(value);
-                case PERCENT -> Words.rounded(value) + "%";
-                case BYTES -> Words.bytes(value);
-                case MICROS -> Words.micros(value);
-            };
-        }
-
-        /** Round values, the first at the bottom and the last at the top, at equal distances. */
-        List<Double> ticks(double lowest, double highest) {
-            if (this == MICROS) {
-                int first = (int) Math.floor(Math.log10(lowest));
-                int last = Math.max(first + 1, (int) Math.ceil(Math.log10(highest)));
-                return IntStream.rangeClosed(first, last)
-                        .mapToObj(power -> Math.pow(10, power))
-                        .toList();
-            }
-            double top = highest > 0 ? highest : 1;
-            double unit = this == BYTES ? Math.pow(1024, Math.floor(Math.log(top) / Math.log(1024))) : 1;
-            double least = Math.max(top / unit / LINES_MAX, this == NUMBER || unit > 1 ? 0 : 1);
-            double decade = Math.pow(10, Math.floor(Math.log10(least)));
-            double step = unit
-                    * DoubleStream.of(decade, 2 * decade, 5 * decade, 10 * decade)
-                            .filter(round -> round >= least)
-                            .findFirst()
-                            .orElseThrow();
-            return IntStream.rangeClosed(0, (int) Math.ceil(top / step))
-                    .mapToObj(i -> i * step)
-                    .toList();
-        }
-    }
-
-    /** How a series is drawn, and which value is kept where several fall into one column. */
-    enum Shape {
-        PEAKS,
-        TROUGHS,
-        BARS
-    }
-
-    /** @param values a minute or hour that is missing here is a gap in the line */
-    record Series(String name, Shape shape, NavigableMap<Instant, Double> values, Optional<Projection> projection) {
-        Series(String name, Shape shape, NavigableMap<Instant, Double> values) {
-            this(name, shape, values, Optional.empty());
-        }
-    }
-
-    /** When a series is expected to have fallen to {@code floor}: at the earliest, probably, and at the latest. */
-    record Projection(double floor, Instant earliest, Instant likely, Instant latest) {}
-
-    /** An event, shown above the lines. */
-    record Mark(Instant time, boolean trouble, String words) {}
+    static final int LINES_MAX = 4;
 
     /** @param joined whether the line comes to it without a gap */
     private record Point(int column, Instant time, double value, boolean joined) {}
@@ -102,7 +36,7 @@ record Plot(String title, String about, Scale scale, List<Series> series) {
         return series.stream().allMatch(each -> each.values().isEmpty());
     }
 
-    String html(TimeAxis axis, Step step, List<Mark> marks) {
+    String html(TimeAxis axis, HistoryResolution step, List<ChartMarker> marks) {
         DoubleSummaryStatistics range = series.stream()
                 .flatMap(each -> each.values().values().stream())
                 .mapToDouble(Double::doubleValue)
@@ -127,7 +61,7 @@ record Plot(String title, String about, Scale scale, List<Series> series) {
                 WIDTH, HEIGHT));
         StringBuilder legend = new StringBuilder();
         for (int i = 0; i < series.size(); i++) {
-            Series each = series.get(i);
+            ChartSeries each = series.get(i);
             String colour = "c" + i % COLOURS;
             html.append("<g class=\"" + colour + "\">" + projection(each, axis, ticks) + line(each, axis, step, ticks)
                     + "</g>\n");
@@ -137,8 +71,8 @@ record Plot(String title, String about, Scale scale, List<Series> series) {
     }
 
     /** Events that would cover each other become one mark, trouble first. */
-    private static String marks(TimeAxis axis, List<Mark> marks) {
-        Map<Long, Mark> places = new TreeMap<>();
+    private static String marks(TimeAxis axis, List<ChartMarker> marks) {
+        Map<Long, ChartMarker> places = new TreeMap<>();
         marks.forEach(mark -> places.merge(
                 Math.round(60 * axis.place(mark.time())), mark, (one, other) -> one.trouble() ? one : other));
         return places.values().stream()
@@ -152,7 +86,7 @@ record Plot(String title, String about, Scale scale, List<Series> series) {
                 .collect(Collectors.joining());
     }
 
-    private String line(Series one, TimeAxis axis, Step step, List<Double> ticks) {
+    private String line(ChartSeries one, TimeAxis axis, HistoryResolution step, List<Double> ticks) {
         StringBuilder path = new StringBuilder();
         StringBuilder strokes = new StringBuilder();
         List<Point> points = points(one, axis, step);
@@ -161,7 +95,7 @@ record Plot(String title, String about, Scale scale, List<Series> series) {
             boolean continued = i + 1 < points.size() && points.get(i + 1).joined();
             double y = y(point.value(), ticks);
             String place = Html.format("%.0f %.1f", WIDTH * axis.place(point.time()), y);
-            if (one.shape() == Shape.BARS) {
+            if (one.shape() == SeriesShape.BARS) {
                 strokes.append(point.value() > 0 ? "M" + place + "V" + HEIGHT : "");
             } else if (point.joined() || continued) {
                 path.append(point.joined() ? "L" : "M").append(place);
@@ -172,7 +106,7 @@ record Plot(String title, String about, Scale scale, List<Series> series) {
         return "<path class=\"line\" d=\"" + path + "\"/><path class=\"bars\" d=\"" + strokes + "\"/>";
     }
 
-    private static List<Point> points(Series one, TimeAxis axis, Step step) {
+    private static List<Point> points(ChartSeries one, TimeAxis axis, HistoryResolution step) {
         List<Point> points = new ArrayList<>();
         Instant expected = null;
         for (Map.Entry<Instant, Double> each : one.values().entrySet()) {
@@ -180,8 +114,9 @@ record Plot(String title, String about, Scale scale, List<Series> series) {
             Point point = new Point((int) (COLUMNS * axis.place(time)), time, each.getValue(), time.equals(expected));
             Point last = points.isEmpty() ? null : points.get(points.size() - 1);
             if (last != null && last.column() == point.column()) {
-                boolean further =
-                        one.shape() == Shape.TROUGHS ? point.value() < last.value() : point.value() > last.value();
+                boolean further = one.shape() == SeriesShape.TROUGHS
+                        ? point.value() < last.value()
+                        : point.value() > last.value();
                 Point kept = further ? point : last;
                 points.set(
                         points.size() - 1,
@@ -194,11 +129,11 @@ record Plot(String title, String about, Scale scale, List<Series> series) {
         return points;
     }
 
-    private String projection(Series one, TimeAxis axis, List<Double> ticks) {
+    private String projection(ChartSeries one, TimeAxis axis, List<Double> ticks) {
         if (one.projection().isEmpty() || one.values().isEmpty()) {
             return "";
         }
-        Projection ahead = one.projection().get();
+        ChartProjection ahead = one.projection().get();
         Map.Entry<Instant, Double> last = one.values().lastEntry();
         String start = Html.format("M%.0f %.1f", WIDTH * axis.place(last.getKey()), y(last.getValue(), ticks));
         Function<Instant, String> towards = full -> {
@@ -219,7 +154,7 @@ record Plot(String title, String about, Scale scale, List<Series> series) {
     private double y(double value, List<Double> ticks) {
         double bottom = ticks.get(0);
         double top = ticks.get(ticks.size() - 1);
-        double part = scale == Scale.MICROS ? Math.log(value / bottom) / Math.log(top / bottom) : value / top;
+        double part = scale == ChartScale.MICROS ? Math.log(value / bottom) / Math.log(top / bottom) : value / top;
         return HEIGHT * (1 - Math.min(1, part));
     }
 }

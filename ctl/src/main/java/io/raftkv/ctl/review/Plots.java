@@ -1,14 +1,9 @@
 package io.raftkv.ctl.review;
 
-import io.raftkv.api.HistoryApi;
-import io.raftkv.api.HistoryApi.Measure;
-import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.api.HistoryMetric;
+import io.raftkv.api.HistoryResolution;
+import io.raftkv.api.MetricKind;
 import io.raftkv.ctl.past.Forecast;
-import io.raftkv.ctl.review.Plot.Mark;
-import io.raftkv.ctl.review.Plot.Projection;
-import io.raftkv.ctl.review.Plot.Scale;
-import io.raftkv.ctl.review.Plot.Series;
-import io.raftkv.ctl.review.Plot.Shape;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -33,10 +28,10 @@ final class Plots {
     }
 
     /** They begin where the history does, so that a young cluster fills them too. */
-    String html(List<Mark> marks) {
-        Instant start = history.highest(Measure.SECONDS).firstKey();
+    String html(List<ChartMarker> marks) {
+        Instant start = history.highest(HistoryMetric.SECONDS).firstKey();
         Instant end = Collections.max(
-                List.of(facts.now(), history.highest(Measure.SECONDS).lastKey()));
+                List.of(facts.now(), history.highest(HistoryMetric.SECONDS).lastKey()));
         TimeAxis axis = new TimeAxis(start, end, facts.zone());
         TimeAxis longer =
                 new TimeAxis(start, end.plus(Duration.between(start, end).dividedBy(AHEAD)), facts.zone());
@@ -48,105 +43,116 @@ final class Plots {
 
     private List<Plot> plots() {
         String each = "per " + history.step();
-        String slowest = history.step() == Step.HOUR ? "p99, worst minute of each hour" : "p99 per minute";
+        String slowest = history.step() == HistoryResolution.HOUR ? "p99, worst minute of each hour" : "p99 per minute";
         return List.of(
                 new Plot(
                         "Request rate",
                         "requests per second, all nodes",
-                        Scale.NUMBER,
+                        ChartScale.NUMBER,
                         List.of(
-                                rate("gets", Measure.GETS),
-                                rate("puts", Measure.PUTS),
-                                rate("deletes", Measure.DELETES),
-                                rate("lists", Measure.LISTS))),
+                                rate("gets", HistoryMetric.GETS),
+                                rate("puts", HistoryMetric.PUTS),
+                                rate("deletes", HistoryMetric.DELETES),
+                                rate("lists", HistoryMetric.LISTS))),
                 new Plot(
                         "Rejections and errors",
                         "requests " + each,
-                        Scale.WHOLE,
+                        ChartScale.WHOLE,
                         List.of(
-                                count("rejected", Measure.REFUSALS),
-                                count("failed", Measure.ERRORS),
-                                count("access denied", Measure.DENIALS))),
+                                count("rejected", HistoryMetric.REFUSALS),
+                                count("failed", HistoryMetric.ERRORS),
+                                count("access denied", HistoryMetric.DENIALS))),
                 new Plot(
                         "Request latency",
                         slowest,
-                        Scale.MICROS,
+                        ChartScale.MICROS,
                         List.of(
-                                highest("gets", history, Measure.GET_P99_MICROS),
-                                highest("puts", history, Measure.PUT_P99_MICROS))),
-                new Plot("WAL fsync latency", slowest, Scale.MICROS, ofNodes(Measure.FORCE_P99_MICROS)),
-                new Plot("Keys", "total stored", Scale.WHOLE, List.of(highest("keys", history, Measure.KEYS))),
+                                highest("gets", history, HistoryMetric.GET_P99_MICROS),
+                                highest("puts", history, HistoryMetric.PUT_P99_MICROS))),
+                new Plot("WAL fsync latency", slowest, ChartScale.MICROS, ofNodes(HistoryMetric.FORCE_P99_MICROS)),
+                new Plot(
+                        "Keys",
+                        "total stored",
+                        ChartScale.WHOLE,
+                        List.of(highest("keys", history, HistoryMetric.KEYS))),
                 new Plot(
                         "Data size",
                         "keys and values, and the largest WAL",
-                        Scale.BYTES,
+                        ChartScale.BYTES,
                         List.of(
-                                highest("keys and values", history, Measure.DATA_BYTES),
-                                highest("WAL", history, Measure.LOG_BYTES))),
+                                highest("keys and values", history, HistoryMetric.DATA_BYTES),
+                                highest("WAL", history, HistoryMetric.LOG_BYTES))),
                 freeDisk(),
                 new Plot(
                         "Heap usage",
                         "after garbage collection" + heapLimit(),
-                        Scale.BYTES,
-                        ofNodes(Measure.HEAP_BYTES)),
-                new Plot("CPU usage", "agent process; 100% is one core", Scale.PERCENT, ofNodes(Measure.CPU_PERCENT)),
+                        ChartScale.BYTES,
+                        ofNodes(HistoryMetric.HEAP_BYTES)),
+                new Plot(
+                        "CPU usage",
+                        "agent process; 100% is one core",
+                        ChartScale.PERCENT,
+                        ofNodes(HistoryMetric.CPU_PERCENT)),
                 new Plot(
                         "Network latency",
                         "round trip from the leader to the slowest member",
-                        Scale.MICROS,
-                        List.of(highest("round trip", history, Measure.ROUND_TRIP_MICROS))));
+                        ChartScale.MICROS,
+                        List.of(highest("round trip", history, HistoryMetric.ROUND_TRIP_MICROS))));
     }
 
     private String heapLimit() {
-        long limit = history.highest(Measure.HEAP_MAX_BYTES).lastEntry().getValue();
+        long limit = history.highest(HistoryMetric.HEAP_MAX_BYTES).lastEntry().getValue();
         return limit == 0 ? "" : "; limit " + Words.bytes(limit);
     }
 
     private Plot freeDisk() {
         SortedMap<String, Forecast> forecasts = facts.diskForecasts();
-        List<Series> series = ofNodes(Measure.FREE_BYTES).stream()
-                .map(node -> new Series(
-                        node.name(), Shape.TROUGHS, node.values(), projection(node.name(), forecasts.get(node.name()))))
+        List<ChartSeries> series = ofNodes(HistoryMetric.FREE_BYTES).stream()
+                .map(node -> new ChartSeries(
+                        node.name(),
+                        SeriesShape.TROUGHS,
+                        node.values(),
+                        projection(node.name(), forecasts.get(node.name()))))
                 .toList();
         boolean ahead = series.stream().anyMatch(node -> node.projection().isPresent());
         return new Plot(
                 "Free disk space",
                 ahead ? "with forecast (dashed) and forecast range" : "on the data volume",
-                Scale.BYTES,
+                ChartScale.BYTES,
                 series);
     }
 
-    private Optional<Projection> projection(String node, Forecast forecast) {
+    private Optional<ChartProjection> projection(String node, Forecast forecast) {
         if (!(forecast instanceof Forecast.Full full)) {
             return Optional.empty();
         }
         Instant latest = full.latest().orElse(facts.now().plus(Forecast.HORIZON));
-        return Optional.of(new Projection(facts.reserveBytes(node), full.earliest(), full.likely(), latest));
+        return Optional.of(new ChartProjection(facts.reserveBytes(node), full.earliest(), full.likely(), latest));
     }
 
-    private Series rate(String name, Measure count) {
-        NavigableMap<Instant, Long> seconds = history.highest(Measure.SECONDS);
+    private ChartSeries rate(String name, HistoryMetric count) {
+        NavigableMap<Instant, Long> seconds = history.highest(HistoryMetric.SECONDS);
         NavigableMap<Instant, Double> rates = values(history.sums(List.of(count)));
         rates.replaceAll((time, sum) -> sum / Math.max(1, seconds.get(time)));
-        return new Series(name, Shape.PEAKS, rates);
+        return new ChartSeries(name, SeriesShape.PEAKS, rates);
     }
 
-    private Series count(String name, Measure count) {
-        return new Series(name, Shape.BARS, values(history.sums(List.of(count))));
+    private ChartSeries count(String name, HistoryMetric count) {
+        return new ChartSeries(name, SeriesShape.BARS, values(history.sums(List.of(count))));
     }
 
-    private List<Series> ofNodes(Measure measure) {
+    private List<ChartSeries> ofNodes(HistoryMetric measure) {
         return history.nodes().keySet().stream()
                 .map(id -> highest(id, history.ofNode(id), measure))
                 .toList();
     }
 
-    private static Series highest(String name, History of, Measure measure) {
+    private static ChartSeries highest(String name, History of, HistoryMetric measure) {
         NavigableMap<Instant, Double> values = values(of.highest(measure));
-        if (measure.kind() == HistoryApi.Kind.TIME || measure == Measure.HEAP_BYTES) {
+        if (measure.kind() == MetricKind.TIME || measure == HistoryMetric.HEAP_BYTES) {
             values.values().removeIf(value -> value == 0); // nothing was measured
         }
-        return new Series(name, Shape.PEAKS, values);
+        return new ChartSeries(name, SeriesShape.PEAKS, values);
     }
 
     private static NavigableMap<Instant, Double> values(NavigableMap<Instant, Long> figures) {

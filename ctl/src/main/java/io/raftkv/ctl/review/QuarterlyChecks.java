@@ -1,15 +1,10 @@
 package io.raftkv.ctl.review;
 
-import io.raftkv.api.HistoryApi.Measure;
+import io.raftkv.api.HistoryMetric;
 import io.raftkv.ctl.access.Protection;
 import io.raftkv.ctl.access.Stage;
 import io.raftkv.ctl.client.CertificateExpiry;
-import io.raftkv.ctl.client.CertificateExpiry.Threshold;
-import io.raftkv.ctl.review.Checks.Cause;
-import io.raftkv.ctl.review.Facts.Credential;
-import io.raftkv.ctl.review.Facts.Guard;
-import io.raftkv.ctl.review.Facts.Run;
-import io.raftkv.ctl.review.Item.Draft;
+import io.raftkv.ctl.client.CertificateExpiryThreshold;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -29,7 +24,7 @@ final class QuarterlyChecks extends Checks {
     }
 
     private Item security() {
-        Draft item = new Draft(Chore.SECURITY);
+        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.SECURITY);
         item.notSeen(facts.guards().gaps());
         item.notSeen(facts.tokens().gaps());
         List<String> open = nodes(protection -> protection.tokens() != Stage.CLOSED);
@@ -47,7 +42,7 @@ final class QuarterlyChecks extends Checks {
         List<String> admins = facts.tokens().found().stream()
                 .filter(token -> token.admin()
                         && token.end().filter(facts.now()::isAfter).isEmpty())
-                .map(Credential::name)
+                .map(TokenUsageSummary::name)
                 .toList();
         if (!admins.isEmpty()) {
             item.figure("administrators: " + Words.some(admins));
@@ -67,24 +62,25 @@ final class QuarterlyChecks extends Checks {
     private List<String> nodes(Predicate<Protection> wanted) {
         return facts.guards().found().stream()
                 .filter(guard -> wanted.test(guard.protection()))
-                .map(Guard::node)
+                .map(NodeSecuritySummary::node)
                 .toList();
     }
 
     /** A fresh short-lived certificate must not hide a long-lived one that is due. */
     private Comparator<CertificateExpiry> mostUrgentFirst() {
-        return Comparator.comparing((CertificateExpiry each) -> !each.isWithin(Threshold.WARNING, facts.now()))
-                .thenComparing(each -> !each.isWithin(Threshold.NOTICE, facts.now()))
+        return Comparator.comparing(
+                        (CertificateExpiry each) -> !each.isWithin(CertificateExpiryThreshold.WARNING, facts.now()))
+                .thenComparing(each -> !each.isWithin(CertificateExpiryThreshold.NOTICE, facts.now()))
                 .thenComparing(CertificateExpiry::notAfter);
     }
 
-    private void certificate(Draft item, String node, CertificateExpiry expiry) {
+    private void certificate(ChecklistResultBuilder item, String node, CertificateExpiry expiry) {
         Instant end = expiry.notAfter();
         String words = "the certificate of " + node + (end.isBefore(facts.now()) ? " expired on " : " expires on ")
                 + facts.day(end);
-        if (expiry.isWithin(Threshold.WARNING, facts.now())) {
+        if (expiry.isWithin(CertificateExpiryThreshold.WARNING, facts.now())) {
             item.due(words, "raftkvctl tls renew");
-        } else if (expiry.isWithin(Threshold.NOTICE, facts.now())) {
+        } else if (expiry.isWithin(CertificateExpiryThreshold.NOTICE, facts.now())) {
             item.note(words, "raftkvctl tls renew");
         } else {
             item.figure("certificates are valid until " + facts.day(end));
@@ -92,7 +88,7 @@ final class QuarterlyChecks extends Checks {
     }
 
     private Item performance() {
-        Draft item = new Draft(Chore.PERFORMANCE);
+        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.PERFORMANCE);
         if (hasHistory(item)) {
             History current = facts.current();
             long busiest = busiest(current);
@@ -100,10 +96,10 @@ final class QuarterlyChecks extends Checks {
             facts.before()
                     .ifPresent(before -> item.trend("requests in the busiest " + current.step() + " "
                             + Words.change(busiest(before), busiest)));
-            current.peak(Measure.CPU_PERCENT)
+            current.peak(HistoryMetric.CPU_PERCENT)
                     .ifPresent(peak -> item.figure("peak agent CPU usage " + peak.getValue() + "% of one core"));
         }
-        Optional<Instant> measured = last(item, run -> run.ours() && Run.BENCHMARKS.contains(run.name()));
+        Optional<Instant> measured = last(item, run -> run.ours() && CompletedCommand.BENCHMARKS.contains(run.name()));
         measured.ifPresent(time -> item.figure("last benchmark on " + facts.day(time)));
         recurring(
                 item,
@@ -121,8 +117,8 @@ final class QuarterlyChecks extends Checks {
 
     /** Nobody rehearses on the cluster itself, so any cluster counts. */
     private Item recovery() {
-        Draft item = new Draft(Chore.RECOVERY);
-        Optional<Instant> rehearsed = last(item, run -> Run.RECOVERIES.contains(run.name()));
+        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.RECOVERY);
+        Optional<Instant> rehearsed = last(item, run -> CompletedCommand.RECOVERIES.contains(run.name()));
         item.figure(rehearsed
                 .map(time -> "the last restore or quorum recovery from this machine was on " + facts.day(time))
                 .orElse("no restore or quorum recovery has been run from this machine"));
@@ -130,20 +126,23 @@ final class QuarterlyChecks extends Checks {
         return item.item();
     }
 
-    private Optional<Instant> last(Draft item, Predicate<Run> wanted) {
+    private Optional<Instant> last(ChecklistResultBuilder item, Predicate<CompletedCommand> wanted) {
         item.notSeen(facts.commands().gaps());
-        return facts.commands().found().stream().filter(wanted).map(Run::time).max(Comparator.naturalOrder());
+        return facts.commands().found().stream()
+                .filter(wanted)
+                .map(CompletedCommand::time)
+                .max(Comparator.naturalOrder());
     }
 
     private Item runbooks() {
-        Draft item = new Draft(Chore.RUNBOOKS);
+        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.RUNBOOKS);
         item.notSeen(facts.pasts().gaps());
-        List<Cause> incidents = facts.happenings(Instant.EPOCH).stream()
+        List<TaskTrigger> incidents = facts.happenings(Instant.EPOCH).stream()
                 .filter(Happening::isTrouble)
-                .map(each -> new Cause(each.time(), each.words()))
+                .map(each -> new TaskTrigger(each.time(), each.words()))
                 .toList();
         afterCauses(item, "incident", incidents, "update your runbooks with the lessons learned");
-        compare(item, "incident", incidents.stream().map(Cause::time).toList());
+        compare(item, "incident", incidents.stream().map(TaskTrigger::time).toList());
         return item.item();
     }
 }

@@ -1,7 +1,7 @@
 package io.raftkv.ctl.review;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.api.HistoryResolution;
 import io.raftkv.check.ProblemWords;
 import io.raftkv.ctl.backup.RepositoryOption;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -9,14 +9,13 @@ import io.raftkv.ctl.cli.GivenValue;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.PrometheusOptions;
 import io.raftkv.ctl.cluster.ClusterStatus;
-import io.raftkv.ctl.context.Context.Prometheus;
+import io.raftkv.ctl.context.PrometheusEndpoint;
 import io.raftkv.ctl.journal.Operator;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.ctl.output.Progress;
 import io.raftkv.ctl.output.Report;
 import io.raftkv.ctl.output.Stretch;
-import io.raftkv.ctl.review.Facts.SignOff;
 import io.raftkv.disk.AtomicFile;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
@@ -72,7 +71,7 @@ public final class ReportCommand extends CtlCommand {
             names = "--done",
             paramLabel = "ITEM",
             split = ",",
-            completionCandidates = Chore.Ids.class,
+            completionCandidates = ChecklistItemIds.class,
             description = "Mark these items as completed or reviewed instead of generating a report:"
                     + " ${COMPLETION-CANDIDATES}.")
     private List<String> done;
@@ -107,7 +106,7 @@ public final class ReportCommand extends CtlCommand {
         Stretch period = period();
         Duration maxAge = GivenValue.parse("--max-backup-age", () -> HumanDuration.parse(maxBackupAge));
         Optional<Path> page = Optional.ofNullable(html).map(ReportCommand::target);
-        Optional<Prometheus> server = prometheus.server(invocation);
+        Optional<PrometheusEndpoint> server = prometheus.server(invocation);
         Facts facts;
         try (Progress progress =
                 invocation.output().waiting("checking " + invocation.context().name())) {
@@ -150,7 +149,7 @@ public final class ReportCommand extends CtlCommand {
     private Stretch period() {
         Instant now = Instant.now();
         Stretch asked = Stretch.parse(since, null, USUAL, now, ZoneId.systemDefault());
-        return new Stretch(Collections.max(List.of(asked.since(), now.minus(Step.HOUR.kept()))), now);
+        return new Stretch(Collections.max(List.of(asked.since(), now.minus(HistoryResolution.HOUR.kept()))), now);
     }
 
     /** The file that is replaced: a link stays a link, and a device stays a device. */

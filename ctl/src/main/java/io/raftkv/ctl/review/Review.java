@@ -1,12 +1,10 @@
 package io.raftkv.ctl.review;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.output.Output.OutputFormat;
-import io.raftkv.ctl.output.Palette.Style;
+import io.raftkv.ctl.output.Cell;
+import io.raftkv.ctl.output.OutputFormat;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Cell;
-import io.raftkv.ctl.review.Chore.Cadence;
-import io.raftkv.ctl.review.Item.Verdict;
+import io.raftkv.ctl.output.TextStyle;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
@@ -39,7 +37,9 @@ record Review(String cluster, String since, String until, long due, boolean inco
                 facts.status().name(),
                 facts.period().since().truncatedTo(ChronoUnit.SECONDS).toString(),
                 facts.now().truncatedTo(ChronoUnit.SECONDS).toString(),
-                items.stream().filter(item -> item.verdict() == Verdict.DUE).count(),
+                items.stream()
+                        .filter(item -> item.verdict() == ChecklistVerdict.DUE)
+                        .count(),
                 facts.isIncomplete(),
                 items);
     }
@@ -51,7 +51,7 @@ record Review(String cluster, String since, String until, long due, boolean inco
         return incomplete ? ExitCode.PARTIAL : ExitCode.OK;
     }
 
-    List<Item> with(Verdict verdict) {
+    List<Item> with(ChecklistVerdict verdict) {
         return items.stream().filter(item -> item.verdict() == verdict).toList();
     }
 
@@ -60,11 +60,11 @@ record Review(String cluster, String since, String until, long due, boolean inco
     }
 
     /** The most urgent verdict that matters for the whole. */
-    Verdict tone() {
+    ChecklistVerdict tone() {
         if (due > 0) {
-            return Verdict.DUE;
+            return ChecklistVerdict.DUE;
         }
-        return with(Verdict.UNKNOWN).isEmpty() ? Verdict.GOOD : Verdict.UNKNOWN;
+        return with(ChecklistVerdict.UNKNOWN).isEmpty() ? ChecklistVerdict.GOOD : ChecklistVerdict.UNKNOWN;
     }
 
     String headline() {
@@ -83,7 +83,7 @@ record Review(String cluster, String since, String until, long due, boolean inco
     Report report(ZoneId zone, OutputFormat format) {
         boolean markdown = format == OutputFormat.MARKDOWN;
         Report report = Report.of("MaintenanceReport", this)
-                .names(with(Verdict.DUE).stream()
+                .names(with(ChecklistVerdict.DUE).stream()
                         .map(item -> item.id().toString())
                         .toList())
                 .heading(1, "Maintenance report for " + cluster + ", " + period(zone));
@@ -91,19 +91,20 @@ record Review(String cluster, String since, String until, long due, boolean inco
             report.line().heading(2, cadence.title());
             of(cadence).forEach(markdown ? item -> addSection(report, item) : item -> addLines(report, item));
         }
-        String names = with(Verdict.DUE).stream().map(Item::title).collect(Collectors.joining(", "));
+        String names = with(ChecklistVerdict.DUE).stream().map(Item::title).collect(Collectors.joining(", "));
         return report.line().sentence(0, Cell.of(headline(), style(tone())), due > 0 ? ": " + names : "");
     }
 
     private static void addLines(Report report, Item item) {
-        String verdict = item.verdict() == Verdict.DUE ? "DUE" : item.verdict().toString();
+        String verdict =
+                item.verdict() == ChecklistVerdict.DUE ? "DUE" : item.verdict().toString();
         report.sentence(
                 INDENT,
                 Cell.of(verdict + " ".repeat(INDENT - verdict.length()), style(item.verdict())),
-                Cell.of(item.title(), Style.STRONG),
+                Cell.of(item.title(), TextStyle.STRONG),
                 item.figure() == null ? "" : ": " + item.figure());
         details(item, (label, text) -> {
-            Cell start = Cell.of(" ".repeat(INDENT) + label, Style.FAINT);
+            Cell start = Cell.of(" ".repeat(INDENT) + label, TextStyle.FAINT);
             if (text.startsWith("raftkvctl ")) {
                 report.line(start, text); // to be copied whole
             } else {
@@ -135,12 +136,12 @@ record Review(String cluster, String since, String until, long due, boolean inco
         }
     }
 
-    private static Style style(Verdict verdict) {
+    private static TextStyle style(ChecklistVerdict verdict) {
         return switch (verdict) {
-            case DUE -> Style.BAD;
-            case UNKNOWN, NOTE -> Style.WARNING;
-            case LATER -> Style.FAINT;
-            case GOOD -> Style.GOOD;
+            case DUE -> TextStyle.BAD;
+            case UNKNOWN, NOTE -> TextStyle.WARNING;
+            case LATER -> TextStyle.FAINT;
+            case GOOD -> TextStyle.GOOD;
         };
     }
 }

@@ -2,18 +2,15 @@ package io.raftkv.ctl.review;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.backup.RepositoryOption;
-import io.raftkv.ctl.backup.ScheduledCopies;
 import io.raftkv.ctl.backup.ScheduledRuns;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.context.ContextFile.NamedRepository;
+import io.raftkv.ctl.context.NamedRepository;
 import io.raftkv.ctl.hosts.HostCommand;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.repository.CatalogueEntry;
+import io.raftkv.ctl.repository.LastClusterDrills;
+import io.raftkv.ctl.repository.RecordedDrill;
 import io.raftkv.ctl.repository.Repository;
-import io.raftkv.ctl.repository.Repository.LastDrills;
-import io.raftkv.ctl.repository.Repository.LastDrills.Drill;
-import io.raftkv.ctl.review.Facts.Backup;
-import io.raftkv.ctl.review.Facts.Shelf;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,7 +31,7 @@ final class Shelves {
     }
 
     /** @throws CtlException if the option names no repository */
-    Seen<Shelf> of(RepositoryOption option) {
+    Seen<ClusterBackupSummary> of(RepositoryOption option) {
         NamedRepository first;
         try {
             first = option.location(invocation);
@@ -50,7 +47,7 @@ final class Shelves {
         }
         List<NamedRepository> all = new ArrayList<>(List.of(first));
         all.addAll(ScheduledRuns.copyTargets(invocation.environment(), RepositoryOption.owner(invocation, first)));
-        List<Shelf> found = new ArrayList<>();
+        List<ClusterBackupSummary> found = new ArrayList<>();
         List<String> gaps = new ArrayList<>();
         for (NamedRepository each : all) {
             try {
@@ -71,17 +68,17 @@ final class Shelves {
     }
 
     /** Why a run or a drill failed is left out: that may name a key. */
-    private Shelf read(NamedRepository location, String option, boolean copy) throws IOException {
+    private ClusterBackupSummary read(NamedRepository location, String option, boolean copy) throws IOException {
         Repository repository = RepositoryOption.open(invocation, location);
         String id = cluster.orElseThrow();
-        LastDrills.OfCluster drills = repository.lastDrills().of(cluster);
-        return new Shelf(
+        LastClusterDrills drills = repository.lastDrills().of(cluster);
+        return new ClusterBackupSummary(
                 location.name(),
                 option,
                 copy,
                 repository.proven().stream()
                         .filter(entry -> entry.clusterId().equals(id))
-                        .map(entry -> new Backup(
+                        .map(entry -> new ReportedBackup(
                                 Instant.ofEpochMilli(entry.createdMillis()), entry.sizeBytes(), entry.parent() == null))
                         .toList(),
                 CatalogueEntry.newest(repository.ofCluster(id))
@@ -94,7 +91,7 @@ final class Shelves {
                 maxAge);
     }
 
-    private static Optional<Instant> time(Drill drill) {
+    private static Optional<Instant> time(RecordedDrill drill) {
         return Optional.ofNullable(drill)
                 .map(known -> Instant.ofEpochMilli(known.outcome().atMillis()));
     }

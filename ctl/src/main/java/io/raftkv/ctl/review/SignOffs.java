@@ -1,8 +1,7 @@
 package io.raftkv.ctl.review;
 
 import io.raftkv.api.Json;
-import io.raftkv.ctl.context.ContextStore.StateDirectory;
-import io.raftkv.ctl.review.Facts.SignOff;
+import io.raftkv.ctl.context.StateDirectory;
 import io.raftkv.disk.AtomicFile;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;

@@ -1,11 +1,6 @@
 package io.raftkv.ctl.review;
 
-import io.raftkv.api.HistoryApi.Measure;
-import io.raftkv.ctl.review.Chore.Cadence;
-import io.raftkv.ctl.review.Facts.Backup;
-import io.raftkv.ctl.review.Facts.Shelf;
-import io.raftkv.ctl.review.Facts.Snapshots;
-import io.raftkv.ctl.review.Item.Draft;
+import io.raftkv.api.HistoryMetric;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -33,7 +28,7 @@ final class WeeklyChecks extends Checks {
     }
 
     private Item speed() {
-        Draft item = new Draft(Chore.SPEED);
+        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.SPEED);
         if (!hasHistory(item)) {
             return item.item();
         }
@@ -42,17 +37,17 @@ final class WeeklyChecks extends Checks {
         item.figure(Words.count(requests, "request"));
         facts.before()
                 .ifPresent(before -> item.trend("requests " + Words.change(before.sum(History.REQUESTS), requests)));
-        time(item, "put", Measure.PUT_P99_MICROS);
-        time(item, "get", Measure.GET_P99_MICROS);
-        long gets = current.sum(List.of(Measure.GETS));
+        time(item, "put", HistoryMetric.PUT_P99_MICROS);
+        time(item, "get", HistoryMetric.GET_P99_MICROS);
+        long gets = current.sum(List.of(HistoryMetric.GETS));
         if (gets > 0) {
-            item.figure("cache hit rate " + Words.percent(current.sum(List.of(Measure.CACHE_HITS)), gets));
+            item.figure("cache hit rate " + Words.percent(current.sum(List.of(HistoryMetric.CACHE_HITS)), gets));
         }
         item.figure(Words.count(current.leaderChanges(), "leader change"));
         return item.item();
     }
 
-    private void time(Draft item, String what, Measure time) {
+    private void time(ChecklistResultBuilder item, String what, HistoryMetric time) {
         long usual = facts.current().usual(time);
         if (usual == 0) {
             return;
@@ -78,16 +73,17 @@ final class WeeklyChecks extends Checks {
     }
 
     private Item backups() {
-        Draft item = new Draft(Chore.BACKUPS);
+        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.BACKUPS);
         item.notSeen(facts.shelves().gaps());
         facts.shelves().found().forEach(shelf -> backups(item, shelf));
         return item.item();
     }
 
-    private void backups(Draft item, Shelf shelf) {
+    private void backups(ChecklistResultBuilder item, ClusterBackupSummary shelf) {
         String status = "raftkvctl backup status" + shelf.option();
         String remedy = shelf.copy() ? status : "raftkvctl backup create" + shelf.option();
-        Optional<Instant> newest = shelf.verified().stream().map(Backup::time).max(Comparator.naturalOrder());
+        Optional<Instant> newest =
+                shelf.verified().stream().map(ReportedBackup::time).max(Comparator.naturalOrder());
         if (newest.isEmpty()) {
             item.due(shelf.name() + " has no verified backup of this cluster", remedy);
         } else if (newest.get().isAfter(facts.now().plus(Duration.ofMinutes(1)))) {
@@ -109,10 +105,10 @@ final class WeeklyChecks extends Checks {
             item.due("the last backup attempt failed", status, remedy);
         }
         item.figure((shelf.scheduled().backups() ? "scheduled" : "not scheduled") + " on this machine");
-        List<Backup> full = shelf.verified().stream()
+        List<ReportedBackup> full = shelf.verified().stream()
                 .filter(backup ->
                         backup.full() && !backup.time().isBefore(facts.period().since()))
-                .sorted(Comparator.comparing(Backup::time))
+                .sorted(Comparator.comparing(ReportedBackup::time))
                 .toList();
         if (full.size() > 1) {
             long size = full.get(full.size() - 1).sizeBytes();
@@ -123,32 +119,33 @@ final class WeeklyChecks extends Checks {
     }
 
     private Item snapshots() {
-        Draft item = new Draft(Chore.SNAPSHOTS);
+        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.SNAPSHOTS);
         item.notSeen(facts.snapshots().gaps());
         if (hasHistory(item)) {
-            long made = facts.current().sum(List.of(Measure.SNAPSHOTS));
+            long made = facts.current().sum(List.of(HistoryMetric.SNAPSHOTS));
             item.figure(Words.count(made, "snapshot") + " taken");
             facts.before()
-                    .ifPresent(before -> item.trend(Words.count(before.sum(List.of(Measure.SNAPSHOTS)), "snapshot")
-                            + " in the previous period"));
+                    .ifPresent(before ->
+                            item.trend(Words.count(before.sum(List.of(HistoryMetric.SNAPSHOTS)), "snapshot")
+                                    + " in the previous period"));
         }
-        List<Snapshots> nodes = facts.snapshots().found();
+        List<NodeSnapshotSummary> nodes = facts.snapshots().found();
         nodes.stream()
-                .max(Comparator.comparingLong(Snapshots::logEntries))
+                .max(Comparator.comparingLong(NodeSnapshotSummary::logEntries))
                 .ifPresent(furthest -> item.figure(furthest.node()
                         + furthest.newest()
                                 .map(time -> " took its latest snapshot " + facts.ago(time))
                                 .orElse(" has no snapshot yet")
                         + " (log entries not covered: " + Words.number(furthest.logEntries()) + ")"));
         List<Happening> troubles = facts.happenings(Instant.EPOCH).stream()
-                .filter(each -> each.kind() == Happening.Kind.SNAPSHOT)
+                .filter(each -> each.kind() == ReportEventKind.SNAPSHOT)
                 .toList();
         nodes.forEach(node -> snapshots(item, node, troubles));
         return item.item();
     }
 
     /** A new snapshot ends every trouble with the ones before. */
-    private void snapshots(Draft item, Snapshots node, List<Happening> troubles) {
+    private void snapshots(ChecklistResultBuilder item, NodeSnapshotSummary node, List<Happening> troubles) {
         String remedy = "raftkvctl snapshot create --node " + node.node();
         if (node.logEntries() > LOG_ENTRIES_MAX) {
             item.note(

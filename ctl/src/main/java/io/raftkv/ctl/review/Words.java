@@ -1,6 +1,6 @@
 package io.raftkv.ctl.review;
 
-import io.raftkv.ctl.hosts.Host.Redaction;
+import io.raftkv.ctl.hosts.HostOutputRedactor;
 import io.raftkv.ctl.output.HumanSize;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -25,7 +25,7 @@ final class Words {
 
     /** Somebody else's message without secrets, and without the rights of a token, which name the beginnings of keys. */
     static String discreet(String message) {
-        return Redaction.of(message.replaceFirst("(?s), but the token's role is .*", ""));
+        return HostOutputRedactor.of(message.replaceFirst("(?s), but the token's role is .*", ""));
     }
 
     static String number(long number) {

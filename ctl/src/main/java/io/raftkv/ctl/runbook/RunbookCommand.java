@@ -2,16 +2,15 @@ package io.raftkv.ctl.runbook;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
+import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.output.Palette.Style;
+import io.raftkv.ctl.output.Cell;
+import io.raftkv.ctl.output.Column;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Cell;
-import io.raftkv.ctl.output.Report.Table;
-import io.raftkv.ctl.output.Report.Table.Column;
+import io.raftkv.ctl.output.Table;
+import io.raftkv.ctl.output.TextStyle;
 import io.raftkv.ctl.runbook.RunbookCommand.RunbookListCommand;
 import io.raftkv.ctl.runbook.RunbookCommand.RunbookShowCommand;
-import io.raftkv.ctl.runbook.RunbookPages.Page;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -32,14 +31,14 @@ public final class RunbookCommand extends GroupCommand {
     /** {@code raftkvctl runbook list}. */
     @Command(name = "list", description = "List the runbooks.", footer = "raftkvctl runbook list")
     static final class RunbookListCommand extends CtlCommand {
-        private record PageList(List<Page> pages) {}
+        private record PageList(List<RunbookPage> pages) {}
 
         @Override
         protected ExitCode run(Invocation invocation) {
-            List<Page> pages = RunbookPages.all();
+            List<RunbookPage> pages = RunbookPages.all();
             Table table = Table.of(Column.left("PAGE"), Column.left("ABOUT"));
             Report report = Report.of("RunbookList", new PageList(pages)).table(table);
-            for (Page page : pages) {
+            for (RunbookPage page : pages) {
                 table.row(page.name(), page.about());
                 report.name(page.name());
             }
@@ -73,7 +72,7 @@ public final class RunbookCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) {
-            Page page = RunbookPages.find(name);
+            RunbookPage page = RunbookPages.find(name);
             Report report = Report.of("RunbookPage", new ShownPage(page.name(), page.text()))
                     .name(page.name());
             boolean code = false;
@@ -90,9 +89,9 @@ public final class RunbookCommand extends GroupCommand {
                 if (fence) {
                     code = !code;
                 } else if (code) {
-                    report.line(Cell.of("    " + line, Style.STRONG));
+                    report.line(Cell.of("    " + line, TextStyle.STRONG));
                 } else if (line.startsWith("#")) {
-                    report.line(Cell.of(line.replaceFirst("^#+ ", ""), Style.STRONG));
+                    report.line(Cell.of(line.replaceFirst("^#+ ", ""), TextStyle.STRONG));
                 } else if (line.isBlank()) {
                     report.line();
                 } else if (!line.startsWith("|")) {
@@ -170,7 +169,7 @@ public final class RunbookCommand extends GroupCommand {
     static final class PageNames implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
-            return RunbookPages.all().stream().map(Page::name).iterator();
+            return RunbookPages.all().stream().map(RunbookPage::name).iterator();
         }
     }
 }

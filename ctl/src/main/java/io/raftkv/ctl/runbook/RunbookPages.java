@@ -36,15 +36,8 @@ final class RunbookPages {
 
     private RunbookPages() {}
 
-    /** @param about what it is for; for an alert its severity */
-    record Page(String name, String about, String file) {
-        String text() {
-            return read(file).orElseThrow();
-        }
-    }
-
-    static List<Page> all() {
-        List<Page> pages = new ArrayList<>();
+    static List<RunbookPage> all() {
+        List<RunbookPage> pages = new ArrayList<>();
         for (String index : INDEXES) {
             String directory = index.substring(0, index.lastIndexOf('/') + 1);
             Matcher row = ROW.matcher(read(index).orElseThrow());
@@ -52,14 +45,14 @@ final class RunbookPages {
                 String about = directory.isEmpty()
                         ? row.group(1)
                         : "alert, " + row.group(3).replace("|", "").strip();
-                pages.add(new Page(row.group(2), about, directory + row.group(2) + ".md"));
+                pages.add(new RunbookPage(row.group(2), about, directory + row.group(2) + ".md"));
             }
         }
         return pages;
     }
 
     /** @param name in any case, with or without {@code .md} and directories */
-    static Page find(String name) {
+    static RunbookPage find(String name) {
         String typed = name.replaceFirst(".*/", "").replaceFirst("\\.md$", "");
         String wanted = RENAMED.getOrDefault(typed.toLowerCase(Locale.ROOT), typed);
         return all().stream()
@@ -69,7 +62,7 @@ final class RunbookPages {
                         ExitCode.NOT_FOUND, "there is no runbook page '" + name + "'", "raftkvctl runbook list"));
     }
 
-    private static Optional<String> read(String file) {
+    static Optional<String> read(String file) {
         try (InputStream in = RunbookPages.class.getResourceAsStream("pages/" + file)) {
             return in == null ? Optional.empty() : Optional.of(new String(in.readAllBytes(), StandardCharsets.UTF_8));
         } catch (IOException e) {

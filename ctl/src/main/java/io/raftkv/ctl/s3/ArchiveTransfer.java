@@ -5,7 +5,6 @@ import io.raftkv.backup.BackupProgress;
 import io.raftkv.check.Daemon;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.PlaceException;
-import io.raftkv.ctl.s3.S3Problem.Access;
 import java.io.Closeable;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -61,13 +60,6 @@ final class ArchiveTransfer {
     ArchiveTransfer(Bucket bucket) {
         this.bucket = bucket;
     }
-
-    /**
-     * Parts that have arrived, each with the bytes that it should have; no object yet.
-     *
-     * @param eTag of the object that will come of them, where the store makes it as most do
-     */
-    record Upload(String key, String id, List<CompletedPart> parts, long sizeBytes, String eTag) {}
 
     private interface Work<T> {
         T part(int number, long offset, long bytes) throws IOException;
@@ -130,9 +122,9 @@ final class ArchiveTransfer {
     }
 
     /** Brings all parts there. If that fails, none of them stays. */
-    Upload send(String key, Path file, BackupProgress progress) throws IOException {
+    PendingUpload send(String key, Path file, BackupProgress progress) throws IOException {
         String id = bucket.ask(
-                Access.WRITE,
+                S3Action.WRITE,
                 () -> bucket.client()
                         .createMultipartUpload(
                                 create -> create.bucket(bucket.name()).key(key))
@@ -148,7 +140,8 @@ final class ArchiveTransfer {
                 parts.add(sent.part());
                 digests.update(sent.md5());
             }
-            return new Upload(key, id, parts, size, HexFormat.of().formatHex(digests.digest()) + "-" + parts.size());
+            return new PendingUpload(
+                    key, id, parts, size, HexFormat.of().formatHex(digests.digest()) + "-" + parts.size());
         } catch (IOException | RuntimeException e) {
             abort(key, id, e);
             throw e;
@@ -161,7 +154,7 @@ final class ArchiveTransfer {
         try (body) {
             byte[] md5 = body.md5();
             String eTag = bucket.ask(
-                    Access.WRITE,
+                    S3Action.WRITE,
                     () -> bucket.client()
                             .uploadPart(
                                     part -> part.bucket(bucket.name())
@@ -190,7 +183,7 @@ final class ArchiveTransfer {
 
     void abort(String key, String id) throws IOException {
         bucket.ask(
-                Access.ABORT,
+                S3Action.ABORT,
                 () -> bucket.client()
                         .abortMultipartUpload(
                                 abort -> abort.bucket(bucket.name()).key(key).uploadId(id)));
@@ -199,7 +192,7 @@ final class ArchiveTransfer {
     /** Ends uploads to this key whose maker is gone. */
     void abortAll(String key) throws IOException {
         List<MultipartUpload> left = bucket.ask(
-                Access.LIST_UPLOADS,
+                S3Action.LIST_UPLOADS,
                 () -> bucket
                         .client()
                         .listMultipartUploadsPaginator(
@@ -218,11 +211,11 @@ final class ArchiveTransfer {
      *
      * @throws IOException if there is none, or it was another one and is deleted again
      */
-    void complete(Upload upload, Path file) throws IOException {
+    void complete(PendingUpload upload, Path file) throws IOException {
         Optional<PlaceException> refused = Optional.empty();
         try {
             bucket.ask(
-                    Access.WRITE,
+                    S3Action.WRITE,
                     () -> bucket.client()
                             .completeMultipartUpload(complete -> complete.bucket(bucket.name())
                                     .key(upload.key())
@@ -257,7 +250,7 @@ final class ArchiveTransfer {
     }
 
     /** Where the store's own digest says nothing, as with keys of its own, the object is read back. */
-    private boolean isSame(Upload upload, Path file) throws IOException {
+    private boolean isSame(PendingUpload upload, Path file) throws IOException {
         List<Boolean> same = inParts(upload.sizeBytes(), BackupProgress.NONE, (number, offset, bytes) -> {
             try (FilePart here = new FilePart(file, offset, bytes)) {
                 return read(upload.key(), offset, bytes, body -> isSame(body, here.newStream()));
@@ -300,7 +293,7 @@ final class ArchiveTransfer {
         }
         try {
             return bucket.ask(
-                    Access.READ,
+                    S3Action.READ,
                     () -> bucket.client()
                             .getObject(
                                     get -> get.bucket(bucket.name())

@@ -3,7 +3,6 @@ package io.raftkv.ctl.s3;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.PlaceException;
-import io.raftkv.ctl.s3.S3Problem.Access;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
@@ -56,10 +55,7 @@ final class Bucket {
         return name;
     }
 
-    /** @param folders names of what has further objects below it, with a slash at the end */
-    record Listing(List<S3Object> objects, List<String> folders) {}
-
-    <T> T ask(Access access, Supplier<T> request) throws PlaceException {
+    <T> T ask(S3Action access, Supplier<T> request) throws PlaceException {
         if (past.isPresent() && access.changes()) {
             throw new PlaceException(
                     ExitCode.NOT_WRITABLE,
@@ -75,12 +71,12 @@ final class Bucket {
     }
 
     /** What begins with the prefix, up to the next slash. */
-    Listing list(String prefix) throws IOException {
+    BucketListing list(String prefix) throws IOException {
         return past.isPresent() ? listPast(prefix, past.get()) : listPresent(prefix);
     }
 
-    private Listing listPresent(String prefix) throws IOException {
-        return ask(Access.LIST, () -> {
+    private BucketListing listPresent(String prefix) throws IOException {
+        return ask(S3Action.LIST, () -> {
             List<S3Object> objects = new ArrayList<>();
             List<String> folders = new ArrayList<>();
             for (ListObjectsV2Response page : client.listObjectsV2Paginator(
@@ -88,13 +84,13 @@ final class Bucket {
                 objects.addAll(page.contents());
                 page.commonPrefixes().stream().map(CommonPrefix::prefix).forEach(folders::add);
             }
-            return new Listing(objects, folders);
+            return new BucketListing(objects, folders);
         });
     }
 
     /** Of each key, what was written last before that time, unless it was deleted after that. */
-    private Listing listPast(String prefix, Instant time) throws IOException {
-        return ask(Access.LIST_VERSIONS, () -> {
+    private BucketListing listPast(String prefix, Instant time) throws IOException {
+        return ask(S3Action.LIST_VERSIONS, () -> {
             Map<String, ObjectVersion> newest = new TreeMap<>();
             Map<String, Instant> deleted = new HashMap<>();
             List<String> folders = new ArrayList<>();
@@ -112,7 +108,8 @@ final class Bucket {
                     .removeIf(version ->
                             deleted.getOrDefault(version.key(), Instant.MIN).isAfter(version.lastModified()));
             newest.forEach((key, version) -> versions.put(key, version.versionId()));
-            return new Listing(newest.values().stream().map(Bucket::object).toList(), folders);
+            return new BucketListing(
+                    newest.values().stream().map(Bucket::object).toList(), folders);
         });
     }
 
@@ -154,7 +151,7 @@ final class Bucket {
 
     /** @param version {@code null} for the current one */
     Optional<byte[]> read(String key, String version) throws IOException {
-        Optional<byte[]> content = ask(Access.READ, () -> {
+        Optional<byte[]> content = ask(S3Action.READ, () -> {
             try {
                 return Optional.of(client.getObject(
                         get -> get.bucket(name).key(key).versionId(version), (answer, body) -> content(key, body)));
@@ -178,12 +175,12 @@ final class Bucket {
     }
 
     void put(String key, byte[] content) throws IOException {
-        ask(Access.WRITE, () -> client.putObject(put -> put.bucket(name).key(key), RequestBody.fromBytes(content)));
+        ask(S3Action.WRITE, () -> client.putObject(put -> put.bucket(name).key(key), RequestBody.fromBytes(content)));
     }
 
     void delete(String key) throws IOException {
         ask(
-                Access.DELETE,
+                S3Action.DELETE,
                 () -> client.deleteObject(delete -> delete.bucket(name).key(key)));
     }
 }

@@ -1,8 +1,7 @@
 package io.raftkv.ctl.s3;
 
 import io.raftkv.ctl.output.PlaceException;
-import io.raftkv.ctl.repository.RepositoryStorage.Retention;
-import io.raftkv.ctl.s3.S3Problem.Access;
+import io.raftkv.ctl.repository.ObjectRetention;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -24,7 +23,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  * <p>In the mode {@code COMPLIANCE}, because {@code GOVERNANCE} gives way to whoever has the right to bypass it, and the
  * keys that most stores hand out have all rights.
  */
-final class ObjectLock implements Retention {
+final class ObjectLock implements ObjectRetention {
     private static final int NOT_FOUND = 404;
 
     private final Bucket bucket;
@@ -48,7 +47,7 @@ final class ObjectLock implements Retention {
     private void extend(String key, Instant until) throws IOException {
         try {
             bucket.ask(
-                    Access.LOCK,
+                    S3Action.LOCK,
                     () -> bucket.client()
                             .putObjectRetention(put -> put.bucket(bucket.name())
                                     .key(key)
@@ -89,7 +88,7 @@ final class ObjectLock implements Retention {
         List<byte[]> kept = new ArrayList<>();
         try {
             List<ObjectVersion> versions = bucket.ask(
-                    Access.LIST_VERSIONS,
+                    S3Action.LIST_VERSIONS,
                     () -> bucket
                             .client()
                             .listObjectVersionsPaginator(
@@ -114,7 +113,7 @@ final class ObjectLock implements Retention {
 
     /** @param version {@code null} for the current one */
     private Optional<Instant> until(String key, String version) throws IOException {
-        return bucket.ask(Access.SEE_LOCKS, () -> {
+        return bucket.ask(S3Action.SEE_LOCKS, () -> {
             try {
                 return Optional.ofNullable(bucket.client()
                         .getObjectRetention(

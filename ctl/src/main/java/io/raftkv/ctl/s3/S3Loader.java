@@ -2,8 +2,8 @@ package io.raftkv.ctl.s3;
 
 import io.raftkv.ctl.context.RepositoryAddress;
 import io.raftkv.ctl.repository.LocalCopies;
+import io.raftkv.ctl.repository.RemoteStorageFactory;
 import io.raftkv.ctl.repository.RepositoryStorage;
-import io.raftkv.ctl.repository.RepositoryStorage.Opener;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
@@ -25,7 +25,7 @@ public final class S3Loader extends URLClassLoader {
     private static final String DIRECTORY = "s3";
 
     /** One for all repositories of this process. */
-    private static Opener opener;
+    private static RemoteStorageFactory opener;
 
     private S3Loader(List<URL> jars) {
         super(jars.toArray(URL[]::new), S3Loader.class.getClassLoader());
@@ -42,7 +42,7 @@ public final class S3Loader extends URLClassLoader {
         return opener.open(address, environment, location, copies);
     }
 
-    private static Opener load() {
+    private static RemoteStorageFactory load() {
         try {
             URL own = S3Loader.class.getProtectionDomain().getCodeSource().getLocation();
             Path libraries = Path.of(own.toURI()).resolveSibling(DIRECTORY);
@@ -58,7 +58,7 @@ public final class S3Loader extends URLClassLoader {
             S3Loader loader = new S3Loader(jars);
             // The SDK finds parts of itself by this.
             Thread.currentThread().setContextClassLoader(loader);
-            return (Opener) loader.loadClass(PACKAGE + "S3Opener")
+            return (RemoteStorageFactory) loader.loadClass(PACKAGE + "S3Opener")
                     .getDeclaredConstructor()
                     .newInstance();
         } catch (IOException e) {

@@ -2,11 +2,12 @@ package io.raftkv.ctl.s3;
 
 import io.raftkv.ctl.context.RepositoryAddress;
 import io.raftkv.ctl.repository.LocalCopies;
+import io.raftkv.ctl.repository.RemoteStorageFactory;
 import io.raftkv.ctl.repository.RepositoryStorage;
 import java.util.Map;
 
 /** What {@link S3Loader} makes, by its name. */
-public final class S3Opener implements RepositoryStorage.Opener {
+public final class S3Opener implements RemoteStorageFactory {
     @Override
     public RepositoryStorage open(
             RepositoryAddress address, Map<String, String> environment, String location, LocalCopies copies) {

@@ -35,34 +35,7 @@ final class S3Problem {
         this.address = address;
     }
 
-    /** What was tried, and the permission that it takes. */
-    enum Access {
-        LIST("list the objects in", "s3:ListBucket", ExitCode.ACCESS_DENIED),
-        LIST_VERSIONS("list object versions in", "s3:ListBucketVersions", ExitCode.ACCESS_DENIED),
-        READ("read from", "s3:GetObject", ExitCode.ACCESS_DENIED),
-        WRITE("write to", "s3:PutObject", ExitCode.NOT_WRITABLE),
-        DELETE("delete from", "s3:DeleteObject", ExitCode.NOT_WRITABLE),
-        LIST_UPLOADS("list multipart uploads in", "s3:ListBucketMultipartUploads", ExitCode.NOT_WRITABLE),
-        ABORT("abort multipart uploads in", "s3:AbortMultipartUpload", ExitCode.NOT_WRITABLE),
-        LOCK("lock objects in", "s3:PutObjectRetention", ExitCode.NOT_WRITABLE),
-        SEE_LOCKS("read object retention in", "s3:GetObjectRetention", ExitCode.ACCESS_DENIED);
-
-        private final String words;
-        private final String permission;
-        private final ExitCode denied;
-
-        Access(String words, String permission, ExitCode denied) {
-            this.words = words;
-            this.permission = permission;
-            this.denied = denied;
-        }
-
-        boolean changes() {
-            return denied == ExitCode.NOT_WRITABLE;
-        }
-    }
-
-    PlaceException of(SdkException problem, Access access) {
+    PlaceException of(SdkException problem, S3Action access) {
         return problem instanceof AwsServiceException answer ? refused(answer, access) : unanswered(problem);
     }
 
@@ -73,7 +46,7 @@ final class S3Problem {
                 .orElse("AWS");
     }
 
-    private PlaceException refused(AwsServiceException answer, Access access) {
+    private PlaceException refused(AwsServiceException answer, S3Action access) {
         Optional<AwsErrorDetails> details = Optional.ofNullable(answer.awsErrorDetails());
         String code = details.map(AwsErrorDetails::errorCode).orElse("");
         String words = details.map(AwsErrorDetails::errorMessage).orElse("");
@@ -92,7 +65,7 @@ final class S3Problem {
                     "raise its quota, or free some space: raftkvctl backup prune",
                     answer);
         }
-        boolean locks = access == Access.LOCK || access == Access.SEE_LOCKS;
+        boolean locks = access == S3Action.LOCK || access == S3Action.SEE_LOCKS;
         if (locks && (code.equals("InvalidRequest") || answer.statusCode() == NOT_IMPLEMENTED)) {
             return new PlaceException(
                     ExitCode.REFUSED,
@@ -148,7 +121,7 @@ final class S3Problem {
                 problem);
     }
 
-    private PlaceException other(AwsServiceException answer, Access access, String code, String words) {
+    private PlaceException other(AwsServiceException answer, S3Action access, String code, String words) {
         if (answer.statusCode() == DENIED) {
             return denied(answer, access, code, words);
         }
@@ -166,7 +139,7 @@ final class S3Problem {
     }
 
     /** Rights are the usual reason, but not the only one. */
-    private PlaceException denied(AwsServiceException answer, Access access, String code, String words) {
+    private PlaceException denied(AwsServiceException answer, S3Action access, String code, String words) {
         String tried = "the credentials lack permission to " + access.words + " " + address.url();
         if (code.equals("InvalidObjectState")) {
             return new PlaceException(

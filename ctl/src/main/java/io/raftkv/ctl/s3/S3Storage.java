@@ -5,8 +5,9 @@ import io.raftkv.ctl.context.RepositoryAddress;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.PlaceException;
 import io.raftkv.ctl.repository.LocalCopies;
+import io.raftkv.ctl.repository.ObjectRetention;
 import io.raftkv.ctl.repository.RepositoryStorage;
-import io.raftkv.ctl.s3.ArchiveTransfer.Upload;
+import io.raftkv.ctl.repository.StorageItem;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
@@ -63,7 +64,7 @@ public final class S3Storage implements RepositoryStorage {
     /** Keys of the files that others created, as a list showed them last. */
     private final Map<String, String> seen = new ConcurrentHashMap<>();
 
-    private final Map<String, Upload> uploads = new ConcurrentHashMap<>();
+    private final Map<String, PendingUpload> uploads = new ConcurrentHashMap<>();
     private final SmallObjects small;
 
     S3Storage(S3Client client, S3Address address, String location, LocalCopies copies) {
@@ -99,7 +100,7 @@ public final class S3Storage implements RepositoryStorage {
     }
 
     @Override
-    public Optional<Retention> retention() {
+    public Optional<ObjectRetention> retention() {
         return Optional.of(new ObjectLock(bucket, this::key));
     }
 
@@ -116,7 +117,7 @@ public final class S3Storage implements RepositoryStorage {
 
         Directory(String directory) throws IOException {
             this.name = directory.isEmpty() || directory.endsWith("/") ? directory : directory + "/";
-            Bucket.Listing listing = bucket.list(key(name));
+            BucketListing listing = bucket.list(key(name));
             this.folders = listing.folders();
             for (S3Object object : listing.objects()) {
                 // Web consoles make an empty object for a folder.
@@ -180,25 +181,25 @@ public final class S3Storage implements RepositoryStorage {
     }
 
     @Override
-    public List<Item> list(String directory) throws IOException {
+    public List<StorageItem> list(String directory) throws IOException {
         Directory now = new Directory(directory);
-        List<Item> items = new ArrayList<>();
+        List<StorageItem> items = new ArrayList<>();
         for (S3Object file : now.files) {
             String name = now.fileName(file);
             seen.put(now.name + name, file.key());
-            items.add(new Item(name, false, file.size(), file.lastModified()));
+            items.add(new StorageItem(name, false, file.size(), file.lastModified()));
         }
         Instant old = Instant.now().minus(SIGN_MAX);
         for (S3Object sign : now.signs) {
             if (sign.lastModified().isBefore(old)) {
-                items.add(new Item(now.nameIn(sign.key()), false, sign.size(), sign.lastModified()));
+                items.add(new StorageItem(now.nameIn(sign.key()), false, sign.size(), sign.lastModified()));
             }
         }
         for (String folder : now.folders) {
             String name = now.nameIn(folder);
-            items.add(new Item(name.substring(0, name.length() - 1), true, 0, Instant.EPOCH));
+            items.add(new StorageItem(name.substring(0, name.length() - 1), true, 0, Instant.EPOCH));
         }
-        items.sort(Comparator.comparing(Item::name));
+        items.sort(Comparator.comparing(StorageItem::name));
         return items;
     }
 
@@ -344,7 +345,7 @@ public final class S3Storage implements RepositoryStorage {
     @Override
     public void discard(String archive) throws IOException {
         copies.release(archive);
-        Upload own = uploads.remove(archive);
+        PendingUpload own = uploads.remove(archive);
         try {
             if (own != null) {
                 transfer.abort(own.key(), own.id());

@@ -8,11 +8,10 @@ import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.node.FileRollout;
 import io.raftkv.ctl.node.NodeEdit;
 import io.raftkv.ctl.node.RollingChange;
-import io.raftkv.ctl.node.RollingChange.ChangedNode;
+import io.raftkv.ctl.node.RollingUpdateTarget;
 import io.raftkv.ctl.node.RolloutParameters;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.setup.EditedFiles.NodeFile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -52,7 +51,9 @@ public final class ConfigApply extends FileRollout<ConfigApply.Parameters> {
      */
     Procedure procedure(RollingChange rolling, List<ConfigEdit> edits) {
         List<NodeFile> files = rolling.ids().stream()
-                .map(node -> NodeFile.ofConfiguration(invocation.hosts(), this::entry,
+                .map(node -> NodeFile.ofConfiguration(
+                        invocation.hosts(),
+                        this::entry,
                         node,
                         invocation.client().at(entry(node).http()).config().file()))
                 .toList();
@@ -104,7 +105,7 @@ public final class ConfigApply extends FileRollout<ConfigApply.Parameters> {
         }
 
         @Override
-        public String words(ChangedNode node) {
+        public String words(RollingUpdateTarget node) {
             return "change its configuration";
         }
 

@@ -1,10 +1,10 @@
 package io.raftkv.ctl.setup;
 
+import io.raftkv.api.ConfigResponse;
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.NodeApi.ConfigResponse;
 import io.raftkv.config.ConfigFile;
-import io.raftkv.config.EffectiveSettings.EffectiveSetting;
-import io.raftkv.config.Settings.SettingSource;
+import io.raftkv.config.EffectiveSetting;
+import io.raftkv.config.SettingSource;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -78,7 +78,13 @@ final class ConfigApplyCommand extends CtlCommand {
             invocation.done("there is nothing to change");
             return ExitCode.OK;
         }
-        RollingChange rolling = RollingChange.plan(invocation.context().name(), invocation.cluster(), invocation.client(), invocation::hasToken, status, ids);
+        RollingChange rolling = RollingChange.plan(
+                invocation.context().name(),
+                invocation.cluster(),
+                invocation.client(),
+                invocation::hasToken,
+                status,
+                ids);
         ConfigApply kind = new ConfigApply(invocation);
         Procedure procedure = kind.procedure(rolling, edits);
         if (!new Confirmation(invocation, change).permitsRolling(Plan.of(procedure), rolling)) {

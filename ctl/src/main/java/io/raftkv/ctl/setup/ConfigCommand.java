@@ -3,17 +3,17 @@ package io.raftkv.ctl.setup;
 import io.raftkv.api.ExitCode;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ConfigLoader;
-import io.raftkv.config.ConfigLoader.ConfigSources;
-import io.raftkv.config.ConfigLoader.LoadedConfig;
+import io.raftkv.config.ConfigProblem;
+import io.raftkv.config.ConfigSources;
 import io.raftkv.config.InvalidConfigException;
-import io.raftkv.config.InvalidConfigException.ConfigProblem;
+import io.raftkv.config.LoadedConfig;
 import io.raftkv.config.TlsPorts;
 import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
+import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.output.Palette.Style;
+import io.raftkv.ctl.output.Cell;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Cell;
+import io.raftkv.ctl.output.TextStyle;
 import io.raftkv.ctl.setup.ConfigCommand.ConfigValidateCommand;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,10 +80,10 @@ public final class ConfigCommand extends GroupCommand {
             Report report = Report.of(
                             "ConfigVerdict",
                             new Verdict(file.toString(), true, config.raft().nodeId(), dataDir, List.of(), warnings))
-                    .line(file, ": ", Cell.of("valid", Style.GOOD))
+                    .line(file, ": ", Cell.of("valid", TextStyle.GOOD))
                     .line("  node ", config.raft().nodeId(), ", data in ", dataDir)
                     .name(file.toString());
-            warnings.forEach(warning -> report.line(Cell.of("  warning: ", Style.WARNING), warning));
+            warnings.forEach(warning -> report.line(Cell.of("  warning: ", TextStyle.WARNING), warning));
             return report;
         }
 
@@ -96,7 +96,9 @@ public final class ConfigCommand extends GroupCommand {
                     .line(
                             file,
                             ": ",
-                            Cell.of(problems.size() + (problems.size() == 1 ? " problem" : " problems"), Style.BAD));
+                            Cell.of(
+                                    problems.size() + (problems.size() == 1 ? " problem" : " problems"),
+                                    TextStyle.BAD));
             problems.forEach(problem -> report.line("  ", problem));
             return report;
         }

@@ -1,7 +1,7 @@
 package io.raftkv.ctl.setup;
 
+import io.raftkv.api.ConfigResponse;
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.NodeApi.ConfigResponse;
 import io.raftkv.check.ProblemWords;
 import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -10,14 +10,13 @@ import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.RemoteFile;
+import io.raftkv.ctl.output.Cell;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Cell;
-import io.raftkv.ctl.output.Report.Table;
+import io.raftkv.ctl.output.Table;
+import io.raftkv.ctl.output.TextStyle;
 import io.raftkv.ctl.setup.ConfigDiffCommand.ConfigDiffReport.NodeView;
 import io.raftkv.ctl.setup.ConfigDiffCommand.ConfigDiffReport.Pending;
-import io.raftkv.ctl.setup.KeyDifference.Value;
 import io.raftkv.disk.TextFile;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -198,7 +197,7 @@ public final class ConfigDiffCommand extends CtlCommand {
             report.line(summary(compared));
             for (Pending each : pending) {
                 report.line(
-                                Cell.of(each.node(), Style.STRONG),
+                                Cell.of(each.node(), TextStyle.STRONG),
                                 ": " + each.file()
                                         + " on its host differs from the active settings; a restart would change:")
                         .table(table(List.of(each.node(), ConfigTable.FILE), each.changes()));
@@ -215,13 +214,13 @@ public final class ConfigDiffCommand extends CtlCommand {
                         file == null && compared.size() == 1
                                 ? what + ": no other node to compare with"
                                 : what + ": no difference",
-                        file == null && compared.size() == 1 ? Style.PLAIN : Style.GOOD);
+                        file == null && compared.size() == 1 ? TextStyle.PLAIN : TextStyle.GOOD);
             }
             String count = differences.size() + (differences.size() == 1 ? " key differs" : " keys differ");
             return Cell.of(
                     what + ": " + count
                             + (expected == 0 ? "" : ", " + expected + " of them are expected to differ between nodes"),
-                    differs ? Style.WARNING : Style.PLAIN);
+                    differs ? TextStyle.WARNING : TextStyle.PLAIN);
         }
 
         private static Table table(List<String> columns, List<KeyDifference> rows) {
@@ -238,7 +237,7 @@ public final class ConfigDiffCommand extends CtlCommand {
         }
 
         /** Shows the source of a value that is not from the file, because nobody would find it there. */
-        private static String shown(Value value) {
+        private static String shown(ComparedSettingValue value) {
             if (value == null || value.value() == null) {
                 return null;
             }

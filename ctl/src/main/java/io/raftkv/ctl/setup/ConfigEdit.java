@@ -2,7 +2,7 @@ package io.raftkv.ctl.setup;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.config.ConfigFile;
-import io.raftkv.config.EffectiveSettings.EffectiveSetting;
+import io.raftkv.config.EffectiveSetting;
 import io.raftkv.ctl.output.CtlException;
 import java.io.StringReader;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.raftkv.ctl.setup;
 
-import io.raftkv.api.NodeApi.ConfigResponse;
+import io.raftkv.api.ConfigResponse;
+import io.raftkv.api.ReportedSetting;
 import io.raftkv.config.ConfigFile;
-import io.raftkv.config.EffectiveSettings.EffectiveSetting;
-import io.raftkv.ctl.setup.KeyDifference.Value;
+import io.raftkv.config.EffectiveSetting;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -18,21 +18,21 @@ public final class ConfigTable {
     public static final String FILE = "FILE";
     private static final String DEFAULT = "default";
 
-    private final Map<String, Map<String, Value>> columns = new LinkedHashMap<>();
+    private final Map<String, Map<String, ComparedSettingValue>> columns = new LinkedHashMap<>();
     private final Set<String> keys = new LinkedHashSet<>();
     private final Set<String> perNode = new LinkedHashSet<>();
     private final Set<String> notKnown = new LinkedHashSet<>();
 
     public void addNode(String node, ConfigResponse config) {
-        Map<String, Value> column = new LinkedHashMap<>();
-        for (ConfigResponse.Setting setting : config.settings()) {
+        Map<String, ComparedSettingValue> column = new LinkedHashMap<>();
+        for (ReportedSetting setting : config.settings()) {
             add(column, setting.key(), setting.perNode(), value(setting));
         }
         columns.put(node, column);
     }
 
     public void addFile(ConfigFile file) {
-        Map<String, Value> column = new LinkedHashMap<>();
+        Map<String, ComparedSettingValue> column = new LinkedHashMap<>();
         for (EffectiveSetting setting : file.settings()) {
             add(column, setting.key(), setting.perNode(), value(setting));
         }
@@ -40,7 +40,8 @@ public final class ConfigTable {
         columns.put(FILE, column);
     }
 
-    private void add(Map<String, Value> column, String key, boolean isPerNode, Value value) {
+    private void add(
+            Map<String, ComparedSettingValue> column, String key, boolean isPerNode, ComparedSettingValue value) {
         keys.add(key);
         if (isPerNode) {
             perNode.add(key);
@@ -52,7 +53,7 @@ public final class ConfigTable {
     public List<KeyDifference> differences() {
         List<KeyDifference> found = new ArrayList<>();
         for (String key : keys) {
-            Map<String, Value> row = new LinkedHashMap<>();
+            Map<String, ComparedSettingValue> row = new LinkedHashMap<>();
             columns.forEach((column, values) -> row.put(column, values.get(key)));
             if (!isSame(key, new ArrayList<>(row.values()))) {
                 found.add(new KeyDifference(key, perNode.contains(key), row));
@@ -62,24 +63,24 @@ public final class ConfigTable {
     }
 
     /** @param values {@code null} where an agent does not know the key */
-    private boolean isSame(String key, List<Value> values) {
+    private boolean isSame(String key, List<ComparedSettingValue> values) {
         boolean fromFile = columns.containsKey(FILE);
         if (fromFile && notKnown.contains(key)) {
             return true;
         }
-        Value first = values.get(0);
+        ComparedSettingValue first = values.get(0);
         return values.stream()
                 .allMatch(value -> fromFile && isLeftAlone(first, value)
                         || (first == null) == (value == null) && Objects.equals(text(first), text(value)));
     }
 
     /** Not in the file, and neither set on the node; an older agent does not even know it. */
-    private static boolean isLeftAlone(Value inFile, Value onNode) {
+    private static boolean isLeftAlone(ComparedSettingValue inFile, ComparedSettingValue onNode) {
         return onNode == null ? DEFAULT.equals(inFile.source()) : bothDefault(inFile, onNode);
     }
 
     /** A default that depends on the machine is no difference between a file without the key and a node. */
-    private static boolean bothDefault(Value one, Value other) {
+    private static boolean bothDefault(ComparedSettingValue one, ComparedSettingValue other) {
         return one != null && other != null && DEFAULT.equals(one.source()) && DEFAULT.equals(other.source());
     }
 
@@ -88,17 +89,17 @@ public final class ConfigTable {
         List<KeyDifference> found = new ArrayList<>();
         Map<String, EffectiveSetting> written = new LinkedHashMap<>();
         onHost.settings().forEach(setting -> written.put(setting.key(), setting));
-        for (ConfigResponse.Setting setting : running.settings()) {
+        for (ReportedSetting setting : running.settings()) {
             EffectiveSetting inFile = written.get(setting.key());
-            boolean overridden = setting.source().equals("environment")
-                    || setting.source().equals("flag");
+            boolean overridden =
+                    setting.source().equals("environment") || setting.source().equals("flag");
             if (inFile == null || overridden || onHost.notKnown().contains(setting.key())) {
                 continue;
             }
-            Value now = value(setting);
-            Value then = value(inFile);
+            ComparedSettingValue now = value(setting);
+            ComparedSettingValue then = value(inFile);
             if (!bothDefault(now, then) && !Objects.equals(now.value(), then.value())) {
-                Map<String, Value> row = new LinkedHashMap<>();
+                Map<String, ComparedSettingValue> row = new LinkedHashMap<>();
                 row.put(node, now);
                 row.put(FILE, then);
                 found.add(new KeyDifference(setting.key(), setting.perNode(), row));
@@ -107,16 +108,16 @@ public final class ConfigTable {
         return found;
     }
 
-    private static String text(Value value) {
+    private static String text(ComparedSettingValue value) {
         return value == null ? null : value.value();
     }
 
-    private static Value value(ConfigResponse.Setting setting) {
-        return new Value(setting.value(), setting.source(), setting.origin());
+    private static ComparedSettingValue value(ReportedSetting setting) {
+        return new ComparedSettingValue(setting.value(), setting.source(), setting.origin());
     }
 
-    private static Value value(EffectiveSetting setting) {
-        return new Value(
+    private static ComparedSettingValue value(EffectiveSetting setting) {
+        return new ComparedSettingValue(
                 setting.value().orElse(null), setting.source().name().toLowerCase(Locale.ROOT), setting.origin());
     }
 }

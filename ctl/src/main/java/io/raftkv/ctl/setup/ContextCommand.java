@@ -3,20 +3,20 @@ package io.raftkv.ctl.setup;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.raftkv.api.ExitCode;
 import io.raftkv.check.Check;
+import io.raftkv.ctl.cli.ContextNameCompletions;
 import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
 import io.raftkv.ctl.cli.GlobalOptions;
-import io.raftkv.ctl.cli.GlobalOptions.ContextNames;
+import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.Endpoint;
 import io.raftkv.ctl.context.Context;
-import io.raftkv.ctl.context.Context.Prometheus;
 import io.raftkv.ctl.context.ContextFile;
 import io.raftkv.ctl.context.ContextStore;
 import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.context.PrometheusEndpoint;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Table;
+import io.raftkv.ctl.output.Table;
 import io.raftkv.ctl.setup.ContextCommand.ContextAddCommand;
 import io.raftkv.ctl.setup.ContextCommand.ContextListCommand;
 import io.raftkv.ctl.setup.ContextCommand.ContextRemoveCommand;
@@ -142,7 +142,7 @@ public final class ContextCommand extends GroupCommand {
                         given.givenTokenFile().map(Path::toAbsolutePath),
                         given.givenTls().absolute(),
                         inventory,
-                        Optional.ofNullable(prometheus).map(url -> new Prometheus(url, login)));
+                        Optional.ofNullable(prometheus).map(url -> new PrometheusEndpoint(url, login)));
             } catch (IllegalArgumentException e) {
                 throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
             }
@@ -244,7 +244,7 @@ public final class ContextCommand extends GroupCommand {
         @Parameters(
                 arity = "0..1",
                 paramLabel = "NAME",
-                completionCandidates = ContextNames.class,
+                completionCandidates = ContextNameCompletions.class,
                 description = "Name of the context (default: the current context).")
         private String name;
 
@@ -270,7 +270,7 @@ public final class ContextCommand extends GroupCommand {
                     context.clusterId().orElse(null),
                     context.endpoints(),
                     context.tokenFile().map(Path::toString).orElse(null),
-                    context.prometheus().map(Prometheus::url).orElse(null),
+                    context.prometheus().map(PrometheusEndpoint::url).orElse(null),
                     context.nodes().stream().map(ContextShowCommand::node).toList());
             Report report = Report.of("Context", shown)
                     .line("name        ", shown.name())
@@ -321,7 +321,7 @@ public final class ContextCommand extends GroupCommand {
     static final class ContextUseCommand extends CtlCommand {
         @Parameters(
                 paramLabel = "NAME",
-                completionCandidates = ContextNames.class,
+                completionCandidates = ContextNameCompletions.class,
                 description = "Name of the context.")
         private String name;
 
@@ -352,7 +352,7 @@ public final class ContextCommand extends GroupCommand {
     static final class ContextRemoveCommand extends CtlCommand {
         @Parameters(
                 paramLabel = "NAME",
-                completionCandidates = ContextNames.class,
+                completionCandidates = ContextNameCompletions.class,
                 description = "Name of the context.")
         private String name;
 

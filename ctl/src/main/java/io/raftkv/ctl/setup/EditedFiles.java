@@ -26,34 +26,6 @@ public abstract class EditedFiles implements NodeEdit {
         this.files = files;
     }
 
-    /**
-     * The file of one node, as a journal has it.
-     *
-     * @param sha256 of what it was when the operation began
-     */
-    public record NodeFile(String node, String path, String sha256) {
-        public static NodeFile of(String node, RemoteFile file) {
-            return new NodeFile(node, file.path(), Sha256.of(file.bytes()));
-        }
-
-        /**
-         * The configuration that a node runs with.
-         *
-         * @param path as the node tells it; {@code null} if it has none
-         */
-        public static NodeFile ofConfiguration(Hosts hosts, Function<String, NodeEntry> inventory, String node, String path) {
-            if (path == null) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
-                        node + " was started without a configuration file",
-                        "its settings are on its command line, or in its environment");
-            }
-            return of(
-                    node,
-                    new RemoteFile(hosts.host(inventory.apply(node)), path));
-        }
-    }
-
     /** What the text of that node's file becomes. Applied to its own result, it changes nothing. */
     protected abstract String changed(NodeFile file, String text);
 
@@ -87,8 +59,7 @@ public abstract class EditedFiles implements NodeEdit {
     }
 
     private RemoteFile file(String node) {
-        return new RemoteFile(
-                hosts.host(entry(node)), begunWith(node).path());
+        return new RemoteFile(hosts.host(entry(node)), begunWith(node).path());
     }
 
     private boolean isOfBefore(String node, byte[] saved) {

@@ -1,8 +1,5 @@
 package io.raftkv.ctl.sftp;
 
-import io.raftkv.ctl.sftp.SftpSession.Fields;
-import io.raftkv.ctl.sftp.SftpSession.Pending;
-import io.raftkv.ctl.sftp.SftpSession.Reply;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -59,97 +56,11 @@ final class SftpFiles {
         this.session = session;
     }
 
-    /** The server refused a request. */
-    static final class SftpException extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        private final int code;
-
-        private SftpException(int code, String message) {
-            super(message);
-            this.code = code;
-        }
-
-        /** The status codes of version 3; servers that send later ones are known, too. */
-        private static final int NO_SUCH_FILE = 2;
-
-        private static final int PERMISSION_DENIED = 3;
-        /** OpenSSH: this is no request for such a file. */
-        private static final int BAD_MESSAGE = 5;
-
-        private static final int UNSUPPORTED = 8;
-        private static final int NO_SUCH_PATH = 10;
-
-        boolean isMissing() {
-            return code == NO_SUCH_FILE || code == NO_SUCH_PATH;
-        }
-
-        boolean isDenied() {
-            return code == PERMISSION_DENIED;
-        }
-
-        boolean isUnsupported() {
-            return code == UNSUPPORTED || code == BAD_MESSAGE;
-        }
-    }
-
-    /**
-     * @param modifiedSeconds by the clock of the server
-     * @param mode of POSIX, with the type of the file
-     */
-    record Attributes(long sizeBytes, int mode, long modifiedSeconds) {
-        private static final int TYPE = 0170000;
-        private static final int DIRECTORY = 0040000;
-        private static final int REGULAR = 0100000;
-
-        boolean isDirectory() {
-            return (mode & TYPE) == DIRECTORY;
-        }
-
-        boolean isRegular() {
-            return (mode & TYPE) == REGULAR;
-        }
-
-        /** Empty where something is missing. */
-        private static Optional<Attributes> in(ByteBuffer body) {
-            int flags = body.getInt();
-            long size = (flags & 0x1) != 0 ? body.getLong() : -1;
-            if ((flags & 0x2) != 0) {
-                body.getLong(); // owner and group
-            }
-            int mode = (flags & 0x4) != 0 ? body.getInt() : 0;
-            long modified = -1;
-            if ((flags & 0x8) != 0) {
-                body.getInt(); // last access
-                modified = Integer.toUnsignedLong(body.getInt());
-            }
-            if ((flags & 0x8000_0000) != 0) {
-                for (int left = body.getInt(); left > 0; left--) {
-                    skip(body);
-                    skip(body);
-                }
-            }
-            return size < 0 || mode == 0 || modified < 0
-                    ? Optional.empty()
-                    : Optional.of(new Attributes(size, mode, modified));
-        }
-
-        private static void skip(ByteBuffer body) {
-            body.position(body.getInt() + body.position());
-        }
-    }
-
-    /** How much room there is, and whether anything can be written at all. */
-    record Space(long freeBytes, boolean readOnly) {}
-
-    /** An open file. */
-    record Handle(byte[] bytes) {}
-
     boolean isLost() {
         return session.isLost();
     }
 
-    private static Reply good(Reply reply) throws IOException {
+    private static SftpReply good(SftpReply reply) throws IOException {
         if (reply.type() == STATUS) {
             int code = reply.body().getInt();
             if (code != 0) {
@@ -160,16 +71,16 @@ final class SftpFiles {
     }
 
     /** Waits for the end of a request, and throws if it failed. */
-    static void confirm(Pending request) throws IOException {
+    static void confirm(PendingSftpRequest request) throws IOException {
         good(request.await());
     }
 
-    private Reply ask(int type, Fields fields) throws IOException {
+    private SftpReply ask(int type, SftpRequestFields fields) throws IOException {
         return good(session.send(type, fields).await());
     }
 
-    private Fields extended(String name) {
-        return new Fields().text(name);
+    private SftpRequestFields extended(String name) {
+        return new SftpRequestFields().text(name);
     }
 
     private boolean offers(String extension) throws IOException {
@@ -195,7 +106,7 @@ final class SftpFiles {
         return blockBytes;
     }
 
-    Optional<Space> space(String path) throws IOException {
+    Optional<SftpDiskSpace> space(String path) throws IOException {
         if (!offers(SPACE)) {
             return Optional.empty();
         }
@@ -209,13 +120,14 @@ final class SftpFiles {
         body.getLong();
         body.getLong();
         body.getLong();
-        return Optional.of(new Space(unit * available, (body.getLong() & 1) != 0));
+        return Optional.of(new SftpDiskSpace(unit * available, (body.getLong() & 1) != 0));
     }
 
     /** Of the file itself, not of what a link leads to; empty when there is none. */
-    Optional<Attributes> attributes(String path) throws IOException {
+    Optional<SftpAttributes> attributes(String path) throws IOException {
         try {
-            return Attributes.in(ask(LSTAT, new Fields().text(path)).body());
+            return SftpAttributes.in(
+                    ask(LSTAT, new SftpRequestFields().text(path)).body());
         } catch (SftpException e) {
             if (e.isMissing()) {
                 return Optional.empty();
@@ -224,37 +136,39 @@ final class SftpFiles {
         }
     }
 
-    private Fields opening(String path, int flags) {
-        Fields fields = new Fields().text(path).number(flags);
+    private SftpRequestFields opening(String path, int flags) {
+        SftpRequestFields fields = new SftpRequestFields().text(path).number(flags);
         return (flags & CREATE) == 0 ? fields.number(0) : fields.number(0x4).number(PRIVATE_FILE);
     }
 
-    private Handle open(String path, int flags) throws IOException {
-        return new Handle(ask(OPEN, opening(path, flags)).bytes());
+    private SftpHandle open(String path, int flags) throws IOException {
+        return new SftpHandle(ask(OPEN, opening(path, flags)).bytes());
     }
 
-    Handle openForReading(String path) throws IOException {
+    SftpHandle openForReading(String path) throws IOException {
         return open(path, FOR_READING);
     }
 
     /** @param anew whether what is in it goes */
-    Handle openForWriting(String path, boolean anew) throws IOException {
+    SftpHandle openForWriting(String path, boolean anew) throws IOException {
         return open(path, FOR_WRITING | CREATE | (anew ? TRUNCATE : 0));
     }
 
-    Pending write(Handle handle, long offset, byte[] block, int length) {
-        Fields head = new Fields().bytes(handle.bytes()).large(offset).number(length);
+    PendingSftpRequest write(SftpHandle handle, long offset, byte[] block, int length) {
+        SftpRequestFields head =
+                new SftpRequestFields().bytes(handle.bytes()).large(offset).number(length);
         return session.send(WRITE, head, block, length);
     }
 
-    Pending read(Handle handle, long offset, int length) {
+    PendingSftpRequest read(SftpHandle handle, long offset, int length) {
         return session.send(
-                READ, new Fields().bytes(handle.bytes()).large(offset).number(length));
+                READ,
+                new SftpRequestFields().bytes(handle.bytes()).large(offset).number(length));
     }
 
     /** What a request of {@link #read} brought; empty at the end of the file. */
-    static ByteBuffer content(Pending read) throws IOException {
-        Reply reply = read.await();
+    static ByteBuffer content(PendingSftpRequest read) throws IOException {
+        SftpReply reply = read.await();
         if (reply.type() == DATA) {
             int length = reply.body().getInt();
             return reply.body().slice(reply.body().position(), length);
@@ -270,20 +184,20 @@ final class SftpFiles {
      * After this, a crash of the server takes nothing away of what it has taken. If it cannot promise that, it is only
      * asked for a sign of life.
      */
-    Pending force(Handle handle) throws IOException {
+    PendingSftpRequest force(SftpHandle handle) throws IOException {
         return canForce()
                 ? session.sendForcing(EXTENDED, extended(FORCE).bytes(handle.bytes()))
-                : session.send(FSTAT, new Fields().bytes(handle.bytes()));
+                : session.send(FSTAT, new SftpRequestFields().bytes(handle.bytes()));
     }
 
-    Pending close(Handle handle) {
-        return session.send(CLOSE, new Fields().bytes(handle.bytes()));
+    PendingSftpRequest close(SftpHandle handle) {
+        return session.send(CLOSE, new SftpRequestFields().bytes(handle.bytes()));
     }
 
-    private void fill(Handle handle, byte[] content) throws IOException {
-        Pending written = write(handle, 0, content, content.length);
-        Pending forced = force(handle);
-        Pending closed = close(handle);
+    private void fill(SftpHandle handle, byte[] content) throws IOException {
+        PendingSftpRequest written = write(handle, 0, content, content.length);
+        PendingSftpRequest forced = force(handle);
+        PendingSftpRequest closed = close(handle);
         confirm(written);
         confirm(forced);
         confirm(closed);
@@ -316,18 +230,18 @@ final class SftpFiles {
         return contents;
     }
 
-    private record Opened(String path, Handle handle, Pending attributes, Pending start) {}
+    private record Opened(String path, SftpHandle handle, PendingSftpRequest attributes, PendingSftpRequest start) {}
 
     private void readAtOnce(List<String> paths, int bytesMax, Map<String, byte[]> contents) throws IOException {
-        List<Pending> opening = paths.stream()
+        List<PendingSftpRequest> opening = paths.stream()
                 .map(path -> session.send(OPEN, opening(path, FOR_READING)))
                 .toList();
         List<Opened> opened = new ArrayList<>();
         SftpException refused = null;
         for (int i = 0; i < paths.size(); i++) {
             try {
-                Handle handle = new Handle(good(opening.get(i).await()).bytes());
-                Pending attributes = session.send(FSTAT, new Fields().bytes(handle.bytes()));
+                SftpHandle handle = new SftpHandle(good(opening.get(i).await()).bytes());
+                PendingSftpRequest attributes = session.send(FSTAT, new SftpRequestFields().bytes(handle.bytes()));
                 opened.add(new Opened(paths.get(i), handle, attributes, read(handle, 0, BLOCK_BYTES)));
             } catch (SftpException e) {
                 refused = e.isMissing() ? refused : e;
@@ -346,8 +260,8 @@ final class SftpFiles {
     }
 
     private byte[] whole(Opened file, int bytesMax) throws IOException {
-        long size = Attributes.in(good(file.attributes().await()).body())
-                .map(Attributes::sizeBytes)
+        long size = SftpAttributes.in(good(file.attributes().await()).body())
+                .map(SftpAttributes::sizeBytes)
                 .orElse(0L);
         if (size > bytesMax) {
             throw new IOException(file.path() + " is unexpectedly large: " + size + " bytes");
@@ -362,13 +276,14 @@ final class SftpFiles {
     }
 
     /** What is in a directory, by name. */
-    Map<String, Attributes> list(String path) throws IOException {
-        Handle handle = new Handle(ask(OPENDIR, new Fields().text(path)).bytes());
-        Map<String, Attributes> found = new HashMap<>();
+    Map<String, SftpAttributes> list(String path) throws IOException {
+        SftpHandle handle =
+                new SftpHandle(ask(OPENDIR, new SftpRequestFields().text(path)).bytes());
+        Map<String, SftpAttributes> found = new HashMap<>();
         List<String> bare = new ArrayList<>();
         try {
             while (true) {
-                Reply reply = session.send(READDIR, new Fields().bytes(handle.bytes()))
+                SftpReply reply = session.send(READDIR, new SftpRequestFields().bytes(handle.bytes()))
                         .await();
                 if (reply.type() == STATUS) {
                     if (reply.body().getInt(reply.body().position()) != 1) {
@@ -379,7 +294,7 @@ final class SftpFiles {
                 for (int left = reply.body().getInt(); left > 0; left--) {
                     String name = reply.text();
                     reply.bytes(); // the same as ls -l prints it
-                    Attributes.in(reply.body()).ifPresentOrElse(its -> found.put(name, its), () -> bare.add(name));
+                    SftpAttributes.in(reply.body()).ifPresentOrElse(its -> found.put(name, its), () -> bare.add(name));
                 }
             }
         } finally {
@@ -395,7 +310,7 @@ final class SftpFiles {
     /** @return false when there was none */
     boolean remove(String path) throws IOException {
         try {
-            ask(REMOVE, new Fields().text(path));
+            ask(REMOVE, new SftpRequestFields().text(path));
             return true;
         } catch (SftpException e) {
             if (e.isMissing()) {
@@ -406,7 +321,7 @@ final class SftpFiles {
     }
 
     void makeDirectory(String path) throws IOException {
-        ask(MKDIR, new Fields().text(path).number(0x4).number(PRIVATE_DIRECTORY));
+        ask(MKDIR, new SftpRequestFields().text(path).number(0x4).number(PRIVATE_DIRECTORY));
     }
 
     /** Whether a file can get a second name, which is how it gets one without taking it from another. */
@@ -420,7 +335,7 @@ final class SftpFiles {
 
     /** Fails if the new name is taken, as far as the server keeps to the protocol. */
     void rename(String from, String to) throws IOException {
-        ask(RENAME, new Fields().text(from).text(to));
+        ask(RENAME, new SftpRequestFields().text(from).text(to));
     }
 
     /** In place of what has the new name; without a moment in between, if the server can do that. */
@@ -442,13 +357,13 @@ final class SftpFiles {
         if (!canForce()) {
             return;
         }
-        Handle handle;
+        SftpHandle handle;
         try {
             handle = openForReading(path);
         } catch (SftpException notAFileThere) {
             return;
         }
-        Pending forced = force(handle);
+        PendingSftpRequest forced = force(handle);
         close(handle);
         try {
             confirm(forced);

@@ -2,8 +2,8 @@ package io.raftkv.ctl.sftp;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.context.RepositoryAddress;
-import io.raftkv.ctl.hosts.FileServer.SshLogin;
 import io.raftkv.ctl.hosts.Hosts;
+import io.raftkv.ctl.hosts.SshLogin;
 import io.raftkv.ctl.output.CtlException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,17 +2,15 @@ package io.raftkv.ctl.sftp;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.check.Daemon;
-import io.raftkv.ctl.hosts.FileServer.SftpChannel;
 import io.raftkv.ctl.hosts.HostException;
-import io.raftkv.ctl.hosts.HostException.HostProblem;
+import io.raftkv.ctl.hosts.HostProblem;
+import io.raftkv.ctl.hosts.SftpChannel;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
-import io.raftkv.ctl.output.PlaceException;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -50,11 +48,11 @@ final class SftpSession implements AutoCloseable {
     private final DataOutputStream out;
     private final DataInputStream in;
     private final AtomicInteger ids = new AtomicInteger();
-    private final Map<Integer, Pending> waiting = new ConcurrentHashMap<>();
+    private final Map<Integer, PendingSftpRequest> waiting = new ConcurrentHashMap<>();
     private final CompletableFuture<Map<String, String>> greeting = new CompletableFuture<>();
     private final ScheduledExecutorService watch;
     private volatile long heardNanos = System.nanoTime();
-    private ConnectionLostException failure;
+    private SftpConnectionLostException failure;
 
     private SftpSession(SftpChannel channel, String server) {
         this.channel = channel;
@@ -64,101 +62,20 @@ final class SftpSession implements AutoCloseable {
         this.watch = Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "sftp watch"));
     }
 
-    /** Nothing more comes over this connection; another one may work. */
-    static final class ConnectionLostException extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        private final transient HostException reason;
-
-        private ConnectionLostException(HostException reason) {
-            super(reason.getMessage(), reason);
-            this.reason = reason;
-        }
-
-        /** Whether another connection may bring what this one did not: it was cut, and nobody refused us. */
-        boolean isWorthAnother() {
-            return reason.problem() == HostProblem.HOST_UNREACHABLE;
-        }
-
-        PlaceException forPeople() {
-            return new PlaceException(
-                    reason.exitCode(), reason.getMessage(), reason.remedy().orElse(null), reason);
-        }
-    }
-
-    /** The fields of a request, in the order in which they are sent. */
-    static final class Fields {
-        private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        private final DataOutputStream data = new DataOutputStream(bytes);
-
-        private interface Part {
-            void write() throws IOException;
-        }
-
-        private Fields with(Part part) {
-            try {
-                part.write();
-                return this;
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-
-        Fields number(int value) {
-            return with(() -> data.writeInt(value));
-        }
-
-        Fields large(long value) {
-            return with(() -> data.writeLong(value));
-        }
-
-        Fields bytes(byte[] value) {
-            return with(() -> {
-                data.writeInt(value.length);
-                data.write(value);
-            });
-        }
-
-        Fields text(String value) {
-            return bytes(value.getBytes(StandardCharsets.UTF_8));
-        }
-    }
-
-    /** What the server says to a request. */
-    record Reply(int type, ByteBuffer body) {
-        byte[] bytes() {
-            byte[] value = new byte[body.getInt()];
-            body.get(value);
-            return value;
-        }
-
-        String text() {
-            return new String(bytes(), StandardCharsets.UTF_8);
-        }
-    }
-
-    /** A request that is under way. */
-    record Pending(CompletableFuture<Reply> reply, boolean forcing) {
-        /** Waits for the reply; one comes, or the connection is given up. */
-        Reply await() throws IOException {
-            return awaited(reply);
-        }
-    }
-
-    private static <T> T awaited(CompletableFuture<T> future) throws IOException {
+    static <T> T awaited(CompletableFuture<T> future) throws IOException {
         try {
             return future.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CtlException(ExitCode.INTERRUPTED, "interrupted while waiting for a server", null, e);
         } catch (ExecutionException e) {
-            throw new ConnectionLostException(((ConnectionLostException) e.getCause()).reason);
+            throw new SftpConnectionLostException(((SftpConnectionLostException) e.getCause()).reason);
         }
     }
 
     /**
      * @param server for messages
-     * @throws ConnectionLostException when it does not speak SFTP, or does not let us in
+     * @throws SftpConnectionLostException when it does not speak SFTP, or does not let us in
      */
     static SftpSession open(SftpChannel channel, String server) throws IOException {
         SftpSession session = new SftpSession(channel, server);
@@ -192,22 +109,22 @@ final class SftpSession implements AutoCloseable {
         return awaited(greeting);
     }
 
-    Pending send(int type, Fields head) {
+    PendingSftpRequest send(int type, SftpRequestFields head) {
         return send(type, head, new byte[0], 0, false);
     }
 
     /** @param forcing whether the server first writes what it has to a disk */
-    Pending sendForcing(int type, Fields head) {
+    PendingSftpRequest sendForcing(int type, SftpRequestFields head) {
         return send(type, head, new byte[0], 0, true);
     }
 
     /** @param length of {@code data} that is sent behind the fields */
-    Pending send(int type, Fields head, byte[] data, int length) {
+    PendingSftpRequest send(int type, SftpRequestFields head, byte[] data, int length) {
         return send(type, head, data, length, false);
     }
 
-    private Pending send(int type, Fields head, byte[] data, int length, boolean forcing) {
-        Pending pending = new Pending(new CompletableFuture<>(), forcing);
+    private PendingSftpRequest send(int type, SftpRequestFields head, byte[] data, int length, boolean forcing) {
+        PendingSftpRequest pending = new PendingSftpRequest(new CompletableFuture<>(), forcing);
         int id = ids.incrementAndGet();
         if (waiting.isEmpty()) {
             heardNanos = System.nanoTime();
@@ -246,9 +163,9 @@ final class SftpSession implements AutoCloseable {
                 heardNanos = System.nanoTime();
                 ByteBuffer body = ByteBuffer.wrap(packet);
                 int type = body.get();
-                Pending pending = waiting.remove(body.getInt());
+                PendingSftpRequest pending = waiting.remove(body.getInt());
                 if (pending != null) {
-                    pending.reply().complete(new Reply(type, body));
+                    pending.reply().complete(new SftpReply(type, body));
                 }
             }
         } catch (IOException | RuntimeException e) {
@@ -267,7 +184,8 @@ final class SftpSession implements AutoCloseable {
         if (length == 0 || packet[0] != VERSION_REPLY) {
             throw new IOException("the server did not send an SFTP handshake");
         }
-        Reply reply = new Reply(VERSION_REPLY, ByteBuffer.wrap(packet, 1 + Integer.BYTES, length - 1 - Integer.BYTES));
+        SftpReply reply =
+                new SftpReply(VERSION_REPLY, ByteBuffer.wrap(packet, 1 + Integer.BYTES, length - 1 - Integer.BYTES));
         Map<String, String> extensions = new TreeMap<>();
         while (reply.body().hasRemaining()) {
             extensions.put(reply.text(), reply.text());
@@ -299,7 +217,7 @@ final class SftpSession implements AutoCloseable {
 
     /** Called every second. */
     private void look() {
-        boolean forcing = waiting.values().stream().anyMatch(Pending::forcing);
+        boolean forcing = waiting.values().stream().anyMatch(PendingSftpRequest::forcing);
         Duration patience = forcing ? FORCING_MAX : SILENCE_MAX;
         boolean awaits = !greeting.isDone() || !waiting.isEmpty();
         if (awaits && System.nanoTime() - heardNanos > patience.toNanos()) {
@@ -314,7 +232,7 @@ final class SftpSession implements AutoCloseable {
     private void giveUp(Supplier<HostException> reason) {
         synchronized (this) {
             if (failure == null) {
-                failure = new ConnectionLostException(reason.get());
+                failure = new SftpConnectionLostException(reason.get());
             }
         }
         close();

@@ -14,13 +14,7 @@ import io.raftkv.ctl.repository.DirectoryStorage;
 import io.raftkv.ctl.repository.LocalCopies;
 import io.raftkv.ctl.repository.OpenArchive;
 import io.raftkv.ctl.repository.RepositoryStorage;
-import io.raftkv.ctl.sftp.SftpFiles.Attributes;
-import io.raftkv.ctl.sftp.SftpFiles.SftpException;
-import io.raftkv.ctl.sftp.SftpFiles.Space;
-import io.raftkv.ctl.sftp.SftpSession.ConnectionLostException;
-import io.raftkv.ctl.sftp.SftpTransfer.Download;
-import io.raftkv.ctl.sftp.SftpTransfer.Download.Sink;
-import io.raftkv.ctl.sftp.SftpTransfer.Upload;
+import io.raftkv.ctl.repository.StorageItem;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
@@ -108,7 +102,7 @@ public final class SftpStorage implements RepositoryStorage {
     private <T> T persistently(Work<T> work) throws IOException {
         try {
             return repeated(work);
-        } catch (ConnectionLostException e) {
+        } catch (SftpConnectionLostException e) {
             throw e.forPeople();
         }
     }
@@ -117,7 +111,7 @@ public final class SftpStorage implements RepositoryStorage {
         for (int attempt = 1; ; attempt++) {
             try {
                 return work.run(connected(), attempt > 1);
-            } catch (ConnectionLostException e) {
+            } catch (SftpConnectionLostException e) {
                 if (!e.isWorthAnother() || attempt == ATTEMPTS_MAX || neverConnected()) {
                     throw e;
                 }
@@ -150,7 +144,7 @@ public final class SftpStorage implements RepositoryStorage {
                     return true;
                 });
                 return;
-            } catch (ConnectionLostException e) {
+            } catch (SftpConnectionLostException e) {
                 if (!e.isWorthAnother() || transfer.doneBytes() == before) {
                     throw e.forPeople();
                 }
@@ -189,7 +183,7 @@ public final class SftpStorage implements RepositoryStorage {
         if (e.isMissing()) {
             return new NoSuchFileException(where);
         }
-        Optional<Space> space = connected.space(place.directory());
+        Optional<SftpDiskSpace> space = connected.space(place.directory());
         if (space.isPresent() && space.get().readOnly()) {
             return new PlaceException(
                     ExitCode.NOT_WRITABLE,
@@ -214,16 +208,16 @@ public final class SftpStorage implements RepositoryStorage {
     }
 
     @Override
-    public List<Item> list(String directory) throws IOException {
+    public List<StorageItem> list(String directory) throws IOException {
         String name = directory.replaceAll("/+$", "");
         return persistently((connected, again) -> {
-            Map<String, Attributes> found;
+            Map<String, SftpAttributes> found;
             try {
                 found = connected.list(path(name));
             } catch (SftpException e) {
-                Optional<Attributes> there = connected.attributes(path(name));
+                Optional<SftpAttributes> there = connected.attributes(path(name));
                 if (there.isEmpty()) {
-                    return List.<Item>of();
+                    return List.<StorageItem>of();
                 }
                 if (!there.get().isDirectory()) {
                     throw new NotDirectoryException(whereabouts(name));
@@ -231,12 +225,12 @@ public final class SftpStorage implements RepositoryStorage {
                 throw unreadable(name, e);
             }
             return found.entrySet().stream()
-                    .map(each -> new Item(
+                    .map(each -> new StorageItem(
                             each.getKey(),
                             !each.getValue().isRegular(),
                             each.getValue().sizeBytes(),
                             Instant.ofEpochSecond(each.getValue().modifiedSeconds())))
-                    .sorted(Comparator.comparing(Item::name))
+                    .sorted(Comparator.comparing(StorageItem::name))
                     .toList();
         });
     }
@@ -259,7 +253,7 @@ public final class SftpStorage implements RepositoryStorage {
     @Override
     public Map<String, byte[]> readAll(String directory, Predicate<String> wanted) throws IOException {
         List<String> names =
-                list(directory).stream().map(Item::name).filter(wanted).toList();
+                list(directory).stream().map(StorageItem::name).filter(wanted).toList();
         return readAll(directory + "/", names);
     }
 
@@ -334,7 +328,7 @@ public final class SftpStorage implements RepositoryStorage {
                 return;
             }
         }
-        Optional<Attributes> there = connected.attributes(path);
+        Optional<SftpAttributes> there = connected.attributes(path);
         if (there.isEmpty()) {
             if (!path.equals(parent(path))) {
                 makeDirectory(connected, parent(path));
@@ -407,7 +401,7 @@ public final class SftpStorage implements RepositoryStorage {
         requireRoom(archive, Files.size(stage(archive)));
         local.send(archive, (file, progress) -> {
             try (FileChannel from = FileChannel.open(file, StandardOpenOption.READ)) {
-                Upload upload = new Upload(from, path, progress);
+                SftpUpload upload = new SftpUpload(from, path, progress);
                 move(upload);
                 requireSame(archive, upload.sha256Hex(), upload.sizeBytes);
             } catch (SftpException e) {
@@ -423,7 +417,7 @@ public final class SftpStorage implements RepositoryStorage {
             } catch (SftpException e) {
                 throw explained(connected, DirectoryStorage.INCOMING, e);
             }
-            Optional<Space> space = connected.space(place.directory());
+            Optional<SftpDiskSpace> space = connected.space(place.directory());
             if (space.isPresent() && space.get().freeBytes() < bytes) {
                 throw new PlaceException(
                         ExitCode.NO_ROOM,
@@ -461,7 +455,7 @@ public final class SftpStorage implements RepositoryStorage {
     private String readBack(String archive, long bytes) throws IOException {
         try (Progress shown = output.progress("read back " + archive, bytes)) {
             BackupProgress progress = (done, total) -> shown.reach(done);
-            Download back = new Download(path(incoming(archive)), bytes, Sink.NOWHERE, progress);
+            SftpDownload back = new SftpDownload(path(incoming(archive)), bytes, DownloadSink.NOWHERE, progress);
             move(back);
             return back.sha256Hex();
         }
@@ -497,13 +491,13 @@ public final class SftpStorage implements RepositoryStorage {
     }
 
     private static int mode(SftpFiles connected, String path) throws IOException {
-        return connected.attributes(path).map(Attributes::mode).orElse(0);
+        return connected.attributes(path).map(SftpAttributes::mode).orElse(0);
     }
 
     @Override
     public void discard(String archive) throws IOException {
         local.release(archive);
-        for (Item left : list(DirectoryStorage.INCOMING)) {
+        for (StorageItem left : list(DirectoryStorage.INCOMING)) {
             String name = left.name().replaceFirst("^\\.+", "");
             if (!left.directory() && (name.equals(archive) || name.startsWith(archive + "."))) {
                 delete(incoming(left.name()));
@@ -513,11 +507,11 @@ public final class SftpStorage implements RepositoryStorage {
 
     @Override
     public Path file(String archive) throws IOException {
-        Attributes there = persistently((connected, again) -> connected.attributes(path(archive)))
+        SftpAttributes there = persistently((connected, again) -> connected.attributes(path(archive)))
                 .orElseThrow(() -> new NoSuchFileException(whereabouts(archive)));
         return local.fetch(archive, there.sizeBytes(), (file, progress) -> {
             try (FileChannel to = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-                move(new Download(path(archive), there.sizeBytes(), Sink.of(to), progress));
+                move(new SftpDownload(path(archive), there.sizeBytes(), DownloadSink.of(to), progress));
             } catch (SftpException e) {
                 throw unreadable(archive, e);
             }

@@ -5,9 +5,8 @@ import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.Deadline;
 import io.raftkv.ctl.cluster.ClusterStatus;
-import io.raftkv.ctl.cluster.ClusterStatus.Verdict;
 import io.raftkv.ctl.cluster.ClusterSurvey;
-import io.raftkv.ctl.status.StatusCommand.WatchOptions;
+import io.raftkv.ctl.cluster.ClusterVerdict;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -25,7 +24,7 @@ import picocli.CommandLine.Option;
         footer = {"raftkvctl health", "raftkvctl health --exit-when-healthy --timeout 5m"})
 public final class HealthCommand extends CtlCommand {
     @Mixin
-    private WatchOptions watching;
+    private RefreshOptions watching;
 
     @Option(names = "--exit-when-healthy", description = "Keep checking until the cluster is healthy.")
     private boolean exitWhenHealthy;
@@ -37,7 +36,7 @@ public final class HealthCommand extends CtlCommand {
         boolean repeated = watching.watch() || exitWhenHealthy;
         while (true) {
             ClusterStatus status = survey.takeTwice();
-            boolean healthy = status.verdict() == Verdict.HEALTHY;
+            boolean healthy = status.verdict() == ClusterVerdict.HEALTHY;
             if (!repeated) {
                 invocation.print(StatusReport.health(status));
                 return healthy ? ExitCode.OK : ExitCode.UNHEALTHY;

@@ -1,17 +1,15 @@
 package io.raftkv.ctl.status;
 
-import io.raftkv.ctl.cluster.AgentLocator;
-import io.raftkv.ctl.hosts.Hosts;
-import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.Endpoint;
+import io.raftkv.ctl.cluster.AgentLocator;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.context.Context;
+import io.raftkv.ctl.hosts.Hosts;
+import io.raftkv.ctl.output.Cell;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Cell;
-import io.raftkv.ctl.playground.PlaygroundService;
+import io.raftkv.ctl.output.TextStyle;
 import java.util.List;
 
 /** What an operator should know of a cluster, and may have chosen: it changes neither a verdict nor an exit code. */
@@ -23,10 +21,8 @@ public record Note(String code, String evidence, String remedy) {
      * may have been let in because of that.
      */
     public static List<Note> of(Context context, Hosts hosts, AgentLocator agents, ClusterStatus status) {
-        
-        if (context.tls().certificate().isPresent()
-                || context.nodes().stream()
-                        .anyMatch(hosts::isPlayground)) {
+
+        if (context.tls().certificate().isPresent() || context.nodes().stream().anyMatch(hosts::isPlayground)) {
             return List.of();
         }
         return AnsweringAgents.of(agents, status).stream()
@@ -49,7 +45,7 @@ public record Note(String code, String evidence, String remedy) {
     }
 
     public void addTo(Report report) {
-        report.sentence(INDENT, Cell.of("NOTE ", Style.STRONG), evidence)
-                .line(Cell.of("     try: ", Style.FAINT), remedy);
+        report.sentence(INDENT, Cell.of("NOTE ", TextStyle.STRONG), evidence)
+                .line(Cell.of("     try: ", TextStyle.FAINT), remedy);
     }
 }

@@ -3,15 +3,14 @@ package io.raftkv.ctl.status;
 import io.raftkv.api.Problem;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.CertificateExpiry;
-import io.raftkv.ctl.client.CertificateExpiry.Threshold;
+import io.raftkv.ctl.client.CertificateExpiryThreshold;
 import io.raftkv.ctl.client.MetricsSample;
 import io.raftkv.ctl.cluster.AtOnce;
+import io.raftkv.ctl.cluster.ClusterFinding;
 import io.raftkv.ctl.cluster.ClusterStatus;
-import io.raftkv.ctl.cluster.ClusterStatus.Finding;
-import io.raftkv.ctl.cluster.ClusterStatus.Finding.Severity;
+import io.raftkv.ctl.cluster.FindingSeverity;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
-import io.raftkv.ctl.status.AnsweringAgents.Agent;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -28,9 +27,9 @@ final class Reminders {
 
     private record Ends(String node, Optional<Duration> certificate, Optional<Duration> token) {}
 
-    static List<Finding> of(Invocation invocation, ClusterStatus status) {
+    static List<ClusterFinding> of(Invocation invocation, ClusterStatus status) {
         List<Ends> ends = AtOnce.each(AnsweringAgents.of(invocation::agentOf, status), Reminders::ends);
-        List<Finding> findings = new ArrayList<>();
+        List<ClusterFinding> findings = new ArrayList<>();
         for (Ends each : ends) {
             each.certificate()
                     .ifPresent(left -> findings.add(reminder(
@@ -52,7 +51,7 @@ final class Reminders {
         return findings;
     }
 
-    private static Ends ends(Agent agent) {
+    private static Ends ends(ResponsiveAgent agent) {
         String node = agent.node().id();
         try {
             MetricsSample figures = MetricsSample.parse(agent.client().metrics());
@@ -65,7 +64,7 @@ final class Reminders {
     private static Optional<Duration> expiringCertificate(MetricsSample metrics) {
         Instant now = Instant.now();
         return CertificateExpiry.of(metrics).stream()
-                .filter(expiry -> expiry.isWithin(Threshold.NOTICE, now))
+                .filter(expiry -> expiry.isWithin(CertificateExpiryThreshold.NOTICE, now))
                 .map(expiry -> expiry.remaining(now))
                 .findFirst();
     }
@@ -80,7 +79,7 @@ final class Reminders {
         return left.isNegative() ? "has expired" : "expires in " + HumanDuration.of(left);
     }
 
-    private static Finding reminder(String code, String node, String evidence, String remedy) {
-        return new Finding(Severity.WARNING, node, new Problem(code, evidence, remedy));
+    private static ClusterFinding reminder(String code, String node, String evidence, String remedy) {
+        return new ClusterFinding(FindingSeverity.WARNING, node, new Problem(code, evidence, remedy));
     }
 }

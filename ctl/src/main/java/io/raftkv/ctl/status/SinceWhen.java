@@ -1,15 +1,14 @@
 package io.raftkv.ctl.status;
 
-import io.raftkv.api.HistoryApi.HistoryResponse;
-import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.api.HistoryResolution;
+import io.raftkv.api.HistoryResponse;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cluster.AtOnce;
+import io.raftkv.ctl.cluster.ClusterFinding;
 import io.raftkv.ctl.cluster.ClusterStatus;
-import io.raftkv.ctl.cluster.ClusterStatus.Finding;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.past.NodePast;
 import io.raftkv.ctl.past.Onsets;
-import io.raftkv.ctl.status.AnsweringAgents.Agent;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -19,15 +18,15 @@ import java.util.Optional;
 
 /** Dates the findings of a status. Without a finding that the past can date, no node is asked anything. */
 final class SinceWhen {
-    private static final Map<Step, Duration> LOOKS_BACK =
-            Map.of(Step.MINUTE, Duration.ofDays(2), Step.HOUR, Duration.ofDays(30));
+    private static final Map<HistoryResolution, Duration> LOOKS_BACK =
+            Map.of(HistoryResolution.MINUTE, Duration.ofDays(2), HistoryResolution.HOUR, Duration.ofDays(30));
     /** An answer may take this long, so a smaller difference says nothing about the node's clock. */
     private static final Duration CLOCK_UNSURE = Duration.ofSeconds(2);
 
     private final Map<Subject, Optional<Instant>> onsets = new HashMap<>();
 
     private record Subject(String code, String node) {
-        Subject(Finding finding) {
+        Subject(ClusterFinding finding) {
             this(finding.code(), finding.node());
         }
     }
@@ -36,14 +35,17 @@ final class SinceWhen {
         if (!dateable(status).isEmpty()) {
             Instant now = Instant.now();
             Onsets past = new Onsets(
-                    status, ask(invocation, status, Step.MINUTE, now), ask(invocation, status, Step.HOUR, now), now);
+                    status,
+                    ask(invocation, status, HistoryResolution.MINUTE, now),
+                    ask(invocation, status, HistoryResolution.HOUR, now),
+                    now);
             dateable(status).forEach(finding -> onsets.put(new Subject(finding), past.of(finding)));
         }
     }
 
     /** Whether it was made for the same findings. */
     boolean fits(ClusterStatus status) {
-        List<Finding> findings = dateable(status);
+        List<ClusterFinding> findings = dateable(status);
         return findings.size() == onsets.size()
                 && findings.stream().map(Subject::new).allMatch(onsets::containsKey);
     }
@@ -56,13 +58,14 @@ final class SinceWhen {
                 .toList());
     }
 
-    private static List<Finding> dateable(ClusterStatus status) {
+    private static List<ClusterFinding> dateable(ClusterStatus status) {
         return status.findings().stream()
                 .filter(finding -> !Onsets.needs(finding).isEmpty())
                 .toList();
     }
 
-    private static List<NodePast> ask(Invocation invocation, ClusterStatus status, Step step, Instant now) {
+    private static List<NodePast> ask(
+            Invocation invocation, ClusterStatus status, HistoryResolution step, Instant now) {
         return status.findings().stream()
                         .anyMatch(finding -> Onsets.needs(finding).contains(step))
                 ? AtOnce.each(AnsweringAgents.of(invocation::agentOf, status), agent -> ask(agent, step, now))
@@ -70,7 +73,7 @@ final class SinceWhen {
     }
 
     /** One question with little patience, unlike {@link io.raftkv.ctl.past.Recall}: the status must not wait for it. */
-    private static NodePast ask(Agent agent, Step step, Instant now) {
+    private static NodePast ask(ResponsiveAgent agent, HistoryResolution step, Instant now) {
         String id = agent.node().id();
         try {
             HistoryResponse told =

@@ -4,18 +4,15 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.Deadline;
+import io.raftkv.ctl.cluster.ClusterFinding;
 import io.raftkv.ctl.cluster.ClusterStatus;
-import io.raftkv.ctl.cluster.ClusterStatus.Finding;
-import io.raftkv.ctl.cluster.ClusterStatus.Verdict;
 import io.raftkv.ctl.cluster.ClusterSurvey;
-import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.output.HumanDuration;
+import io.raftkv.ctl.cluster.ClusterVerdict;
 import io.raftkv.ctl.output.Report;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** {@code raftkvctl status}. */
 @Command(
@@ -31,7 +28,7 @@ import picocli.CommandLine.Option;
         })
 public final class StatusCommand extends CtlCommand {
     @Mixin
-    private WatchOptions watching;
+    private RefreshOptions watching;
 
     @Override
     protected ExitCode run(Invocation invocation) {
@@ -47,11 +44,11 @@ public final class StatusCommand extends CtlCommand {
         }
         ClusterStatus status = survey.takeTwice();
         invocation.print(Asides.of(invocation, status).with(status));
-        return status.verdict() == Verdict.UNREACHABLE ? ExitCode.UNHEALTHY : ExitCode.OK;
+        return status.verdict() == ClusterVerdict.UNREACHABLE ? ExitCode.UNHEALTHY : ExitCode.OK;
     }
 
     /** What changes so seldom that {@code --watch} does not ask for it each time. */
-    private record Asides(List<Finding> reminders, List<Note> notes, SinceWhen since, Deadline stale) {
+    private record Asides(List<ClusterFinding> reminders, List<Note> notes, SinceWhen since, Deadline stale) {
         private static final Duration KEPT = Duration.ofMinutes(1);
 
         static Asides of(Invocation invocation, ClusterStatus status) {
@@ -64,41 +61,6 @@ public final class StatusCommand extends CtlCommand {
 
         Report with(ClusterStatus status) {
             return StatusReport.status(since.dated(status), reminders, notes);
-        }
-    }
-
-    /** For commands that can show the same thing again and again. */
-    static final class WatchOptions {
-        @Option(
-                names = {"-w", "--watch"},
-                description = "Refresh the output until you press Ctrl-C.")
-        private boolean watch;
-
-        @Option(
-                names = "--interval",
-                paramLabel = "TIME",
-                description = "Refresh interval for --watch (default: ${DEFAULT-VALUE}).")
-        private String interval = "2s";
-
-        boolean watch() {
-            return watch;
-        }
-
-        Duration interval() {
-            try {
-                return HumanDuration.parse(interval);
-            } catch (IllegalArgumentException e) {
-                throw new CtlException(ExitCode.USAGE, "--interval: " + e.getMessage(), null, e);
-            }
-        }
-
-        /** Waits until the next refresh. */
-        void pause() {
-            try {
-                Thread.sleep(interval().toMillis());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
         }
     }
 }

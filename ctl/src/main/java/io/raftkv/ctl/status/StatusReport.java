@@ -1,17 +1,17 @@
 package io.raftkv.ctl.status;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.raftkv.ctl.cluster.ClusterFinding;
 import io.raftkv.ctl.cluster.ClusterStatus;
-import io.raftkv.ctl.cluster.ClusterStatus.Finding;
-import io.raftkv.ctl.cluster.ClusterStatus.Verdict;
+import io.raftkv.ctl.cluster.ClusterVerdict;
 import io.raftkv.ctl.cluster.NodeStatus;
+import io.raftkv.ctl.output.Cell;
+import io.raftkv.ctl.output.Column;
 import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.ctl.output.HumanSize;
-import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Cell;
-import io.raftkv.ctl.output.Report.Table;
-import io.raftkv.ctl.output.Report.Table.Column;
+import io.raftkv.ctl.output.Table;
+import io.raftkv.ctl.output.TextStyle;
 import io.raftkv.ctl.past.Onsets;
 import java.time.Duration;
 import java.util.List;
@@ -22,15 +22,15 @@ final class StatusReport {
 
     private StatusReport() {}
 
-    private record Shown(@JsonUnwrapped ClusterStatus status, List<Finding> reminders, List<Note> notes) {}
+    private record Shown(@JsonUnwrapped ClusterStatus status, List<ClusterFinding> reminders, List<Note> notes) {}
 
     /** The one screen: headline, one row per node, what is wrong. */
-    static Report status(ClusterStatus status, List<Finding> reminders, List<Note> notes) {
+    static Report status(ClusterStatus status, List<ClusterFinding> reminders, List<Note> notes) {
         Report report = Report.of("ClusterStatus", new Shown(status, reminders, notes))
                 .sentence(
                         "CLUSTER ".length(),
-                        Cell.of("CLUSTER ", Style.STRONG),
-                        Cell.of(status.name(), Style.STRONG),
+                        Cell.of("CLUSTER ", TextStyle.STRONG),
+                        Cell.of(status.name(), TextStyle.STRONG),
                         status.clusterId() == null ? "" : " (" + shortId(status.clusterId()) + ")",
                         "  ",
                         Cell.of(status.verdict(), style(status.verdict())),
@@ -61,18 +61,18 @@ final class StatusReport {
         return report;
     }
 
-    private static void addFindings(Report report, List<Finding> findings) {
-        for (Finding finding : findings) {
+    private static void addFindings(Report report, List<ClusterFinding> findings) {
+        for (ClusterFinding finding : findings) {
             report.sentence(
                     INDENT,
-                    finding.isFailure() ? Cell.of("FAIL ", Style.BAD) : Cell.of("WARN ", Style.WARNING),
+                    finding.isFailure() ? Cell.of("FAIL ", TextStyle.BAD) : Cell.of("WARN ", TextStyle.WARNING),
                     finding.code(),
                     finding.node() == null ? "" : " " + finding.node(),
                     ": ",
                     finding.evidence());
-            Onsets.inWords(finding).ifPresent(since -> report.line(Cell.of("     since: ", Style.FAINT), since));
+            Onsets.inWords(finding).ifPresent(since -> report.line(Cell.of("     since: ", TextStyle.FAINT), since));
             if (finding.remedy() != null) {
-                report.line(Cell.of("     try: ", Style.FAINT), finding.remedy());
+                report.line(Cell.of("     try: ", TextStyle.FAINT), finding.remedy());
             }
         }
     }
@@ -115,7 +115,7 @@ final class StatusReport {
         for (NodeStatus node : status.nodes()) {
             boolean leads = node.id().equals(status.leader());
             table.row(
-                    Cell.of(node.id(), leads ? Style.STRONG : Style.PLAIN),
+                    Cell.of(node.id(), leads ? TextStyle.STRONG : TextStyle.PLAIN),
                     node.role(),
                     Cell.of(node.state(), style(node.state())),
                     node.version(),
@@ -134,19 +134,19 @@ final class StatusReport {
         return table.sparing("WAL", "APPLIED", "UPTIME", "VERSION", "DISK", "LAG");
     }
 
-    private static Style style(Verdict verdict) {
+    private static TextStyle style(ClusterVerdict verdict) {
         return switch (verdict) {
-            case HEALTHY -> Style.GOOD;
-            case DEGRADED -> Style.WARNING;
-            case UNAVAILABLE, UNREACHABLE -> Style.BAD;
+            case HEALTHY -> TextStyle.GOOD;
+            case DEGRADED -> TextStyle.WARNING;
+            case UNAVAILABLE, UNREACHABLE -> TextStyle.BAD;
         };
     }
 
-    static Style style(String state) {
+    static TextStyle style(String state) {
         return switch (state) {
-            case "up" -> Style.GOOD;
-            case "down" -> Style.BAD;
-            default -> Style.WARNING;
+            case "up" -> TextStyle.GOOD;
+            case "down" -> TextStyle.BAD;
+            default -> TextStyle.WARNING;
         };
     }
 }

@@ -8,14 +8,14 @@ import io.raftkv.ctl.client.Deadline;
 import io.raftkv.ctl.client.MetricsSample;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
+import io.raftkv.ctl.output.Cell;
+import io.raftkv.ctl.output.Column;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.ctl.output.HumanSize;
-import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Cell;
-import io.raftkv.ctl.output.Report.Table;
-import io.raftkv.ctl.output.Report.Table.Column;
+import io.raftkv.ctl.output.Table;
+import io.raftkv.ctl.output.TextStyle;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -126,7 +126,7 @@ public final class TopCommand extends CtlCommand {
         List<Pace> rows = paces.nodes().stream().sorted(order).toList();
         Report report = report(new Paces(paces.cluster(), paces.leader(), rows), opened);
         if (invocation.output().console().outTerminal()) {
-            report.line(Cell.of(KEYS, Style.FAINT));
+            report.line(Cell.of(KEYS, TextStyle.FAINT));
         }
         invocation.output().printNext(report);
         return rows;
@@ -238,7 +238,7 @@ public final class TopCommand extends CtlCommand {
                 paces.nodes().stream().filter(pace -> pace.id().equals(opened)).findFirst();
         if (one.isPresent()) {
             report.line(
-                    Cell.of(opened, Style.STRONG),
+                    Cell.of(opened, TextStyle.STRONG),
                     "  " + one.get().role() + "  " + one.get().state());
             one.get().details().forEach((name, value) -> report.line("  %-20s %s".formatted(name, value)));
             return report;
@@ -255,7 +255,7 @@ public final class TopCommand extends CtlCommand {
                 Column.right("LAG"));
         for (Pace pace : paces.nodes()) {
             table.row(
-                    Cell.of(pace.id(), pace.id().equals(paces.leader()) ? Style.STRONG : Style.PLAIN),
+                    Cell.of(pace.id(), pace.id().equals(paces.leader()) ? TextStyle.STRONG : TextStyle.PLAIN),
                     pace.role(),
                     Cell.of(pace.state(), StatusReport.style(pace.state())),
                     pace.operations() == null ? null : Math.round(pace.operations()),
@@ -273,7 +273,7 @@ public final class TopCommand extends CtlCommand {
                 .filter(Objects::nonNull)
                 .mapToDouble(Double::doubleValue)
                 .sum();
-        return report.line(Cell.of(paces.cluster(), Style.STRONG), "  " + Math.round(all) + " operations/s")
+        return report.line(Cell.of(paces.cluster(), TextStyle.STRONG), "  " + Math.round(all) + " operations/s")
                 .table(table.sparing("WAL", "CACHE HIT", "ROLE", "LAG", "ERR/S", "P99"));
     }
 }

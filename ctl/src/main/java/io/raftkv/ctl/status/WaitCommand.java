@@ -5,15 +5,12 @@ import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cluster.Cluster;
 import io.raftkv.ctl.cluster.ClusterStatus;
-import io.raftkv.ctl.cluster.ClusterStatus.Verdict;
-import io.raftkv.ctl.cluster.Patience.Missing;
+import io.raftkv.ctl.cluster.ClusterVerdict;
+import io.raftkv.ctl.cluster.UnmetCondition;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.ctl.output.Progress;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.Iterator;
-import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -58,7 +55,7 @@ public final class WaitCommand extends CtlCommand {
                                 last[0] = cluster.status();
                                 return condition.holds(last[0], lagMax)
                                         ? Optional.empty()
-                                        : Optional.of(new Missing(reason(last[0])));
+                                        : Optional.of(new UnmetCondition(reason(last[0])));
                             },
                             progress::note,
                             words -> new CtlException(
@@ -72,39 +69,12 @@ public final class WaitCommand extends CtlCommand {
     }
 
     private String reason(ClusterStatus status) {
-        if (status.verdict() == Verdict.UNREACHABLE) {
+        if (status.verdict() == ClusterVerdict.UNREACHABLE) {
             return "no node is reachable";
         }
         return status.findings().stream()
                 .findFirst()
                 .map(finding -> (finding.node() == null ? "" : finding.node() + " ") + finding.evidence())
                 .orElse("at least one node is more than " + lagMax + " entries behind");
-    }
-
-    /** What {@code raftkvctl wait} can wait for. */
-    public enum WaitCondition {
-        HEALTHY,
-        LEADER,
-        CAUGHT_UP;
-
-        boolean holds(ClusterStatus status, long lagMax) {
-            return switch (this) {
-                case HEALTHY -> status.verdict() == Verdict.HEALTHY && status.isSettled();
-                case LEADER -> status.hasLeader();
-                case CAUGHT_UP -> status.isCaughtUp(lagMax);
-            };
-        }
-
-        @Override
-        public String toString() {
-            return name().toLowerCase(Locale.ROOT).replace('_', '-');
-        }
-
-        static final class Names implements Iterable<String> {
-            @Override
-            public Iterator<String> iterator() {
-                return Arrays.stream(values()).map(WaitCondition::toString).iterator();
-            }
-        }
     }
 }

@@ -1,10 +1,10 @@
 package io.raftkv.ctl.support;
 
-import io.raftkv.ctl.cli.RootCommand.ProgramVersion;
+import io.raftkv.ctl.cli.CtlVersion;
+import io.raftkv.ctl.output.Cell;
 import io.raftkv.ctl.output.HumanSize;
-import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Cell;
+import io.raftkv.ctl.output.TextStyle;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -99,7 +99,7 @@ record Bundle(String context, Instant made, Instant since, List<Collected> parts
 
     private String readme() {
         return "RaftKV support bundle for " + context + "\nCreated at " + made + " with version "
-                + ProgramVersion.text() + " of raftkvctl, on Java " + Runtime.version()
+                + CtlVersion.text() + " of raftkvctl, on Java " + Runtime.version()
                 + ".\nLogs, audit logs and per-minute metrics start at " + since + ".\n"
                 + section("Missing", gaps().stream().map(Gap::words).toList())
                 + section("Truncated to the newest lines", shortened()) + section("Excluded", LEFT_OUT)
@@ -120,10 +120,10 @@ record Bundle(String context, Instant made, Instant since, List<Collected> parts
                         new Written(file.toString(), sizeBytes, present(), gaps(), shortened(), LEFT_OUT))
                 .name(file.toString())
                 .line(
-                        Cell.of(file, Style.STRONG),
+                        Cell.of(file, TextStyle.STRONG),
                         "  " + HumanSize.of(sizeBytes),
                         "  " + present().size() + " of " + parts.size() + " parts");
-        gaps().forEach(gap -> report.sentence(INDENT, Cell.of("MISSING  ", Style.WARNING), gap.words()));
+        gaps().forEach(gap -> report.sentence(INDENT, Cell.of("MISSING  ", TextStyle.WARNING), gap.words()));
         if (!shortened().isEmpty()) {
             report.sentence(INDENT, "NOTE     truncated to the newest lines: " + String.join(", ", shortened()));
         }

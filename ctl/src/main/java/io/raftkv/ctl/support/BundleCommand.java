@@ -5,7 +5,7 @@ import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.output.HumanDuration;
-import io.raftkv.ctl.output.StopRequest.Interruption;
+import io.raftkv.ctl.output.InterruptHook;
 import io.raftkv.ctl.output.Stretch;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -67,7 +67,8 @@ final class BundleCommand extends CtlCommand {
     }
 
     private static List<Collected> collect(Invocation invocation, Instant since, Duration deadline) {
-        try (Interruption ignored = Interruption.tell(invocation.output(), () -> "interrupted; nothing was written")) {
+        try (InterruptHook ignored =
+                InterruptHook.tell(invocation.output(), () -> "interrupted; nothing was written")) {
             invocation.say("collecting from " + invocation.context().name() + "; parts that take longer than "
                     + HumanDuration.of(deadline) + " are skipped");
             ClusterStatus status = invocation.survey().take();

@@ -4,7 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.check.Daemon;
 import io.raftkv.check.ProblemWords;
 import io.raftkv.ctl.client.Deadline;
-import io.raftkv.ctl.hosts.Host.Redaction;
+import io.raftkv.ctl.hosts.HostOutputRedactor;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
 import java.time.Duration;
@@ -64,7 +64,10 @@ record Collected(Part part, String text, boolean shortened, Optional<String> pro
             String line = why.lines().findFirst().orElse("");
             String bare = part.node() == null ? line : line.replace(part.node() + ": ", "");
             return new Collected(
-                    part, content.toString(), content.isShortened(), Optional.of(Masks.text(Redaction.of(bare))));
+                    part,
+                    content.toString(),
+                    content.isShortened(),
+                    Optional.of(Masks.text(HostOutputRedactor.of(bare))));
         }
     }
 }

@@ -4,12 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.raftkv.api.AuditResponse.AuditEntry;
+import io.raftkv.api.AuditEntry;
+import io.raftkv.api.ConfigResponse;
 import io.raftkv.api.Json;
-import io.raftkv.api.NodeApi.ConfigResponse;
-import io.raftkv.api.NodeApi.ConfigResponse.Setting;
-import io.raftkv.ctl.cli.CommandAudit.CommandEntry;
-import io.raftkv.ctl.hosts.Host.Redaction;
+import io.raftkv.api.ReportedSetting;
+import io.raftkv.ctl.cli.CommandAuditEntry;
+import io.raftkv.ctl.hosts.HostOutputRedactor;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -131,15 +131,15 @@ final class Masks {
                 config.nodeId(),
                 config.file(),
                 config.settings().stream().map(Masks::setting).toList(),
-                config.doubts().stream().map(Redaction::of).toList());
+                config.doubts().stream().map(HostOutputRedactor::of).toList());
     }
 
-    private static Setting setting(Setting setting) {
+    private static ReportedSetting setting(ReportedSetting setting) {
         boolean secret = setting.value() != null
                 && (setting.value().startsWith(MASK)
                         || (setting.key().startsWith("auth.") && !HARMLESS_OF_AUTH.contains(setting.key())));
         return secret
-                ? new Setting(setting.key(), MASK, setting.source(), setting.origin(), setting.perNode())
+                ? new ReportedSetting(setting.key(), MASK, setting.source(), setting.origin(), setting.perNode())
                 : setting;
     }
 
@@ -155,7 +155,7 @@ final class Masks {
     }
 
     /** A line of a user's audit trail. */
-    static JsonNode command(CommandEntry entry, Set<String> nodes) {
+    static JsonNode command(CommandAuditEntry entry, Set<String> nodes) {
         ObjectNode json = Json.mapper().valueToTree(entry);
         return json.set("argv", Json.mapper().valueToTree(arguments(entry.argv(), nodes)));
     }

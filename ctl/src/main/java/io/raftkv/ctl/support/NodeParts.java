@@ -1,27 +1,26 @@
 package io.raftkv.ctl.support;
 
-import io.raftkv.api.AuditResponse.AuditEntry;
+import io.raftkv.api.AuditEntry;
+import io.raftkv.api.ConfigResponse;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.HistoryApi.Measure;
-import io.raftkv.api.HistoryApi.Sample;
-import io.raftkv.api.HistoryApi.Step;
-import io.raftkv.api.NodeApi.ConfigResponse;
+import io.raftkv.api.HistoryMetric;
+import io.raftkv.api.HistoryResolution;
+import io.raftkv.api.HistorySample;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.AgentException;
 import io.raftkv.ctl.client.Requests;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
+import io.raftkv.ctl.hosts.LogQuery;
 import io.raftkv.ctl.hosts.Service;
-import io.raftkv.ctl.hosts.Service.LogQuery;
-import io.raftkv.ctl.hosts.Service.ServiceStatus;
-import io.raftkv.ctl.op.AuditCommand.AgentTrails;
+import io.raftkv.ctl.hosts.ServiceStatus;
+import io.raftkv.ctl.op.NodeAuditLogReader;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
+import io.raftkv.ctl.past.NodeHistoryQuery;
 import io.raftkv.ctl.past.NodePast;
-import io.raftkv.ctl.past.Recall;
-import io.raftkv.ctl.past.Recall.Question;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -93,13 +92,13 @@ final class NodeParts {
                                 content.text(ask(AgentClient::threads, "thread dumps require version 1.2 or later"))),
                 part("audit.jsonl", this::audit),
                 part("events.jsonl", content -> allHours().events().forEach(content::entry)),
-                part("minutes.csv", content -> table(recall(Step.MINUTE, since), content)),
+                part("minutes.csv", content -> table(recall(HistoryResolution.MINUTE, since), content)),
                 part("hours.csv", content -> table(allHours(), content)),
                 part("service.json", this::serviceState),
                 part("agent.log", this::log));
     }
 
-    private Part part(String name, Part.Source source) {
+    private Part part(String name, BundlePartSource source) {
         return new Part(node.id(), directory, name, source);
     }
 
@@ -144,7 +143,7 @@ final class NodeParts {
     }
 
     private void audit(Content content) {
-        List<AuditEntry> newestFirst = ask(agent -> AgentTrails.read(agent, since, AUDIT_ENTRIES_MAX));
+        List<AuditEntry> newestFirst = ask(agent -> NodeAuditLogReader.read(agent, since, AUDIT_ENTRIES_MAX));
         if (newestFirst.size() == AUDIT_ENTRIES_MAX) {
             content.shorten();
         }
@@ -156,18 +155,19 @@ final class NodeParts {
     /** Whatever {@link #since} says: the usual days are what an unusual one is compared with. */
     private synchronized NodePast allHours() {
         if (allHours == null) {
-            allHours = past(Step.HOUR, Instant.EPOCH);
+            allHours = past(HistoryResolution.HOUR, Instant.EPOCH);
         }
         return told(allHours);
     }
 
-    private NodePast recall(Step step, Instant from) {
+    private NodePast recall(HistoryResolution step, Instant from) {
         return told(past(step, from));
     }
 
-    private NodePast past(Step step, Instant from) {
-        return invocation.history(status, true)
-                .of(node, new Question(step, from, Instant.now().plus(AHEAD_MAX)));
+    private NodePast past(HistoryResolution step, Instant from) {
+        return invocation
+                .history(status, true)
+                .of(node, new NodeHistoryQuery(step, from, Instant.now().plus(AHEAD_MAX)));
     }
 
     private static NodePast told(NodePast past) {
@@ -178,14 +178,14 @@ final class NodeParts {
     }
 
     private static void table(NodePast past, Content content) {
-        content.text(row("time", Measure::toString));
-        for (Sample sample : past.samples()) {
+        content.text(row("time", HistoryMetric::toString));
+        for (HistorySample sample : past.samples()) {
             content.text(row(sample.time().toString(), measure -> Long.toString(sample.get(measure))));
         }
     }
 
-    private static String row(String first, Function<Measure, String> cell) {
-        return Arrays.stream(Measure.values()).map(cell).collect(Collectors.joining(",", first + ",", ""));
+    private static String row(String first, Function<HistoryMetric, String> cell) {
+        return Arrays.stream(HistoryMetric.values()).map(cell).collect(Collectors.joining(",", first + ",", ""));
     }
 
     private void serviceState(Content content) {

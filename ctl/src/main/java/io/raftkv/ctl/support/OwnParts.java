@@ -1,23 +1,22 @@
 package io.raftkv.ctl.support;
 
-import io.raftkv.ctl.cli.CommandAudit.CommandEntry;
-import io.raftkv.ctl.cli.CommandAudit.UserTrail;
+import io.raftkv.ctl.cli.CommandAuditEntry;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.LeafCommand;
 import io.raftkv.ctl.cli.Operations;
+import io.raftkv.ctl.cli.UserAuditLog;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
-import io.raftkv.ctl.doctor.DoctorCommand;
 import io.raftkv.ctl.journal.JournalRecord.Begun;
 import io.raftkv.ctl.journal.Operation;
-import io.raftkv.ctl.journal.Operation.StepState;
-import io.raftkv.ctl.journal.OperationStore.StoredOperation;
+import io.raftkv.ctl.journal.OperationState;
 import io.raftkv.ctl.journal.Operator;
+import io.raftkv.ctl.journal.StepPhase;
+import io.raftkv.ctl.journal.StepState;
+import io.raftkv.ctl.journal.StoredOperation;
 import io.raftkv.ctl.output.Console;
 import io.raftkv.ctl.output.Output;
-import io.raftkv.ctl.output.Output.OutputFormat;
-import io.raftkv.ctl.output.Output.Verbosity;
-import io.raftkv.ctl.status.StatusCommand;
+import io.raftkv.ctl.output.OutputFormat;
+import io.raftkv.ctl.output.Verbosity;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,9 +28,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import picocli.CommandLine;
 
 /** What a bundle has from this machine: how the cluster looks from here, and what this user has done to it. */
 final class OwnParts {
@@ -47,14 +44,14 @@ final class OwnParts {
     /** Without its title, parameters and errors, which are free text. Of a damaged journal, only id and state are known. */
     private record OperationOutline(
             String id,
-            StoredOperation.State state,
+            OperationState state,
             String kind,
             Operator operator,
             String program,
             String begun,
             List<StepOutline> steps) {}
 
-    private record StepOutline(int step, String name, StepState.Progress state, String begun, String ended) {}
+    private record StepOutline(int step, String name, StepPhase state, String begun, String ended) {}
 
     OwnParts(Invocation invocation, ClusterStatus status, Instant since) {
         this.invocation = invocation;
@@ -91,11 +88,11 @@ final class OwnParts {
 
     /** The first line of a command is written before its context is known, so the second one decides. */
     private void commands(Content content) throws IOException {
-        List<CommandEntry> entries =
-                new ArrayList<>(UserTrail.of(invocation.environment()).since(since));
+        List<CommandAuditEntry> entries =
+                new ArrayList<>(UserAuditLog.of(invocation.environment()).since(since));
         Set<String> elsewhere = entries.stream()
                 .filter(entry -> entry.context() != null && !isHere(entry.context()))
-                .map(CommandEntry::id)
+                .map(CommandAuditEntry::id)
                 .collect(Collectors.toSet());
         Collections.reverse(entries);
         entries.stream()

@@ -1,7 +1,5 @@
 package io.raftkv.ctl.support;
 
-import java.io.IOException;
-
 /**
  * One file of a bundle, before it is collected.
  *
@@ -9,13 +7,9 @@ import java.io.IOException;
  * @param directory in the archive, with a slash at its end; empty for none
  * @param name of the file
  */
-record Part(String node, String directory, String name, Source source) {
-    interface Source {
-        /** @throws io.raftkv.ctl.output.CtlException with the reason why the part, or its rest, is missing */
-        void writeTo(Content content) throws IOException;
-    }
+record Part(String node, String directory, String name, BundlePartSource source) {
 
-    static Part own(String name, Source source) {
+    static Part own(String name, BundlePartSource source) {
         return new Part(null, "", name, source);
     }
 

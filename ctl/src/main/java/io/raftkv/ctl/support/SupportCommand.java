@@ -1,6 +1,6 @@
 package io.raftkv.ctl.support;
 
-import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
+import io.raftkv.ctl.cli.GroupCommand;
 import picocli.CommandLine.Command;
 
 /** {@code raftkvctl support}. */

@@ -1,9 +1,6 @@
 package io.raftkv.ctl.timeline;
 
-import io.raftkv.api.HistoryApi.Event;
-import io.raftkv.ctl.timeline.Entry.Kind;
-import io.raftkv.ctl.timeline.Entry.Weight;
-import io.raftkv.ctl.timeline.Leadership.Change;
+import io.raftkv.api.HistoryEvent;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -44,18 +41,18 @@ final class Absence {
     }
 
     /** A start without a known end before it is an absence of no length. */
-    static List<Absence> of(List<NodeEvent> events, List<Change> changes, Set<String> members) {
+    static List<Absence> of(List<NodeEvent> events, List<LeadershipChange> changes, Set<String> members) {
         Roll roll = new Roll(members);
         events.forEach(roll::hear);
         roll.call(Instant.MAX);
-        NavigableMap<Instant, Change> byTime = new TreeMap<>();
+        NavigableMap<Instant, LeadershipChange> byTime = new TreeMap<>();
         changes.forEach(change -> byTime.put(change.time(), change));
         roll.all.forEach(absence -> absence.placeBeforeElection(byTime));
         return roll.all;
     }
 
     /** A leader that dies is missed only after its successor is elected, but it was gone before. */
-    private void placeBeforeElection(NavigableMap<Instant, Change> changes) {
+    private void placeBeforeElection(NavigableMap<Instant, LeadershipChange> changes) {
         if (silence != null && since.equals(silence.time())) {
             Optional.ofNullable(changes.floorEntry(since))
                     .map(Map.Entry::getValue)
@@ -84,7 +81,7 @@ final class Absence {
 
     /** Whether it came back by a start, and nothing is known to have gone wrong. */
     boolean isOrderly() {
-        return start != null && failedStart == null && (end == null || end.is(Event.STOPPED));
+        return start != null && failedStart == null && (end == null || end.is(HistoryEvent.STOPPED));
     }
 
     boolean wasRunning() {
@@ -118,17 +115,23 @@ final class Absence {
     Entry entry(boolean down) {
         NodeEvent cause = end != null ? end : silence != null ? silence : failedStart;
         if (cause == null) {
-            return Entry.at(since, Kind.NODE, Weight.NOTICE, node, node + " started")
+            return Entry.at(since, TimelineCategory.NODE, TimelineSeverity.NOTICE, node, node + " started")
                     .adding(news());
         }
         Entry told = cause.entry();
-        Entry entry = cause.is(Event.MEMBER_SILENT)
-                ? Entry.at(since, Kind.NODE, Weight.FAILURE, node, node + " stopped responding to the leader")
-                : Entry.at(since, Kind.NODE, told.weight(), node, told.gist()).saying(told.text());
+        Entry entry = cause.is(HistoryEvent.MEMBER_SILENT)
+                ? Entry.at(
+                        since,
+                        TimelineCategory.NODE,
+                        TimelineSeverity.FAILURE,
+                        node,
+                        node + " stopped responding to the leader")
+                : Entry.at(since, TimelineCategory.NODE, told.weight(), node, told.gist())
+                        .saying(told.text());
         if (silence == null) {
             entry = entry.adding(cause.doubt());
         }
-        if (failedStart != null && !cause.is(Event.NOT_STARTED)) {
+        if (failedStart != null && !cause.is(HistoryEvent.NOT_STARTED)) {
             entry = entry.adding("; " + failedStart.entry().text());
         }
         if (until == null && !down) {
@@ -155,12 +158,12 @@ final class Absence {
         void hear(NodeEvent event) {
             call(event.time());
             switch (event.code()) {
-                case Event.STOPPED, Event.FAILED, Event.VANISHED -> ended(event);
-                case Event.NOT_STARTED -> open(event.node(), event).failedStart = event;
-                case Event.STARTED -> started(event);
-                case Event.MEMBER_SILENT -> silent(event);
-                case Event.MEMBER_BACK -> answers(event.member(), event.time());
-                case Event.LEADER_WON -> {
+                case HistoryEvent.STOPPED, HistoryEvent.FAILED, HistoryEvent.VANISHED -> ended(event);
+                case HistoryEvent.NOT_STARTED -> open(event.node(), event).failedStart = event;
+                case HistoryEvent.STARTED -> started(event);
+                case HistoryEvent.MEMBER_SILENT -> silent(event);
+                case HistoryEvent.MEMBER_BACK -> answers(event.member(), event.time());
+                case HistoryEvent.LEADER_WON -> {
                     answers(event.node(), event.time());
                     elected = event;
                 }
@@ -208,7 +211,7 @@ final class Absence {
 
         private void silent(NodeEvent event) {
             Absence absence = open(event.member(), event);
-            boolean vanished = absence.end != null && absence.end.is(Event.VANISHED);
+            boolean vanished = absence.end != null && absence.end.is(HistoryEvent.VANISHED);
             if (vanished && absence.silence == null && isWithin(absence.since, event.time(), NOTICED_WITHIN)) {
                 absence.since = event.time();
             }

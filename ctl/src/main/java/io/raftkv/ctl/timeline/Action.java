@@ -1,12 +1,9 @@
 package io.raftkv.ctl.timeline;
 
-import io.raftkv.api.AuditResponse.AuditEntry;
-import io.raftkv.ctl.cli.CommandAudit.CommandEntry;
-import io.raftkv.ctl.journal.OperationStore.StoredOperation;
-import io.raftkv.ctl.journal.OperationStore.StoredOperation.State;
-import io.raftkv.ctl.timeline.Entry.Kind;
-import io.raftkv.ctl.timeline.Entry.Weight;
-import io.raftkv.ctl.timeline.Leadership.Change;
+import io.raftkv.api.AuditEntry;
+import io.raftkv.ctl.cli.CommandAuditEntry;
+import io.raftkv.ctl.journal.OperationState;
+import io.raftkv.ctl.journal.StoredOperation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -60,7 +57,7 @@ final class Action {
     private final String operation;
     private final boolean routine;
     private final List<Absence> restarts = new ArrayList<>();
-    private final List<Change> handOvers = new ArrayList<>();
+    private final List<LeadershipChange> handOvers = new ArrayList<>();
     private Instant until;
     private boolean steers;
 
@@ -79,7 +76,7 @@ final class Action {
     }
 
     /** @param command the line of its end; that of its start if it has no end */
-    static Action of(CommandEntry command, Optional<StoredOperation> journal) {
+    static Action of(CommandAuditEntry command, Optional<StoredOperation> journal) {
         Instant written = Instant.parse(command.time());
         List<String> words =
                 command.argv().stream().filter(word -> !word.equals("--yes")).toList();
@@ -97,8 +94,8 @@ final class Action {
                 ROUTINE.contains(name.split(" ", 2)[0]));
         action.until = written;
         if (command.exitCode() == null) {
-            boolean running =
-                    journal.filter(stored -> stored.state() == State.RUNNING).isPresent();
+            boolean running = journal.filter(stored -> stored.state() == OperationState.RUNNING)
+                    .isPresent();
             action.trouble = running ? "still running" : "did not finish";
             journal.flatMap(StoredOperation::operation)
                     .ifPresent(known -> action.last(Instant.ofEpochMilli(known.lastMillis())));
@@ -199,14 +196,16 @@ final class Action {
         restarts.add(restart);
     }
 
-    void explain(Change handOver) {
+    void explain(LeadershipChange handOver) {
         handOvers.add(handOver);
     }
 
     Entry entry() {
-        Weight weight = trouble != null ? Weight.WARNING : routine ? Weight.ROUTINE : Weight.NOTICE;
+        TimelineSeverity weight = trouble != null
+                ? TimelineSeverity.WARNING
+                : routine ? TimelineSeverity.ROUTINE : TimelineSeverity.NOTICE;
         String ending = trouble == null ? "" : ", " + trouble;
-        Entry entry = Entry.at(since, Kind.ACTION, weight, null, who + ": " + name + ending)
+        Entry entry = Entry.at(since, TimelineCategory.ACTION, weight, null, who + ": " + name + ending)
                 .saying(who + ": " + what + (operation == null ? "" : " (operation " + operation + ")") + ending)
                 .lasting(until);
         Map<String, Set<String>> nodesByNews = new LinkedHashMap<>();
@@ -218,7 +217,7 @@ final class Action {
             entry = entry.adding("; " + verb + String.join(", ", alike.getValue()) + alike.getKey());
         }
         if (!handOvers.isEmpty()) {
-            Change last = handOvers.get(handOvers.size() - 1);
+            LeadershipChange last = handOvers.get(handOvers.size() - 1);
             entry = entry.adding("; " + last.won().node() + " became leader"
                     + (handOvers.size() > 1 ? " after " + handOvers.size() + " leadership transfers" : ""));
         }

@@ -1,12 +1,9 @@
 package io.raftkv.ctl.timeline;
 
-import io.raftkv.api.AuditResponse.AuditEntry;
-import io.raftkv.ctl.cli.CommandAudit.CommandEntry;
+import io.raftkv.api.AuditEntry;
+import io.raftkv.ctl.cli.CommandAuditEntry;
 import io.raftkv.ctl.journal.Operation;
-import io.raftkv.ctl.journal.OperationStore.StoredOperation;
-import io.raftkv.ctl.timeline.Entry.Kind;
-import io.raftkv.ctl.timeline.Entry.Weight;
-import io.raftkv.ctl.timeline.Sources.Request;
+import io.raftkv.ctl.journal.StoredOperation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -41,7 +38,7 @@ final class Actions {
     /** @param folded whether a request becomes part of the command or operation that it belongs to */
     Actions(Sources sources, boolean folded) {
         sources.commands().forEach(command -> add(command, sources.operations()));
-        for (Request request : sources.requests()) {
+        for (TimelineRequest request : sources.requests()) {
             if (isDenied(request.entry())) {
                 denials.add(denial(request));
             } else if (folded) {
@@ -53,7 +50,7 @@ final class Actions {
         all.stream().filter(Action::steers).forEach(action -> steering.put(action.since(), action));
     }
 
-    private void add(CommandEntry command, List<StoredOperation> journals) {
+    private void add(CommandAuditEntry command, List<StoredOperation> journals) {
         Action action = Action.of(command, command.exitCode() == null ? journal(command, journals) : Optional.empty());
         all.add(action);
         commandsByOperator
@@ -66,7 +63,7 @@ final class Actions {
     }
 
     /** A command that has not ended has not named its operation yet: that is the next one that this user began. */
-    static Optional<StoredOperation> journal(CommandEntry command, List<StoredOperation> journals) {
+    static Optional<StoredOperation> journal(CommandAuditEntry command, List<StoredOperation> journals) {
         long begun = Instant.parse(command.time()).toEpochMilli();
         return journals.stream()
                 .filter(stored ->
@@ -126,10 +123,10 @@ final class Actions {
         return request.status() == 401 || request.status() == 403;
     }
 
-    private static Entry denial(Request request) {
+    private static Entry denial(TimelineRequest request) {
         AuditEntry entry = request.entry();
         String gist = Action.who(entry) + " was denied access (" + entry.code() + ")";
-        return Entry.at(request.time(), Kind.ACTION, Weight.ROUTINE, null, gist)
+        return Entry.at(request.time(), TimelineCategory.ACTION, TimelineSeverity.ROUTINE, null, gist)
                 .adding(": " + entry.action())
                 .counted(1L + Objects.requireNonNullElse(entry.suppressed(), 0), Duration.ZERO);
     }

@@ -20,8 +20,8 @@ record Entry(
         Instant time,
         Instant until,
         Duration grain,
-        Kind kind,
-        Weight weight,
+        TimelineCategory kind,
+        TimelineSeverity weight,
         String node,
         String text,
         String gist,
@@ -31,35 +31,7 @@ record Entry(
     static final Comparator<Entry> ORDER =
             Comparator.comparing((Entry entry) -> entry.time.plus(entry.grain)).thenComparing(Entry::kind);
 
-    /** In the order of cause and effect. */
-    enum Kind {
-        ACTION,
-        NODE,
-        LEADER,
-        CLIENTS,
-        DELETION,
-        ALERT;
-
-        @Override
-        public String toString() {
-            return name().toLowerCase(Locale.ROOT);
-        }
-    }
-
-    enum Weight {
-        /** Told once, however often and far apart it happened. */
-        ROUTINE,
-        NOTICE,
-        WARNING,
-        FAILURE;
-
-        @Override
-        public String toString() {
-            return name().toLowerCase(Locale.ROOT);
-        }
-    }
-
-    static Entry at(Instant time, Kind kind, Weight weight, String node, String gist) {
+    static Entry at(Instant time, TimelineCategory kind, TimelineSeverity weight, String node, String gist) {
         return new Entry(time, time, Duration.ZERO, kind, weight, node, gist, gist, 0, 1);
     }
 

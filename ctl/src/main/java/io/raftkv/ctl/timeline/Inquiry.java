@@ -1,30 +1,29 @@
 package io.raftkv.ctl.timeline;
 
-import io.raftkv.ctl.client.PrometheusClient;
-import io.raftkv.ctl.cli.PrometheusOptions;
-import io.raftkv.api.AuditResponse.AuditEntry;
+import io.raftkv.api.AuditEntry;
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.api.HistoryResolution;
 import io.raftkv.check.ProblemWords;
-import io.raftkv.ctl.cli.CommandAudit.CommandEntry;
-import io.raftkv.ctl.cli.CommandAudit.UserTrail;
+import io.raftkv.ctl.cli.CommandAuditEntry;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.Operations;
+import io.raftkv.ctl.cli.PrometheusOptions;
+import io.raftkv.ctl.cli.UserAuditLog;
+import io.raftkv.ctl.client.PrometheusClient;
 import io.raftkv.ctl.cluster.AtOnce;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
-import io.raftkv.ctl.context.Context.Prometheus;
-import io.raftkv.ctl.journal.OperationStore.StoredOperation;
+import io.raftkv.ctl.context.PrometheusEndpoint;
+import io.raftkv.ctl.journal.StoredOperation;
+import io.raftkv.ctl.monitor.FiredAlert;
 import io.raftkv.ctl.monitor.FiredAlerts;
-import io.raftkv.ctl.monitor.FiredAlerts.Episode;
-import io.raftkv.ctl.op.AuditCommand.AgentTrails;
-import io.raftkv.ctl.op.AuditCommand.AuditRow;
+import io.raftkv.ctl.op.AuditRow;
+import io.raftkv.ctl.op.NodeAuditLogReader;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Stretch;
+import io.raftkv.ctl.past.NodeHistoryQuery;
 import io.raftkv.ctl.past.NodePast;
 import io.raftkv.ctl.past.Recall;
-import io.raftkv.ctl.past.Recall.Question;
-import io.raftkv.ctl.timeline.Sources.Request;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,15 +52,7 @@ final class Inquiry {
     private final ClusterStatus status;
     private final Stretch stretch;
     private final Instant now;
-    private final List<Gap> gaps = new ArrayList<>();
-
-    /**
-     * Something that could not be read.
-     *
-     * @param source a node's id, {@code local} or {@code prometheus}
-     * @param part {@code history}, {@code audit trail} or {@code alerts}
-     */
-    record Gap(String source, String part, String reason) {}
+    private final List<TimelineGap> gaps = new ArrayList<>();
 
     /** @param failure why its audit trail was not read; {@code null} if it was */
     private record Testimony(NodePast hours, NodePast minutes, List<AuditEntry> trail, CtlException failure) {}
@@ -74,12 +65,12 @@ final class Inquiry {
     }
 
     /** Of {@link #ask}. */
-    List<Gap> gaps() {
+    List<TimelineGap> gaps() {
         return gaps;
     }
 
     /** @throws CtlException if the nodes tell nothing because they do not accept the token */
-    Sources ask(Optional<Prometheus> prometheus) {
+    Sources ask(Optional<PrometheusEndpoint> prometheus) {
         List<Testimony> told = AtOnce.each(status.nodes(), this::ask);
         if (told.stream().allMatch(each -> each.hours().missing().isPresent())) {
             for (Testimony each : told) {
@@ -89,9 +80,9 @@ final class Inquiry {
             }
         }
         told.forEach(this::noteGaps);
-        List<CommandEntry> everywhere = commands();
+        List<CommandAuditEntry> everywhere = commands();
         List<StoredOperation> operations = operations(everywhere);
-        List<CommandEntry> commands = everywhere.stream()
+        List<CommandAuditEntry> commands = everywhere.stream()
                 .filter(command -> isForThisCluster(command, operations))
                 .toList();
         return new Sources(
@@ -111,17 +102,28 @@ final class Inquiry {
     private Testimony ask(NodeStatus node) {
         Recall recall = invocation.history(status, true);
         // Until now, because it is part of the story when a node came back.
-        Instant end = now.plus(Step.MINUTE.length());
-        NodePast hours = recall.of(node, new Question(Step.HOUR, stretch.since().minus(HOURS_BEFORE), end));
+        Instant end = now.plus(HistoryResolution.MINUTE.length());
+        NodePast hours = recall.of(
+                node,
+                new NodeHistoryQuery(HistoryResolution.HOUR, stretch.since().minus(HOURS_BEFORE), end));
         NodePast minutes = hours.missing().isEmpty() && stretch.until().isAfter(Sources.minutesSince(now))
-                ? recall.of(node, new Question(Step.MINUTE, stretch.since().minus(MINUTES_BEFORE), end))
+                ? recall.of(
+                        node,
+                        new NodeHistoryQuery(
+                                HistoryResolution.MINUTE, stretch.since().minus(MINUTES_BEFORE), end))
                 : NodePast.of(node.id(), List.of(), List.of());
         try {
             Stretch there = new Stretch(
                     stretch.since().minus(ACTIONS_AROUND).plus(hours.clockAhead()),
                     stretch.until().plus(ACTIONS_AROUND).plus(hours.clockAhead()));
-            List<AuditEntry> trail =
-                    AgentTrails.read(invocation::agentOf, invocation.timeout(), status, node, there.since(), there.until(), REQUESTS_MAX);
+            List<AuditEntry> trail = NodeAuditLogReader.read(
+                    invocation::agentOf,
+                    invocation.timeout(),
+                    status,
+                    node,
+                    there.since(),
+                    there.until(),
+                    REQUESTS_MAX);
             return new Testimony(hours, minutes, trail, null);
         } catch (CtlException e) {
             return new Testimony(hours, minutes, List.of(), e);
@@ -130,43 +132,47 @@ final class Inquiry {
 
     private void noteGaps(Testimony told) {
         String node = told.hours().id();
-        told.hours().missing().or(told.minutes()::missing).ifPresent(why -> gaps.add(new Gap(node, "history", why)));
+        told.hours()
+                .missing()
+                .or(told.minutes()::missing)
+                .ifPresent(why -> gaps.add(new TimelineGap(node, "history", why)));
         if (told.failure() != null) {
-            gaps.add(new Gap(node, "audit trail", told.failure().getMessage().replace(node + ": ", "")));
+            gaps.add(new TimelineGap(
+                    node, "audit trail", told.failure().getMessage().replace(node + ": ", "")));
         } else if (told.trail().size() == REQUESTS_MAX) {
-            gaps.add(new Gap(
+            gaps.add(new TimelineGap(
                     node,
                     "audit trail",
                     "only the newest " + Entry.many(REQUESTS_MAX, "line") + " were read; specify a shorter period"));
         }
     }
 
-    private static List<Request> requests(List<Testimony> told) {
+    private static List<TimelineRequest> requests(List<Testimony> told) {
         Map<String, Duration> ahead = told.stream()
                 .map(Testimony::hours)
                 .collect(Collectors.toMap(NodePast::id, NodePast::clockAhead, (one, other) -> one));
         return AuditRow.eachRequestOnce(
                         told.stream().flatMap(each -> each.trail().stream()).toList())
                 .stream()
-                .map(entry -> new Request(
+                .map(entry -> new TimelineRequest(
                         Instant.parse(entry.time()).minus(ahead.getOrDefault(entry.node(), Duration.ZERO)), entry))
-                .sorted(Comparator.comparing(Request::time))
+                .sorted(Comparator.comparing(TimelineRequest::time))
                 .toList();
     }
 
-    private List<CommandEntry> commands() {
+    private List<CommandAuditEntry> commands() {
         try {
-            List<CommandEntry> all =
-                    UserTrail.of(invocation.environment()).since(stretch.since().minus(ACTIONS_AROUND));
+            List<CommandAuditEntry> all = UserAuditLog.of(invocation.environment())
+                    .since(stretch.since().minus(ACTIONS_AROUND));
             return AuditRow.eachCommandOnce(all);
         } catch (IOException e) {
-            gaps.add(new Gap(AuditRow.LOCAL, "audit trail", ProblemWords.of(e)));
+            gaps.add(new TimelineGap(AuditRow.LOCAL, "audit trail", ProblemWords.of(e)));
             return List.of();
         }
     }
 
     /** A command names its cluster when it ends. Of one that has not, its journal tells, or that there is no other. */
-    private boolean isForThisCluster(CommandEntry command, List<StoredOperation> operations) {
+    private boolean isForThisCluster(CommandAuditEntry command, List<StoredOperation> operations) {
         if (command.exitCode() == null) {
             return Actions.journal(command, operations).isPresent()
                     || invocation.contextStore().contexts().stream()
@@ -178,13 +184,13 @@ final class Inquiry {
                 : invocation.context().name().equals(command.context());
     }
 
-    private List<StoredOperation> operations(List<CommandEntry> commands) {
+    private List<StoredOperation> operations(List<CommandAuditEntry> commands) {
         if (commands.stream().allMatch(command -> command.exitCode() != null)) {
             return List.of();
         }
         Set<String> named = commands.stream()
                 .filter(command -> !command.argv().contains("op"))
-                .map(CommandEntry::operation)
+                .map(CommandAuditEntry::operation)
                 .filter(Objects::nonNull)
                 .collect(Collectors.toSet());
         try {
@@ -198,18 +204,19 @@ final class Inquiry {
                             .isPresent())
                     .toList();
         } catch (IOException e) {
-            gaps.add(new Gap(AuditRow.LOCAL, "operations", ProblemWords.of(e)));
+            gaps.add(new TimelineGap(AuditRow.LOCAL, "operations", ProblemWords.of(e)));
             return List.of();
         }
     }
 
-    private List<Episode> alerts(Prometheus server) {
-        try (PrometheusClient client = PrometheusOptions.client(server, invocation)) { return FiredAlerts.of(client, invocation.context().name(), status, stretch);
+    private List<FiredAlert> alerts(PrometheusEndpoint server) {
+        try (PrometheusClient client = PrometheusOptions.client(server, invocation)) {
+            return FiredAlerts.of(client, invocation.context().name(), status, stretch);
         } catch (CtlException | IOException e) {
             if (e instanceof CtlException wrong && wrong.exitCode() == ExitCode.USAGE) {
                 throw wrong;
             }
-            gaps.add(new Gap(
+            gaps.add(new TimelineGap(
                     "prometheus", "alerts", e instanceof IOException file ? ProblemWords.of(file) : e.getMessage()));
             return List.of();
         }

@@ -1,10 +1,8 @@
 package io.raftkv.ctl.timeline;
 
-import io.raftkv.api.HistoryApi.Event;
+import io.raftkv.api.HistoryEvent;
 import io.raftkv.ctl.output.HumanSize;
 import io.raftkv.ctl.past.NodePast;
-import io.raftkv.ctl.timeline.Entry.Kind;
-import io.raftkv.ctl.timeline.Entry.Weight;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -12,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** An {@link Event} of one node, at its time by this machine's clock. */
+/** An {@link HistoryEvent} of one node, at its time by this machine's clock. */
 record NodeEvent(Instant time, String node, String code, Map<String, String> details) {
     /** The oldest first. */
     static List<NodeEvent> of(List<NodePast> pasts) {
@@ -29,7 +27,7 @@ record NodeEvent(Instant time, String node, String code, Map<String, String> det
     }
 
     boolean endsProcess() {
-        return is(Event.STOPPED) || is(Event.FAILED) || is(Event.VANISHED);
+        return is(HistoryEvent.STOPPED) || is(HistoryEvent.FAILED) || is(HistoryEvent.VANISHED);
     }
 
     Optional<String> detail(String name) {
@@ -42,67 +40,74 @@ record NodeEvent(Instant time, String node, String code, Map<String, String> det
 
     /** As a line of its own. */
     Entry entry() {
-        Kind kind = is(Event.LEADER_WON) || is(Event.LEADER_LOST) ? Kind.LEADER : Kind.NODE;
+        TimelineCategory kind = is(HistoryEvent.LEADER_WON) || is(HistoryEvent.LEADER_LOST)
+                ? TimelineCategory.LEADER
+                : TimelineCategory.NODE;
         return Entry.at(time, kind, weight(), node, node + " " + gist()).adding(particulars());
     }
 
     /** What a line has to add if this is all that tells the time. */
     String doubt() {
-        return is(Event.VANISHED) ? ", up to a minute after this time" : "";
+        return is(HistoryEvent.VANISHED) ? ", up to a minute after this time" : "";
     }
 
-    private Weight weight() {
+    private TimelineSeverity weight() {
         return switch (code) {
-            case Event.STARTED,
-                    Event.STOPPED,
-                    Event.LEADER_WON,
-                    Event.MEMBER_BACK,
-                    Event.ROOM_BACK,
-                    Event.SNAPSHOT_INSTALLED -> Weight.NOTICE;
-            case Event.FAILED,
-                    Event.VANISHED,
-                    Event.NOT_STARTED,
-                    Event.ROOM_LOW,
-                    Event.FILES_GONE,
-                    Event.DATA_DIFFERS,
-                    Event.FENCED -> Weight.FAILURE;
-            default -> Weight.WARNING;
+            case HistoryEvent.STARTED,
+                    HistoryEvent.STOPPED,
+                    HistoryEvent.LEADER_WON,
+                    HistoryEvent.MEMBER_BACK,
+                    HistoryEvent.ROOM_BACK,
+                    HistoryEvent.SNAPSHOT_INSTALLED -> TimelineSeverity.NOTICE;
+            case HistoryEvent.FAILED,
+                    HistoryEvent.VANISHED,
+                    HistoryEvent.NOT_STARTED,
+                    HistoryEvent.ROOM_LOW,
+                    HistoryEvent.FILES_GONE,
+                    HistoryEvent.DATA_DIFFERS,
+                    HistoryEvent.FENCED -> TimelineSeverity.FAILURE;
+            default -> TimelineSeverity.WARNING;
         };
     }
 
     private String gist() {
         return switch (code) {
-            case Event.STARTED -> "started";
-            case Event.STOPPED -> "was stopped";
-            case Event.FAILED -> "failed";
-            case Event.VANISHED -> "true".equals(details.get("rebooted")) ? "went down with its host" : "died";
-            case Event.NOT_STARTED -> "could not start";
-            case Event.LEADER_WON -> "became leader";
-            case Event.LEADER_LOST -> "lost leadership";
-            case Event.MEMBER_SILENT -> "got no response from " + member();
-            case Event.MEMBER_BACK -> "regained contact with " + member();
-            case Event.ROOM_LOW -> "ran out of disk space";
-            case Event.ROOM_BACK -> "had enough disk space again";
-            case Event.SNAPSHOT_FAILED -> "could not take a snapshot";
-            case Event.SNAPSHOT_DAMAGED -> "detected that its latest snapshot is corrupt";
-            case Event.SNAPSHOT_INSTALLED -> "caught up with a snapshot from the leader";
-            case Event.FILES_GONE -> "lost files from its data directory";
-            case Event.DATA_DIFFERS -> "detected replica divergence";
-            case Event.FENCED -> "was fenced";
+            case HistoryEvent.STARTED -> "started";
+            case HistoryEvent.STOPPED -> "was stopped";
+            case HistoryEvent.FAILED -> "failed";
+            case HistoryEvent.VANISHED -> "true".equals(details.get("rebooted")) ? "went down with its host" : "died";
+            case HistoryEvent.NOT_STARTED -> "could not start";
+            case HistoryEvent.LEADER_WON -> "became leader";
+            case HistoryEvent.LEADER_LOST -> "lost leadership";
+            case HistoryEvent.MEMBER_SILENT -> "got no response from " + member();
+            case HistoryEvent.MEMBER_BACK -> "regained contact with " + member();
+            case HistoryEvent.ROOM_LOW -> "ran out of disk space";
+            case HistoryEvent.ROOM_BACK -> "had enough disk space again";
+            case HistoryEvent.SNAPSHOT_FAILED -> "could not take a snapshot";
+            case HistoryEvent.SNAPSHOT_DAMAGED -> "detected that its latest snapshot is corrupt";
+            case HistoryEvent.SNAPSHOT_INSTALLED -> "caught up with a snapshot from the leader";
+            case HistoryEvent.FILES_GONE -> "lost files from its data directory";
+            case HistoryEvent.DATA_DIFFERS -> "detected replica divergence";
+            case HistoryEvent.FENCED -> "was fenced";
             default -> "reported " + code;
         };
     }
 
     private String particulars() {
         return switch (code) {
-            case Event.STARTED -> part(" with version %s", "version");
-            case Event.FAILED, Event.NOT_STARTED -> part(": %s", "reason") + part(" (exit %s)", "exit_code");
-            case Event.VANISHED -> "true".equals(details.get("rebooted")) ? "" : " (killed or crashed)";
-            case Event.LEADER_WON, Event.LEADER_LOST -> part(" (term %s)", "term");
-            case Event.STOPPED, Event.MEMBER_SILENT, Event.MEMBER_BACK, Event.FILES_GONE, Event.DATA_DIFFERS -> "";
-            case Event.ROOM_LOW, Event.ROOM_BACK ->
+            case HistoryEvent.STARTED -> part(" with version %s", "version");
+            case HistoryEvent.FAILED, HistoryEvent.NOT_STARTED ->
+                part(": %s", "reason") + part(" (exit %s)", "exit_code");
+            case HistoryEvent.VANISHED -> "true".equals(details.get("rebooted")) ? "" : " (killed or crashed)";
+            case HistoryEvent.LEADER_WON, HistoryEvent.LEADER_LOST -> part(" (term %s)", "term");
+            case HistoryEvent.STOPPED,
+                    HistoryEvent.MEMBER_SILENT,
+                    HistoryEvent.MEMBER_BACK,
+                    HistoryEvent.FILES_GONE,
+                    HistoryEvent.DATA_DIFFERS -> "";
+            case HistoryEvent.ROOM_LOW, HistoryEvent.ROOM_BACK ->
                 size(": %s free", "free_bytes") + size(", below the reserve of %s", "reserve_bytes");
-            case Event.FENCED -> part(": %s", "problem");
+            case HistoryEvent.FENCED -> part(": %s", "problem");
             default -> details.isEmpty() ? "" : " " + new TreeMap<>(details);
         };
     }

@@ -1,7 +1,5 @@
 package io.raftkv.ctl.timeline;
 
-import io.raftkv.ctl.timeline.Entry.Kind;
-import io.raftkv.ctl.timeline.Entry.Weight;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,9 +21,9 @@ final class Repeats {
     private Repeats() {}
 
     /** @param size the number of digits of its amount: a large deletion is no repeat of many small ones */
-    private record Likeness(String gist, Weight weight, int size) {
+    private record Likeness(String gist, TimelineSeverity weight, int size) {
         static Likeness of(Entry entry) {
-            boolean routine = entry.weight() == Weight.ROUTINE;
+            boolean routine = entry.weight() == TimelineSeverity.ROUTINE;
             return new Likeness(
                     entry.gist(),
                     entry.weight(),
@@ -58,7 +56,7 @@ final class Repeats {
         }
         List<Entry> folded = new ArrayList<>();
         for (List<Entry> group : groups) {
-            int least = group.get(0).weight() == Weight.ROUTINE ? 2 : REPEATS_MIN;
+            int least = group.get(0).weight() == TimelineSeverity.ROUTINE ? 2 : REPEATS_MIN;
             folded.addAll(group.size() < least ? group : List.of(asOne(group)));
         }
         folded.sort(Entry.ORDER);
@@ -69,7 +67,7 @@ final class Repeats {
     private static boolean repeats(Entry earlier, Entry later, Duration pause) {
         return earlier.until() != null
                 && later.until() != null
-                && (later.weight() == Weight.ROUTINE
+                && (later.weight() == TimelineSeverity.ROUTINE
                         || !later.time().isAfter(earlier.until().plus(pause)));
     }
 
@@ -81,8 +79,9 @@ final class Repeats {
         long amount = group.stream().mapToLong(Entry::amount).sum();
         String text = first.gist() + ", " + Entry.many(group.size(), "time");
         if (amount > group.size()) {
-            text += " (" + Entry.many(amount, first.kind() == Kind.DELETION ? "key" : "request") + " in total)";
-        } else if (first.weight() != Weight.ROUTINE && !last.text().equals(last.gist())) {
+            text += " (" + Entry.many(amount, first.kind() == TimelineCategory.DELETION ? "key" : "request")
+                    + " in total)";
+        } else if (first.weight() != TimelineSeverity.ROUTINE && !last.text().equals(last.gist())) {
             text += "; most recent: " + last.text();
         }
         boolean oneNode = group.stream().map(Entry::node).distinct().count() == 1;

@@ -1,10 +1,9 @@
 package io.raftkv.ctl.timeline;
 
-import io.raftkv.api.AuditResponse.AuditEntry;
-import io.raftkv.api.HistoryApi.Step;
-import io.raftkv.ctl.cli.CommandAudit.CommandEntry;
-import io.raftkv.ctl.journal.OperationStore.StoredOperation;
-import io.raftkv.ctl.monitor.FiredAlerts.Episode;
+import io.raftkv.api.HistoryResolution;
+import io.raftkv.ctl.cli.CommandAuditEntry;
+import io.raftkv.ctl.journal.StoredOperation;
+import io.raftkv.ctl.monitor.FiredAlert;
 import io.raftkv.ctl.past.NodePast;
 import java.time.Instant;
 import java.util.List;
@@ -25,15 +24,15 @@ record Sources(
         List<NodePast> hours,
         List<NodePast> minutes,
         Set<String> down,
-        List<Request> requests,
-        List<CommandEntry> commands,
+        List<TimelineRequest> requests,
+        List<CommandAuditEntry> commands,
         List<StoredOperation> operations,
-        List<Episode> alerts) {
-    /** @param time of the answer, by this machine's clock */
-    record Request(Instant time, AuditEntry entry) {}
+        List<FiredAlert> alerts) {
 
     /** The first whole hour of which the nodes still have every minute. */
     static Instant minutesSince(Instant now) {
-        return Step.HOUR.startOf(now.minus(Step.MINUTE.kept())).plus(Step.HOUR.length());
+        return HistoryResolution.HOUR
+                .startOf(now.minus(HistoryResolution.MINUTE.kept()))
+                .plus(HistoryResolution.HOUR.length());
     }
 }

@@ -1,15 +1,12 @@
 package io.raftkv.ctl.timeline;
 
-import io.raftkv.api.HistoryApi.Event;
-import io.raftkv.api.HistoryApi.Measure;
-import io.raftkv.api.HistoryApi.Sample;
-import io.raftkv.api.HistoryApi.Step;
-import io.raftkv.ctl.monitor.FiredAlerts.Episode;
+import io.raftkv.api.HistoryEvent;
+import io.raftkv.api.HistoryMetric;
+import io.raftkv.api.HistoryResolution;
+import io.raftkv.api.HistorySample;
+import io.raftkv.ctl.monitor.FiredAlert;
 import io.raftkv.ctl.output.Stretch;
 import io.raftkv.ctl.past.NodePast;
-import io.raftkv.ctl.timeline.Entry.Kind;
-import io.raftkv.ctl.timeline.Entry.Weight;
-import io.raftkv.ctl.timeline.Leadership.Change;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,15 +22,15 @@ import java.util.stream.Collectors;
 final class Story {
     /** What {@link Absence} and {@link Leadership} tell. */
     private static final Set<String> COMINGS_AND_GOINGS = Set.of(
-            Event.STARTED,
-            Event.STOPPED,
-            Event.FAILED,
-            Event.VANISHED,
-            Event.NOT_STARTED,
-            Event.MEMBER_SILENT,
-            Event.MEMBER_BACK,
-            Event.LEADER_WON,
-            Event.LEADER_LOST);
+            HistoryEvent.STARTED,
+            HistoryEvent.STOPPED,
+            HistoryEvent.FAILED,
+            HistoryEvent.VANISHED,
+            HistoryEvent.NOT_STARTED,
+            HistoryEvent.MEMBER_SILENT,
+            HistoryEvent.MEMBER_BACK,
+            HistoryEvent.LEADER_WON,
+            HistoryEvent.LEADER_LOST);
 
     /** An agent that runs writes a sample every minute. */
     private static final Duration UNWRITTEN_MAX = Duration.ofMinutes(2);
@@ -44,7 +41,7 @@ final class Story {
     static List<Entry> folded(Sources sources, Stretch stretch) {
         List<NodeEvent> events = withUnnoticedEnds(sources);
         Actions actions = new Actions(sources, true);
-        List<Change> changes = Leadership.of(events);
+        List<LeadershipChange> changes = Leadership.of(events);
         List<Entry> entries = new ArrayList<>(troubles(events));
         Set<String> members = sources.hours().stream().map(NodePast::id).collect(Collectors.toSet());
         for (Absence absence : Absence.of(events, changes, members)) {
@@ -56,7 +53,7 @@ final class Story {
         }
         boolean everyNode =
                 sources.hours().stream().allMatch(past -> past.missing().isEmpty());
-        for (Change change : changes) {
+        for (LeadershipChange change : changes) {
             actions.steering(change.end() == null ? change.time() : change.end().time(), change.time())
                     .filter(action -> change.won() != null && change.isOrderly())
                     .ifPresentOrElse(action -> action.explain(change), () -> entries.addAll(change.entries(everyNode)));
@@ -88,14 +85,14 @@ final class Story {
     private static List<Traffic> traffic(Sources sources, Stretch stretch) {
         Instant border = Sources.minutesSince(sources.now());
         if (!stretch.since().isBefore(border)) {
-            return List.of(new Traffic(sources.minutes(), Step.MINUTE, stretch));
+            return List.of(new Traffic(sources.minutes(), HistoryResolution.MINUTE, stretch));
         }
         if (!stretch.until().isAfter(border)) {
-            return List.of(new Traffic(sources.hours(), Step.HOUR, stretch));
+            return List.of(new Traffic(sources.hours(), HistoryResolution.HOUR, stretch));
         }
         return List.of(
-                new Traffic(sources.hours(), Step.HOUR, new Stretch(stretch.since(), border)),
-                new Traffic(sources.minutes(), Step.MINUTE, new Stretch(border, stretch.until())));
+                new Traffic(sources.hours(), HistoryResolution.HOUR, new Stretch(stretch.since(), border)),
+                new Traffic(sources.minutes(), HistoryResolution.MINUTE, new Stretch(border, stretch.until())));
     }
 
     /** A node that was killed notes that at its next start. Until then, its last sample tells. */
@@ -103,19 +100,21 @@ final class Story {
         List<NodeEvent> events = new ArrayList<>(NodeEvent.of(sources.hours()));
         Map<String, NodeEvent> latest = new HashMap<>();
         events.stream()
-                .filter(event -> event.is(Event.STARTED) || event.is(Event.NOT_STARTED) || event.endsProcess())
+                .filter(event ->
+                        event.is(HistoryEvent.STARTED) || event.is(HistoryEvent.NOT_STARTED) || event.endsProcess())
                 .forEach(event -> latest.put(event.node(), event));
         for (NodePast past : sources.minutes()) {
             Optional<NodeEvent> last = Optional.ofNullable(latest.get(past.id()));
             if (sources.down().contains(past.id())
                     && !past.samples().isEmpty()
-                    && last.map(event -> event.is(Event.STARTED)).orElse(true)) {
-                Sample sample = past.samples().get(past.samples().size() - 1);
-                Instant alive =
-                        sample.time().plusSeconds(sample.get(Measure.SECONDS)).minus(past.clockAhead());
+                    && last.map(event -> event.is(HistoryEvent.STARTED)).orElse(true)) {
+                HistorySample sample = past.samples().get(past.samples().size() - 1);
+                Instant alive = sample.time()
+                        .plusSeconds(sample.get(HistoryMetric.SECONDS))
+                        .minus(past.clockAhead());
                 Instant end = last.map(NodeEvent::time).filter(alive::isBefore).orElse(alive);
                 if (end.plus(UNWRITTEN_MAX).isBefore(sources.now())) {
-                    events.add(new NodeEvent(end, past.id(), Event.VANISHED, Map.of()));
+                    events.add(new NodeEvent(end, past.id(), HistoryEvent.VANISHED, Map.of()));
                 }
             }
         }
@@ -128,9 +127,9 @@ final class Story {
         List<Entry> entries = new ArrayList<>();
         Map<String, Entry> full = new HashMap<>();
         for (NodeEvent event : events) {
-            if (event.is(Event.ROOM_LOW)) {
+            if (event.is(HistoryEvent.ROOM_LOW)) {
                 full.putIfAbsent(event.node(), event.entry());
-            } else if (full.containsKey(event.node()) && event.is(Event.ROOM_BACK)) {
+            } else if (full.containsKey(event.node()) && event.is(HistoryEvent.ROOM_BACK)) {
                 entries.add(full.remove(event.node())
                         .adding("; disk space later recovered")
                         .lasting(event.time()));
@@ -142,12 +141,13 @@ final class Story {
         return entries;
     }
 
-    private static Entry entry(Episode alert, Stretch stretch, Instant now) {
-        Weight weight = alert.severity().equals("critical") ? Weight.FAILURE : Weight.WARNING;
+    private static Entry entry(FiredAlert alert, Stretch stretch, Instant now) {
+        TimelineSeverity weight =
+                alert.severity().equals("critical") ? TimelineSeverity.FAILURE : TimelineSeverity.WARNING;
         String gist = "alert " + alert.name() + (alert.subject().isEmpty() ? "" : " for " + alert.subject());
         boolean already = !alert.since().isAfter(stretch.since());
         boolean cutOff = alert.until() == null && stretch.until().isBefore(now);
-        return Entry.at(already ? stretch.since() : alert.since(), Kind.ALERT, weight, null, gist)
+        return Entry.at(already ? stretch.since() : alert.since(), TimelineCategory.ALERT, weight, null, gist)
                 .adding(already ? ", already firing" : "")
                 .adding(cutOff ? ", still firing at the end of the timeline" : "")
                 .lasting(cutOff ? stretch.until() : alert.until());

@@ -1,16 +1,15 @@
 package io.raftkv.ctl.timeline;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.api.HistoryResolution;
+import io.raftkv.ctl.output.Cell;
+import io.raftkv.ctl.output.Column;
 import io.raftkv.ctl.output.HumanDuration;
-import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Cell;
-import io.raftkv.ctl.output.Report.Table;
-import io.raftkv.ctl.output.Report.Table.Column;
 import io.raftkv.ctl.output.Stretch;
+import io.raftkv.ctl.output.Table;
+import io.raftkv.ctl.output.TextStyle;
 import io.raftkv.ctl.past.NodePast;
-import io.raftkv.ctl.timeline.Inquiry.Gap;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -25,7 +24,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** A story for people and for programs, with notes on what it lacks and on what was corrected. */
-record TimelineReport(String cluster, Stretch stretch, ZoneId zone, Sources sources, List<Gap> gaps) {
+record TimelineReport(String cluster, Stretch stretch, ZoneId zone, Sources sources, List<TimelineGap> gaps) {
     private static final Duration CLOCKS_APART_MIN = Duration.ofSeconds(1);
 
     private record Document(
@@ -34,7 +33,7 @@ record TimelineReport(String cluster, Stretch stretch, ZoneId zone, Sources sour
             String until,
             List<Item> entries,
             @JsonProperty("clock_ahead_ms") Map<String, Long> clockAheadMillis,
-            List<Gap> missing,
+            List<TimelineGap> missing,
             List<String> notes) {}
 
     private record Item(
@@ -110,19 +109,19 @@ record TimelineReport(String cluster, Stretch stretch, ZoneId zone, Sources sour
         return length.toSeconds() < 1 ? "" : HumanDuration.of(length);
     }
 
-    private static Style style(Entry entry) {
+    private static TextStyle style(Entry entry) {
         return switch (entry.weight()) {
-            case ROUTINE -> Style.FAINT;
-            case NOTICE -> Style.PLAIN;
-            case WARNING -> Style.WARNING;
-            case FAILURE -> Style.BAD;
+            case ROUTINE -> TextStyle.FAINT;
+            case NOTICE -> TextStyle.PLAIN;
+            case WARNING -> TextStyle.WARNING;
+            case FAILURE -> TextStyle.BAD;
         };
     }
 
     /** What is true of several nodes is said once. */
     List<String> notes() {
         Map<String, List<String>> nodesByNote = new LinkedHashMap<>();
-        for (Gap gap : gaps) {
+        for (TimelineGap gap : gaps) {
             String note =
                     gap.reason().equals(NodePast.TOO_OLD) ? gap.reason() : gap.part() + " missing: " + gap.reason();
             nodesByNote.computeIfAbsent(note, any -> new ArrayList<>()).add(gap.source());
@@ -162,7 +161,7 @@ record TimelineReport(String cluster, Stretch stretch, ZoneId zone, Sources sour
         return past.events().stream()
                 .map(event -> event.time())
                 .findFirst()
-                .filter(time -> Step.HOUR.startOf(time).equals(oldestHour))
+                .filter(time -> HistoryResolution.HOUR.startOf(time).equals(oldestHour))
                 .orElse(oldestHour);
     }
 

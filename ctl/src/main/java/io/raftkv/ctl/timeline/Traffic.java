@@ -2,13 +2,11 @@ package io.raftkv.ctl.timeline;
 
 import static io.raftkv.ctl.timeline.Entry.many;
 
-import io.raftkv.api.HistoryApi.Measure;
-import io.raftkv.api.HistoryApi.Sample;
-import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.api.HistoryMetric;
+import io.raftkv.api.HistoryResolution;
+import io.raftkv.api.HistorySample;
 import io.raftkv.ctl.output.Stretch;
 import io.raftkv.ctl.past.NodePast;
-import io.raftkv.ctl.timeline.Entry.Kind;
-import io.raftkv.ctl.timeline.Entry.Weight;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -36,7 +34,7 @@ final class Traffic {
 
     private static final Duration PAUSE_MAX = Duration.ofMinutes(2);
 
-    private final Step step;
+    private final HistoryResolution step;
     private final Stretch stretch;
     private final NavigableMap<Instant, Slot> slots = new TreeMap<>();
 
@@ -58,17 +56,17 @@ final class Traffic {
             this.time = time;
         }
 
-        void add(Sample sample) {
-            refusals += sample.get(Measure.REFUSALS);
-            errors += sample.get(Measure.ERRORS);
-            deletes += sample.get(Measure.DELETES);
-            served += sample.get(Measure.GETS)
-                    + sample.get(Measure.PUTS)
-                    + sample.get(Measure.DELETES)
-                    + sample.get(Measure.LISTS);
-            if (sample.get(Measure.ROLE) == Measure.LEADS && sample.get(Measure.TERM) > term) {
-                term = sample.get(Measure.TERM);
-                keys = sample.get(Measure.KEYS);
+        void add(HistorySample sample) {
+            refusals += sample.get(HistoryMetric.REFUSALS);
+            errors += sample.get(HistoryMetric.ERRORS);
+            deletes += sample.get(HistoryMetric.DELETES);
+            served += sample.get(HistoryMetric.GETS)
+                    + sample.get(HistoryMetric.PUTS)
+                    + sample.get(HistoryMetric.DELETES)
+                    + sample.get(HistoryMetric.LISTS);
+            if (sample.get(HistoryMetric.ROLE) == HistoryMetric.LEADS && sample.get(HistoryMetric.TERM) > term) {
+                term = sample.get(HistoryMetric.TERM);
+                keys = sample.get(HistoryMetric.KEYS);
             }
         }
 
@@ -82,11 +80,11 @@ final class Traffic {
     }
 
     /** @param pasts with samples of that step; those outside of the stretch tell what is usual */
-    Traffic(List<NodePast> pasts, Step step, Stretch stretch) {
+    Traffic(List<NodePast> pasts, HistoryResolution step, Stretch stretch) {
         this.step = step;
         this.stretch = stretch;
         for (NodePast past : pasts) {
-            for (Sample sample : past.samples()) {
+            for (HistorySample sample : past.samples()) {
                 Instant middle = sample.time()
                         .minus(past.clockAhead())
                         .plus(step.length().dividedBy(2));
@@ -112,14 +110,20 @@ final class Traffic {
             if (!folded || failed >= OUTAGE_REQUESTS_MIN || failed >= served) {
                 run.forEach(slot -> scattered.remove(slot.time));
                 long percent = 100 * failed / (failed + served);
-                entries.add(entry(run, Kind.CLIENTS, Weight.FAILURE, "client requests failed", failed)
-                        .saying("clients: " + failures(run) + " (" + (percent == 0 ? "under 1" : percent)
-                                + "% of all requests)"));
+                entries.add(
+                        entry(run, TimelineCategory.CLIENTS, TimelineSeverity.FAILURE, "client requests failed", failed)
+                                .saying("clients: " + failures(run) + " (" + (percent == 0 ? "under 1" : percent)
+                                        + "% of all requests)"));
             }
         }
         if (!scattered.isEmpty()) {
             List<Slot> few = List.copyOf(scattered.values());
-            entries.add(entry(few, Kind.CLIENTS, Weight.NOTICE, "a few requests failed", sum(few, Slot::failed))
+            entries.add(entry(
+                            few,
+                            TimelineCategory.CLIENTS,
+                            TimelineSeverity.NOTICE,
+                            "a few requests failed",
+                            sum(few, Slot::failed))
                     .saying("clients: " + failures(few)
                             + (few.size() == 1 ? "" : ", spread over " + many(few.size(), step.toString()))));
         }
@@ -153,7 +157,12 @@ final class Traffic {
                     ? many(deletes, "key") + " deleted (usually "
                             + (usualDeletes == 0 ? "none" : number(usualDeletes) + " per " + step) + ")"
                     : many(fall, "key") + " removed without a delete request, for example by expiry or a restore";
-            entries.add(entry(run, Kind.DELETION, Weight.WARNING, "many keys were removed", Math.max(deletes, fall))
+            entries.add(entry(
+                            run,
+                            TimelineCategory.DELETION,
+                            TimelineSeverity.WARNING,
+                            "many keys were removed",
+                            Math.max(deletes, fall))
                     .saying(text)
                     .adding(
                             before < 0 || after < 0
@@ -193,7 +202,7 @@ final class Traffic {
         return runs;
     }
 
-    private Entry entry(List<Slot> run, Kind kind, Weight weight, String gist, long amount) {
+    private Entry entry(List<Slot> run, TimelineCategory kind, TimelineSeverity weight, String gist, long amount) {
         return Entry.at(run.get(0).time, kind, weight, null, gist)
                 .lasting(run.get(run.size() - 1).time.plus(step.length()))
                 .counted(amount, step.length());

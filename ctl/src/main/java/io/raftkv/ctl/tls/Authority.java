@@ -8,8 +8,8 @@ import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Output;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.pem.CertificateMaker;
-import io.raftkv.pem.CertificateMaker.Issued;
 import io.raftkv.pem.CertificateNames;
+import io.raftkv.pem.IssuedCertificate;
 import io.raftkv.pem.PemFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +31,7 @@ import java.util.regex.Pattern;
  * @param chain follows each certificate that it makes, for those who know only an earlier CA: this one signed by the one
  *     before, and so on
  */
-record Authority(Path directory, Issued own, List<X509Certificate> chain) {
+record Authority(Path directory, IssuedCertificate own, List<X509Certificate> chain) {
     /** In the certificate of every node and of no client, for {@code raft.tls.peer_name}. */
     static final String MEMBER = "member.raftkv";
 
@@ -60,7 +60,7 @@ record Authority(Path directory, Issued own, List<X509Certificate> chain) {
 
     /** Whole or not at all, and never in place of another. */
     static Authority create(Path directory, String context) {
-        Issued own = named("CA of " + context);
+        IssuedCertificate own = named("CA of " + context);
         try {
             Path all = Files.createDirectories(directory.getParent());
             Path next = Files.createTempDirectory(all, "." + context + "."); // only its owner may enter
@@ -77,7 +77,7 @@ record Authority(Path directory, Issued own, List<X509Certificate> chain) {
     }
 
     /** With a name of its own, so that people and programs can tell it from these. */
-    static Issued successor(String context, List<X509Certificate> former) {
+    static IssuedCertificate successor(String context, List<X509Certificate> former) {
         int last = former.stream()
                 .map(each -> NUMBERED.matcher(CertificateNames.issuer(each)))
                 .filter(Matcher::matches)
@@ -87,7 +87,7 @@ record Authority(Path directory, Issued own, List<X509Certificate> chain) {
         return named("CA " + (last + 1) + " of " + context);
     }
 
-    private static Issued named(String name) {
+    private static IssuedCertificate named(String name) {
         Instant from = Instant.now().minus(BACKDATED);
         return new CertificateMaker(from, from.plus(OWN_LIFE)).authority(name);
     }
@@ -135,7 +135,7 @@ record Authority(Path directory, Issued own, List<X509Certificate> chain) {
         try {
             new Succession(directory).settle();
             Path key = directory.resolve(KEY);
-            Issued own = new Issued(
+            IssuedCertificate own = new IssuedCertificate(
                     PemFiles.certificates(directory.resolve(CERTIFICATE)).get(0), PemFiles.privateKey(key));
             requireUsable(own);
             if (!PosixFilePermissions.toString(Files.getPosixFilePermissions(key))
@@ -171,7 +171,7 @@ record Authority(Path directory, Issued own, List<X509Certificate> chain) {
         return List.copyOf(chain);
     }
 
-    private static void requireUsable(Issued own) throws IOException {
+    private static void requireUsable(IssuedCertificate own) throws IOException {
         if (!PemFiles.isPair(own.certificate(), own.key())) {
             throw new IOException(KEY + " does not match " + CERTIFICATE);
         }
@@ -213,15 +213,15 @@ record Authority(Path directory, Issued own, List<X509Certificate> chain) {
     }
 
     /** The file for the holder of a certificate: with its chain, and its key. */
-    String pem(Issued issued) {
+    String pem(IssuedCertificate issued) {
         return PemFiles.text(issued.certificate()) + text(chain) + PemFiles.text(issued.key());
     }
 
-    Issued forNode(String id, List<String> hosts) {
+    IssuedCertificate forNode(String id, List<String> hosts) {
         return maker().node(own, id, hosts);
     }
 
-    Issued forClient(String name) {
+    IssuedCertificate forClient(String name) {
         return maker().client(own, name);
     }
 

@@ -3,6 +3,7 @@ package io.raftkv.ctl.tls;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.LeasePolicy;
 import io.raftkv.ctl.cli.OperationKind;
 import io.raftkv.ctl.journal.Operation;
 import io.raftkv.ctl.journal.Procedure;
@@ -28,35 +29,6 @@ public final class AuthorityChange implements OperationKind {
         this.invocation = invocation;
     }
 
-    /** How far one operation goes. */
-    enum Reach {
-        /** Clients would not know the new certificates. */
-        TRUST,
-        /** Clients would be refused once the old CA is forgotten. */
-        CERTIFICATES,
-        END
-    }
-
-    /**
-     * As stored in the journal.
-     *
-     * @param former the SHA-256 of each CA that is replaced
-     * @param makes whether the new CA is still to be made
-     * @param crossSigned whether clients that know only the old CA take the new certificates
-     * @param clientCertificates whether the nodes ask clients for one
-     */
-    record Parameters(
-            RollingChange rolling,
-            List<String> former,
-            boolean makes,
-            boolean crossSigned,
-            boolean clientCertificates,
-            Reach reach) {
-        Parameters {
-            former = List.copyOf(former);
-        }
-    }
-
     private record Changed(String cluster, List<String> nodes, Path ca, boolean crossSigned) {}
 
     @Override
@@ -66,10 +38,10 @@ public final class AuthorityChange implements OperationKind {
 
     @Override
     public Procedure rebuild(Operation operation) {
-        return procedure(operation.parameters(Parameters.class));
+        return procedure(operation.parameters(CaRotationParameters.class));
     }
 
-    Procedure procedure(Parameters change) {
+    Procedure procedure(CaRotationParameters change) {
         RollingChange rolling = change.rolling();
         AuthoritySteps parts = new AuthoritySteps(invocation, change);
         List<Step> steps = new ArrayList<>();
@@ -78,14 +50,14 @@ public final class AuthorityChange implements OperationKind {
             steps.add(parts.making());
         }
         rolling.ids().forEach(id -> steps.add(parts.trust(id)));
-        if (change.reach() != Reach.TRUST) {
+        if (change.reach() != CaRotationStage.TRUST) {
             rolling.ids().forEach(id -> steps.add(parts.certificate(id)));
             consequences.add(
                     change.crossSigned()
                             ? "clients that trust only the old CA keep working, because it cross-signs the new CA"
                             : "clients without the new " + caFile() + " will reject the nodes' certificates");
         }
-        if (change.reach() == Reach.END) {
+        if (change.reach() == CaRotationStage.END) {
             NodeEdit forgetting = parts.forgetting();
             steps.addAll(rolling.steps(invocation.cluster(), forgetting));
             steps.add(parts.ending());
@@ -107,7 +79,7 @@ public final class AuthorityChange implements OperationKind {
                 consequences);
     }
 
-    private String needs(Parameters change) {
+    private String needs(CaRotationParameters change) {
         List<String> needs = new ArrayList<>();
         if (!change.crossSigned()) {
             needs.add(caFile() + ", which contains the old and the new CA");
@@ -123,14 +95,14 @@ public final class AuthorityChange implements OperationKind {
     }
 
     @Override
-    public LeaseCover lease(JsonNode parameters) {
-        Parameters change = Procedure.readParameters(parameters, Parameters.class);
-        return change.reach() == Reach.END ? change.rolling().lease() : OperationKind.super.lease(parameters);
+    public LeasePolicy lease(JsonNode parameters) {
+        CaRotationParameters change = Procedure.readParameters(parameters, CaRotationParameters.class);
+        return change.reach() == CaRotationStage.END ? change.rolling().lease() : OperationKind.super.lease(parameters);
     }
 
     @Override
     public void requireWayBack(Operation operation) {
-        boolean ends = operation.parameters(Parameters.class).reach() == Reach.END;
+        boolean ends = operation.parameters(CaRotationParameters.class).reach() == CaRotationStage.END;
         if (ends && operation.steps().get(operation.steps().size() - 1).mayHaveActed()) {
             throw new CtlException(
                     ExitCode.REFUSED,
@@ -146,7 +118,7 @@ public final class AuthorityChange implements OperationKind {
 
     @Override
     public void tidy(Operation ended) {
-        Parameters change = ended.parameters(Parameters.class);
+        CaRotationParameters change = ended.parameters(CaRotationParameters.class);
         AuthoritySteps parts = new AuthoritySteps(invocation, change);
         change.rolling().ids().forEach(parts::dropWayBack);
     }
@@ -154,9 +126,9 @@ public final class AuthorityChange implements OperationKind {
     /** @throws CtlException with exit code 3 if the clients' turn has come, also for whoever has resumed the operation */
     @Override
     public Report report(Operation done) {
-        Parameters change = done.parameters(Parameters.class);
+        CaRotationParameters change = done.parameters(CaRotationParameters.class);
         RollingChange rolling = change.rolling();
-        if (change.reach() != Reach.END) {
+        if (change.reach() != CaRotationStage.END) {
             throw new CtlException(
                     ExitCode.PARTIAL,
                     "the nodes of " + rolling.cluster()

@@ -7,11 +7,9 @@ import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.cluster.AtOnce;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
-import io.raftkv.ctl.context.Context.TlsFiles;
+import io.raftkv.ctl.context.ClientTlsFiles;
 import io.raftkv.ctl.node.RollingChange;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.tls.AuthorityChange.Parameters;
-import io.raftkv.ctl.tls.AuthorityChange.Reach;
 import io.raftkv.pem.CertificateChain;
 import io.raftkv.pem.PemFiles;
 import java.io.IOException;
@@ -42,27 +40,33 @@ final class AuthorityPlanner {
     }
 
     /** @param clientsReady whether the operator says that clients have what they need */
-    Parameters plan(boolean clientsReady) throws IOException {
+    CaRotationParameters plan(boolean clientsReady) throws IOException {
         ClusterStatus status = invocation.survey().withPatience(ANSWER_MAX).take();
         List<String> ids = RollingChange.chosen(invocation.context().name(), invocation.output(), status, List.of());
-        RollingChange rolling = RollingChange.plan(invocation.context().name(), invocation.cluster(), invocation.client(), invocation::hasToken, status, ids);
+        RollingChange rolling = RollingChange.plan(
+                invocation.context().name(),
+                invocation.cluster(),
+                invocation.client(),
+                invocation::hasToken,
+                status,
+                ids);
         boolean clientCertificates =
                 AtOnce.each(rolling.ids(), id -> examine(status.require(id))).contains(true);
         boolean crossSigned = makes || former.stream().allMatch(authority::isCrossSignedBy);
-        Reach reach = Reach.END;
+        CaRotationStage reach = CaRotationStage.END;
         if (!clientsReady && !crossSigned) {
-            reach = Reach.TRUST;
+            reach = CaRotationStage.TRUST;
         } else if (clientCertificates && (makes || !clientsReady)) { // nobody is ready for a CA that is yet to be made
-            reach = Reach.CERTIFICATES;
+            reach = CaRotationStage.CERTIFICATES;
         }
-        if (reach == Reach.END && !crossSigned) {
+        if (reach == CaRotationStage.END && !crossSigned) {
             requireOwnTrust();
         }
-        if (reach == Reach.END && clientCertificates) {
+        if (reach == CaRotationStage.END && clientCertificates) {
             requireOwnCertificate();
         }
         List<String> fingerprints = former.stream().map(PemFiles::fingerprint).toList();
-        return new Parameters(rolling, fingerprints, makes, crossSigned, clientCertificates, reach);
+        return new CaRotationParameters(rolling, fingerprints, makes, crossSigned, clientCertificates, reach);
     }
 
     /** @return whether the node asks clients for a certificate of a CA in its {@code ca.pem} */
@@ -131,7 +135,7 @@ final class AuthorityPlanner {
     }
 
     private void requireOwnCertificate() throws IOException {
-        TlsFiles files = invocation.context().tls();
+        ClientTlsFiles files = invocation.context().tls();
         if (files.certificate().isEmpty()
                 || !PemFiles.isSigned(
                         CertificateChain.of(PemFiles.certificates(

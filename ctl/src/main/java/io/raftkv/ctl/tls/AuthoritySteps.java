@@ -4,13 +4,13 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.hosts.RemoteFile;
+import io.raftkv.ctl.journal.ProgressListener;
 import io.raftkv.ctl.journal.Step;
-import io.raftkv.ctl.journal.Step.UndoResult;
+import io.raftkv.ctl.journal.UndoResult;
 import io.raftkv.ctl.node.NodeEdit;
-import io.raftkv.ctl.node.RollingChange.ChangedNode;
+import io.raftkv.ctl.node.RollingUpdateTarget;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.tls.AuthorityChange.Parameters;
-import io.raftkv.pem.CertificateMaker.Issued;
+import io.raftkv.pem.IssuedCertificate;
 import io.raftkv.pem.PemFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,10 +24,10 @@ final class AuthoritySteps {
     private static final UndoResult STILL_NEEDED = UndoResult.impossible("a node has a certificate from the new CA");
 
     private final Invocation invocation;
-    private final Parameters change;
+    private final CaRotationParameters change;
     private final Succession succession;
 
-    AuthoritySteps(Invocation invocation, Parameters change) {
+    AuthoritySteps(Invocation invocation, CaRotationParameters change) {
         this.invocation = invocation;
         this.change = change;
         this.succession = new Succession(ContextAuthority.directory(invocation));
@@ -97,7 +97,7 @@ final class AuthoritySteps {
         public void act(ProgressListener listener) throws IOException {
             Authority old = authority();
             List<X509Certificate> former = List.of(old.own().certificate());
-            Issued next = Authority.successor(change.rolling().cluster(), former);
+            IssuedCertificate next = Authority.successor(change.rolling().cluster(), former);
             succession.begin(next, former, Optional.of(old.crossSigned(next.certificate())));
         }
 
@@ -211,7 +211,7 @@ final class AuthoritySteps {
     /** With a restart, because a connection is checked only when it is made. */
     private final class Forgetting implements NodeEdit {
         @Override
-        public String words(ChangedNode node) {
+        public String words(RollingUpdateTarget node) {
             return "restart it without the old CA";
         }
 

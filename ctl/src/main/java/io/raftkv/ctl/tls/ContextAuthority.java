@@ -15,5 +15,4 @@ final class ContextAuthority {
     static Authority load(Invocation invocation) {
         return invocation.certificates().authority();
     }
-
 }

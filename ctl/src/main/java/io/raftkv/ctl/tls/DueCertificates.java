@@ -41,9 +41,9 @@ public final class DueCertificates {
         try {
             Authority authority = certificates.authority();
             List<Optional<NodeEntry>> due = AtOnce.each(
-                    context.nodes(),
-                    node -> Optional.of(node).filter(each -> isDue(hosts, authority, each)));
-            return new DueCertificates(certificates, output, due.stream().flatMap(Optional::stream).toList());
+                    context.nodes(), node -> Optional.of(node).filter(each -> isDue(hosts, authority, each)));
+            return new DueCertificates(
+                    certificates, output, due.stream().flatMap(Optional::stream).toList());
         } catch (CtlException e) {
             output.warn("no certificate can be renewed: " + e.getMessage());
             return new DueCertificates(certificates, output, List.of());

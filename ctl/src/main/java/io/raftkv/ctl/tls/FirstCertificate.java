@@ -3,7 +3,7 @@ package io.raftkv.ctl.tls;
 import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.Hosts;
-import io.raftkv.ctl.hosts.RemoteFile.Rights;
+import io.raftkv.ctl.hosts.RemoteFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,7 +62,7 @@ public final class FirstCertificate {
      */
     public void put(ConfigFile configuration, String firstLine) {
         List<String> hosts = newcomer.names(configuration, Optional.empty()).all();
-        Rights rights = newcomer.rights();
+        RemoteFilePermissions rights = newcomer.rights();
         newcomer.write(newcomer.caFile(), member.trusted(), TlsDirectory.readable(rights));
         newcomer.write(
                 newcomer.nodeFile(),

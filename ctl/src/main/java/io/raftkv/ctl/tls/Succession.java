@@ -1,7 +1,7 @@
 package io.raftkv.ctl.tls;
 
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.pem.CertificateMaker.Issued;
+import io.raftkv.pem.IssuedCertificate;
 import io.raftkv.pem.PemFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,7 +44,8 @@ record Succession(Path directory) {
      *
      * @param cross the certificate of {@code next}, signed by the one before
      */
-    void begin(Issued next, List<X509Certificate> former, Optional<X509Certificate> cross) throws IOException {
+    void begin(IssuedCertificate next, List<X509Certificate> former, Optional<X509Certificate> cross)
+            throws IOException {
         publish(FORMER, former);
         if (cross.isPresent()) {
             publish(Authority.CROSS, joined(List.of(cross.get()), listed(Authority.CROSS)));
@@ -56,7 +57,9 @@ record Succession(Path directory) {
     void takeBack() throws IOException {
         for (X509Certificate before : former()) {
             List<X509Certificate> others = listed(Authority.CERTIFICATE);
-            install(new Issued(before, PemFiles.privateKey(retired(before))), others.subList(1, others.size()));
+            install(
+                    new IssuedCertificate(before, PemFiles.privateKey(retired(before))),
+                    others.subList(1, others.size()));
         }
         delete(FORMER);
     }
@@ -79,7 +82,7 @@ record Succession(Path directory) {
         }
     }
 
-    private void install(Issued own, List<X509Certificate> others) throws IOException {
+    private void install(IssuedCertificate own, List<X509Certificate> others) throws IOException {
         settle();
         retire();
         Authority.write(directory.resolve(NEXT_KEY), PemFiles.text(own.key()));
@@ -97,7 +100,7 @@ record Succession(Path directory) {
                 directory.resolve(RETIRED),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         new LocalDisk().syncDirectory(directory);
-        Optional<Issued> whole = current().flatMap(own -> paired(own, key));
+        Optional<IssuedCertificate> whole = current().flatMap(own -> paired(own, key));
         if (whole.isPresent()) {
             Authority.write(retired(whole.get().certificate()), whole.get().pem());
         } else {
@@ -107,9 +110,9 @@ record Succession(Path directory) {
         }
     }
 
-    private static Optional<Issued> paired(X509Certificate certificate, Path key) {
+    private static Optional<IssuedCertificate> paired(X509Certificate certificate, Path key) {
         try {
-            return Optional.of(new Issued(certificate, PemFiles.privateKey(key)))
+            return Optional.of(new IssuedCertificate(certificate, PemFiles.privateKey(key)))
                     .filter(both -> PemFiles.isPair(certificate, both.key()));
         } catch (IOException damaged) {
             return Optional.empty();

@@ -9,8 +9,8 @@ import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.Plan;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.pem.CertificateMaker.Issued;
 import io.raftkv.pem.CertificateNames;
+import io.raftkv.pem.IssuedCertificate;
 import io.raftkv.pem.PemFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,7 +64,7 @@ final class TlsAddCommand extends CtlCommand {
 
     /** @param file with certificate and key */
     private record Added(String name, String file, String ca, String sha256, long notAfterMs, List<String> names) {
-        static Added of(String name, String file, String ca, Issued issued, List<String> names) {
+        static Added of(String name, String file, String ca, IssuedCertificate issued, List<String> names) {
             return new Added(
                     name,
                     file,
@@ -128,7 +128,7 @@ final class TlsAddCommand extends CtlCommand {
         if (!permitted(invocation, name, hosts, List.of("write certificate and key to " + out))) {
             return ExitCode.OK;
         }
-        Issued issued = node == null ? authority.forClient(client) : authority.forNode(node, hosts);
+        IssuedCertificate issued = node == null ? authority.forClient(client) : authority.forNode(node, hosts);
         Authority.write(out, authority.pem(issued));
         invocation.print(
                 Added.of(name, out.toString(), authority.certificateFile().toString(), issued, hosts)
@@ -151,7 +151,7 @@ final class TlsAddCommand extends CtlCommand {
         if (!permitted(invocation, node, hosts, steps)) {
             return ExitCode.OK;
         }
-        Issued issued = authority.forNode(node, hosts);
+        IssuedCertificate issued = authority.forNode(node, hosts);
         there.put(authority, issued);
         invocation.print(Added.of(node, file, ca, issued, hosts).report());
         if (!uptake.readsTheFile()) {

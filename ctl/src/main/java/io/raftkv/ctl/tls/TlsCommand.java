@@ -1,6 +1,6 @@
 package io.raftkv.ctl.tls;
 
-import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
+import io.raftkv.ctl.cli.GroupCommand;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.LocalDate;

@@ -8,12 +8,12 @@ import io.raftkv.ctl.hosts.Host;
 import io.raftkv.ctl.hosts.HostCommand;
 import io.raftkv.ctl.hosts.Hosts;
 import io.raftkv.ctl.hosts.RemoteFile;
-import io.raftkv.ctl.hosts.RemoteFile.Rights;
+import io.raftkv.ctl.hosts.RemoteFilePermissions;
 import io.raftkv.ctl.hosts.Service;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.pem.CertificateChain;
-import io.raftkv.pem.CertificateMaker.Issued;
 import io.raftkv.pem.CertificateNames;
+import io.raftkv.pem.IssuedCertificate;
 import io.raftkv.pem.PemFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -116,8 +116,8 @@ final class TlsDirectory {
     }
 
     private String setAside(RemoteFile file) {
-        return hosts.byHand(node, "mv " + file.path() + " " + file.path() + ".damaged")
-                + "; then: raftkvctl tls add " + node.id();
+        return hosts.byHand(node, "mv " + file.path() + " " + file.path() + ".damaged") + "; then: raftkvctl tls add "
+                + node.id();
     }
 
     /** By which the node is known, and all that it had so far. */
@@ -137,8 +137,8 @@ final class TlsDirectory {
     }
 
     /** The CA comes first, and beside those that the node trusts already: without it, the agent refuses the certificate. */
-    void put(Authority authority, Issued issued) {
-        Rights rights = rights();
+    void put(Authority authority, IssuedCertificate issued) {
+        RemoteFilePermissions rights = rights();
         trust(List.of(authority.own().certificate()));
         write(nodeFile(), authority.pem(issued), rights);
     }
@@ -180,17 +180,17 @@ final class TlsDirectory {
                 ExitCode.NOT_FOUND, node.id() + ": there is no " + nodeFile().path(), "raftkvctl tls add " + node.id());
     }
 
-    static Rights readable(Rights rights) {
-        return new Rights("644", rights.owner());
+    static RemoteFilePermissions readable(RemoteFilePermissions rights) {
+        return new RemoteFilePermissions("644", rights.owner());
     }
 
     /** Of {@code node.pem}: those that it has, else such that the agent and nobody else can read it. */
-    Rights rights() {
+    RemoteFilePermissions rights() {
         if (exists(nodeFile())) {
             return nodeFile().rights();
         }
         if (playground) {
-            return new Rights("600", file("config.yaml").rights().owner());
+            return new RemoteFilePermissions("600", file("config.yaml").rights().owner());
         }
         if (!host.run(HostCommand.of("getent", "group", "raftkv")).isSuccess() || !exists(file("."))) {
             throw new CtlException(
@@ -199,10 +199,10 @@ final class TlsDirectory {
                     "install it first, or write the certificate to a file and copy it yourself: raftkvctl tls add "
                             + node.id() + " --out " + node.id() + ".pem");
         }
-        return Rights.OF_SETTINGS;
+        return RemoteFilePermissions.OF_SETTINGS;
     }
 
-    void write(RemoteFile file, String text, Rights rights) {
+    void write(RemoteFile file, String text, RemoteFilePermissions rights) {
         host.require(host.privileged("sh", "-c", MAKE, "make", file("tls").path()));
         (exists(file) ? file.followed() : file).write(text, rights);
     }

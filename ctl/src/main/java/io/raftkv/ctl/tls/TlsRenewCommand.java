@@ -13,9 +13,8 @@ import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Table;
-import io.raftkv.ctl.tls.AuthorityChange.Reach;
-import io.raftkv.pem.CertificateMaker.Issued;
+import io.raftkv.ctl.output.Table;
+import io.raftkv.pem.IssuedCertificate;
 import io.raftkv.pem.PemFiles;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
@@ -93,12 +92,12 @@ final class TlsRenewCommand extends CtlCommand {
     }
 
     private ExitCode changeAuthority(Invocation invocation) throws IOException {
-        AuthorityChange.Parameters wanted = new AuthorityPlanner(invocation).plan(clientsReady);
+        CaRotationParameters wanted = new AuthorityPlanner(invocation).plan(clientsReady);
         AuthorityChange kind = new AuthorityChange(invocation);
         Procedure procedure = kind.procedure(wanted);
         Confirmation confirmation = new Confirmation(invocation, change);
         Plan plan = Plan.of(procedure);
-        if (wanted.reach() == Reach.END
+        if (wanted.reach() == CaRotationStage.END
                 ? confirmation.permitsRolling(plan, wanted.rolling())
                 : confirmation.permits(plan)) {
             new Operations(invocation).carryOutAndPrint(kind, procedure);
@@ -155,7 +154,7 @@ final class TlsRenewCommand extends CtlCommand {
     }
 
     private static Outcome renew(Authority authority, Due node) {
-        Issued issued = authority.forNode(node.id(), node.hosts());
+        IssuedCertificate issued = authority.forNode(node.id(), node.hosts());
         try {
             node.there().put(authority, issued);
         } catch (CtlException e) {

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.tls;
 
-import io.raftkv.api.AccessResponse.CertificateInUse;
+import io.raftkv.api.CertificateInUse;
 import io.raftkv.api.CertificateValidity;
 import io.raftkv.api.ExitCode;
 import io.raftkv.config.ConfigFile;
@@ -8,14 +8,14 @@ import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.CertificateExpiry;
-import io.raftkv.ctl.client.CertificateExpiry.Threshold;
+import io.raftkv.ctl.client.CertificateExpiryThreshold;
 import io.raftkv.ctl.cluster.AtOnce;
 import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.output.Cell;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.output.Palette.Style;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Cell;
-import io.raftkv.ctl.output.Report.Table;
+import io.raftkv.ctl.output.Table;
+import io.raftkv.ctl.output.TextStyle;
 import io.raftkv.pem.CertificateChain;
 import io.raftkv.pem.CertificateNames;
 import io.raftkv.pem.PemFiles;
@@ -86,7 +86,8 @@ final class TlsShowCommand extends CtlCommand {
         try {
             return entry.isEmpty()
                     ? new NodeCertificates(id, null, List.of(), problem)
-                    : new NodeCertificates(id, "files", inFiles(new TlsDirectory(invocation.hosts(), entry.get())), problem);
+                    : new NodeCertificates(
+                            id, "files", inFiles(new TlsDirectory(invocation.hosts(), entry.get())), problem);
         } catch (CtlException | IOException e) {
             return new NodeCertificates(id, null, List.of(), problem + "; " + e.getMessage());
         }
@@ -151,10 +152,12 @@ final class TlsShowCommand extends CtlCommand {
         String day = TlsCommand.day(first.notAfterMs()).toString();
         String cause = first.notAfterMs() < port.notAfterMs() ? ", limited by " + first.subject() : "";
         if (left.isNegative()) {
-            return Cell.of(day + " (expired)" + cause, Style.BAD);
+            return Cell.of(day + " (expired)" + cause, TextStyle.BAD);
         }
         String text = day + " (in " + (left.toDays() < 2 ? left.toHours() + " h)" : left.toDays() + " days)") + cause;
-        return expiry.isWithin(Threshold.WARNING, now) ? Cell.of(text, Style.WARNING) : Cell.of(text);
+        return expiry.isWithin(CertificateExpiryThreshold.WARNING, now)
+                ? Cell.of(text, TextStyle.WARNING)
+                : Cell.of(text);
     }
 
     private static void warn(Invocation invocation, NodeCertificates node) {

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.tls;
 
-import io.raftkv.api.AccessResponse.CertificateInUse;
+import io.raftkv.api.CertificateInUse;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.cli.Invocation;

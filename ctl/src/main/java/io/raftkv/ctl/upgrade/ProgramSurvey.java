@@ -1,21 +1,20 @@
 package io.raftkv.ctl.upgrade;
 
+import io.raftkv.api.BinaryFormats;
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.NodeApi.ProgramFormats;
-import io.raftkv.api.NodeApi.VersionResponse;
 import io.raftkv.api.TokenApi;
+import io.raftkv.api.VersionResponse;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.EarlierAgents;
 import io.raftkv.ctl.cluster.AtOnce;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
+import io.raftkv.ctl.hosts.AgentBinaryReport;
 import io.raftkv.ctl.hosts.AgentPackage;
 import io.raftkv.ctl.hosts.HostException;
 import io.raftkv.ctl.hosts.Software;
-import io.raftkv.ctl.hosts.Software.ProgramReport;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Progress;
-import io.raftkv.ctl.upgrade.ProgramSurvey.Exchange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -40,59 +39,27 @@ final class ProgramSurvey {
         this.status = status;
     }
 
-    /**
-     * One program for another, on one node.
-     *
-     * @param from mark of the program that is there
-     * @param to mark of the one that takes its place
-     * @param running version that the node runs; {@code null} for one that does not answer
-     */
-    record Exchange(String node, String from, String to, String running, String version, String revision) {
-        boolean isNeeded() {
-            return !from.equals(to);
-        }
-    }
-
-    /**
-     * @param oneWay in words, what the programs that are there now could not read any more; empty when the way back is
-     *     open
-     * @param onRequest formats that the new programs write once a client uses what needs them, and that those which are
-     *     there now do not read
-     * @param exceptions to the rules of the hosts, each with the nodes that it concerns
-     */
-    record Findings(
-            List<Exchange> exchanges,
-            Optional<String> oneWay,
-            Map<String, Integer> onRequest,
-            List<String> exceptions) {
-        Findings {
-            onRequest = Map.copyOf(onRequest);
-            exceptions = List.copyOf(exceptions);
-            exchanges = List.copyOf(exchanges);
-        }
-    }
-
     /** Brings the package to all these nodes, and asks its program there. */
-    Findings ofPackage(List<String> nodes, AgentPackage brought) {
+    UpgradePreflightResult ofPackage(List<String> nodes, AgentPackage brought) {
         Duration timeout = invocation.givenTimeout().orElse(COPY_MAX);
         return look(nodes, "copying " + brought.name() + " to the nodes", software -> software.bring(brought, timeout));
     }
 
     /** Of the programs that the nodes had before their last upgrade. */
-    Findings ofPrevious(List<String> nodes) {
+    UpgradePreflightResult ofPrevious(List<String> nodes) {
         return look(
                 nodes,
                 "checking the previous versions",
                 software -> software.previous().orElse(""));
     }
 
-    private Findings look(List<String> nodes, String what, Function<Software, String> target) {
-        List<Exchange> exchanges;
+    private UpgradePreflightResult look(List<String> nodes, String what, Function<Software, String> target) {
+        List<BinaryReplacement> exchanges;
         Map<String, String> unreadable = new ConcurrentSkipListMap<>();
         Map<String, Integer> onRequest = new ConcurrentSkipListMap<>();
         try (Progress progress = invocation.output().waiting(what)) {
             exchanges = AtOnce.each(nodes, node -> {
-                Exchange exchange = look(node, target, unreadable, onRequest);
+                BinaryReplacement exchange = look(node, target, unreadable, onRequest);
                 progress.note(node + " is ready");
                 return exchange;
             });
@@ -101,12 +68,12 @@ final class ProgramSurvey {
                 ? Optional.empty()
                 : Optional.of("NO ROLLBACK: once the new version has written data on a node, the previous"
                         + " version cannot read the node's " + String.join(", ", unreadable.values()));
-        return new Findings(exchanges, oneWay, onRequest, exceptions(exchanges));
+        return new UpgradePreflightResult(exchanges, oneWay, onRequest, exceptions(exchanges));
     }
 
-    private List<String> exceptions(List<Exchange> exchanges) {
+    private List<String> exceptions(List<BinaryReplacement> exchanges) {
         Map<String, String> nodesByWords = new TreeMap<>();
-        for (Exchange exchange : exchanges) {
+        for (BinaryReplacement exchange : exchanges) {
             if (exchange.isNeeded()) {
                 software(exchange.node())
                         .exceptions(exchange.to())
@@ -123,7 +90,7 @@ final class ProgramSurvey {
         return invocation.hosts().service(UpgradeKind.entry(invocation, node)).software();
     }
 
-    private Exchange look(
+    private BinaryReplacement look(
             String node,
             Function<Software, String> target,
             Map<String, String> unreadable,
@@ -143,8 +110,8 @@ final class ProgramSurvey {
                     "install that version from a package: raftkvctl upgrade run --package FILE " + node);
         }
         software.keep();
-        ProgramReport report = software.examine(to);
-        ProgramFormats program = report.program();
+        AgentBinaryReport report = software.examine(to);
+        BinaryFormats program = report.program();
         if (!report.problems().isEmpty()) {
             throw new CtlException(
                     ExitCode.REFUSED,
@@ -158,7 +125,7 @@ final class ProgramSurvey {
         if (!from.equals(to) && !program.onRequest().isEmpty()) {
             onRequest.putAll(unreadBy(software, from, program.onRequest()));
         }
-        return new Exchange(
+        return new BinaryReplacement(
                 node,
                 from,
                 to,
@@ -171,7 +138,7 @@ final class ProgramSurvey {
     private static Map<String, Integer> unreadBy(Software software, String mark, Map<String, Integer> formats) {
         Map<String, Integer> unread = new TreeMap<>(formats);
         try {
-            ProgramFormats earlier = software.examine(mark).program();
+            BinaryFormats earlier = software.examine(mark).program();
             unread.entrySet().removeIf(format -> earlier.reads(format.getKey(), format.getValue()));
         } catch (HostException broken) {
             // An upgrade may be what mends it; nobody can count on going back to it.
@@ -199,7 +166,7 @@ final class ProgramSurvey {
         });
     }
 
-    static void compare(String node, VersionResponse now, ProgramFormats next, Map<String, String> unreadable) {
+    static void compare(String node, VersionResponse now, BinaryFormats next, Map<String, String> unreadable) {
         // First, so that nobody revokes all tokens for a way back that is closed anyway.
         requireUnused(node, now, next::reads, "raftkv-agent " + next.version());
         now.formats().forEach((format, written) -> {

@@ -1,28 +1,27 @@
 package io.raftkv.ctl.upgrade;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.cli.FreshBackup;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.CtlCommand.GroupCommand;
+import io.raftkv.ctl.cli.FreshBackup;
+import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.Operations;
 import io.raftkv.ctl.cli.Plan;
+import io.raftkv.ctl.cli.RequiredBackup;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.hosts.AgentPackage;
+import io.raftkv.ctl.journal.LockedOperation;
 import io.raftkv.ctl.journal.Operation;
-import io.raftkv.ctl.journal.OperationStore.OpenOperation;
-import io.raftkv.ctl.journal.OperationStore.StoredOperation;
 import io.raftkv.ctl.journal.Procedure;
+import io.raftkv.ctl.journal.StoredOperation;
 import io.raftkv.ctl.node.RollingChange;
+import io.raftkv.ctl.output.Column;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Report.Table;
-import io.raftkv.ctl.output.Report.Table.Column;
+import io.raftkv.ctl.output.Table;
 import io.raftkv.ctl.tls.DueCertificates;
-import io.raftkv.ctl.upgrade.ProgramSurvey.Exchange;
-import io.raftkv.ctl.upgrade.ProgramSurvey.Findings;
 import io.raftkv.ctl.upgrade.UpgradeCommand.UpgradePlanCommand;
 import io.raftkv.ctl.upgrade.UpgradeCommand.UpgradeRollbackCommand;
 import io.raftkv.ctl.upgrade.UpgradeCommand.UpgradeRunCommand;
@@ -73,15 +72,14 @@ public final class UpgradeCommand extends GroupCommand {
         @Mixin
         private Subject subject;
 
-        private record NodePlan(List<Exchange> nodes, Plan plan) {}
+        private record NodePlan(List<BinaryReplacement> nodes, Plan plan) {}
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             AgentPackage agent = subject.agent();
             ClusterStatus status = invocation.survey().take();
-            RollingChange rolling =
-                    planRestarts(invocation, status, subject.nodes);
-            Findings findings = new ProgramSurvey(invocation, status).ofPackage(rolling.ids(), agent);
+            RollingChange rolling = planRestarts(invocation, status, subject.nodes);
+            UpgradePreflightResult findings = new ProgramSurvey(invocation, status).ofPackage(rolling.ids(), agent);
             Table table =
                     Table.of(Column.left("NODE"), Column.left("RUNS"), Column.left("WOULD RUN"), Column.left("CHANGE"));
             findings.exchanges()
@@ -132,11 +130,10 @@ public final class UpgradeCommand extends GroupCommand {
         protected ExitCode run(Invocation invocation) throws IOException {
             AgentPackage agent = subject.agent();
             ClusterStatus status = invocation.survey().take();
-            RollingChange rolling =
-                    planRestarts(invocation, status, subject.nodes);
-            Optional<FreshBackup.Need> need = backup.need(invocation, status);
-            Findings findings = new ProgramSurvey(invocation, status).ofPackage(rolling.ids(), agent);
-            if (findings.exchanges().stream().noneMatch(Exchange::isNeeded)) {
+            RollingChange rolling = planRestarts(invocation, status, subject.nodes);
+            Optional<RequiredBackup> need = backup.need(invocation, status);
+            UpgradePreflightResult findings = new ProgramSurvey(invocation, status).ofPackage(rolling.ids(), agent);
+            if (findings.exchanges().stream().noneMatch(BinaryReplacement::isNeeded)) {
                 invocation.say("this build is already installed on every node; the nodes are restarted anyway");
             }
             return carryOut(invocation, change, rolling, findings, need, Optional.of(dueCertificates(invocation)));
@@ -170,9 +167,8 @@ public final class UpgradeCommand extends GroupCommand {
                 return abort(invocation, operations, unfinished.get());
             }
             ClusterStatus status = invocation.survey().take();
-            RollingChange rolling =
-                    planRestarts(invocation, status, nodes);
-            Findings findings = new ProgramSurvey(invocation, status).ofPrevious(rolling.ids());
+            RollingChange rolling = planRestarts(invocation, status, nodes);
+            UpgradePreflightResult findings = new ProgramSurvey(invocation, status).ofPrevious(rolling.ids());
             return carryOut(invocation, change, rolling, findings, Optional.empty(), Optional.empty());
         }
 
@@ -198,7 +194,7 @@ public final class UpgradeCommand extends GroupCommand {
                         "raftkvctl upgrade rollback, or continue the upgrade: raftkvctl op resume " + id);
             }
             UpgradeKind kind = new UpgradeKind(invocation);
-            try (OpenOperation open = operations.store().open(id, invocation::warn)) {
+            try (LockedOperation open = operations.store().open(id, invocation::warn)) {
                 kind.requireWayBack(open.operation());
                 Plan plan = new Plan(
                         "Roll back " + id + ": " + open.operation().begun().title(),
@@ -218,8 +214,8 @@ public final class UpgradeCommand extends GroupCommand {
             Invocation invocation,
             ChangeOptions change,
             RollingChange rolling,
-            Findings findings,
-            Optional<FreshBackup.Need> backup,
+            UpgradePreflightResult findings,
+            Optional<RequiredBackup> backup,
             Optional<DueCertificates> certificates)
             throws IOException {
         UpgradeKind kind = new UpgradeKind(invocation);
@@ -239,10 +235,17 @@ public final class UpgradeCommand extends GroupCommand {
 
     private static RollingChange planRestarts(Invocation invocation, ClusterStatus status, List<String> only) {
         List<String> ids = RollingChange.chosen(invocation.context().name(), invocation.output(), status, only);
-        return RollingChange.plan(invocation.context().name(), invocation.cluster(), invocation.client(), invocation::hasToken, status, ids);
+        return RollingChange.plan(
+                invocation.context().name(),
+                invocation.cluster(),
+                invocation.client(),
+                invocation::hasToken,
+                status,
+                ids);
     }
 
     private static DueCertificates dueCertificates(Invocation invocation) {
-        return DueCertificates.of(invocation::contextStore, invocation.hosts(), invocation.output(), invocation.context());
+        return DueCertificates.of(
+                invocation::contextStore, invocation.hosts(), invocation.output(), invocation.context());
     }
 }

@@ -3,11 +3,11 @@ package io.raftkv.ctl.upgrade;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
-import io.raftkv.api.NodeApi.VersionResponse;
+import io.raftkv.api.VersionResponse;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.LeasePolicy;
 import io.raftkv.ctl.cli.NodeArgument;
 import io.raftkv.ctl.cli.OperationKind;
-import io.raftkv.ctl.cli.OperationKind.LeaseCover;
 import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.Software;
@@ -15,12 +15,10 @@ import io.raftkv.ctl.journal.Operation;
 import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.node.NodeEdit;
 import io.raftkv.ctl.node.RollingChange;
-import io.raftkv.ctl.node.RollingChange.ChangedNode;
+import io.raftkv.ctl.node.RollingUpdateTarget;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.HumanDuration;
 import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.upgrade.ProgramSurvey.Exchange;
-import io.raftkv.ctl.upgrade.ProgramSurvey.Findings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +49,8 @@ public final class UpgradeKind implements OperationKind {
     }
 
     /** As stored in the journal. */
-    private record Parameters(JsonNode nodes, List<Exchange> exchanges, String oneWay, Map<String, Integer> onRequest) {
+    private record Parameters(
+            JsonNode nodes, List<BinaryReplacement> exchanges, String oneWay, Map<String, Integer> onRequest) {
         Parameters {
             onRequest = onRequest == null ? Map.of() : Map.copyOf(onRequest); // version 1.1 stored none
             exchanges = List.copyOf(exchanges);
@@ -69,7 +68,7 @@ public final class UpgradeKind implements OperationKind {
             return RollingChange.of(nodes);
         }
 
-        Exchange of(String node) {
+        BinaryReplacement of(String node) {
             return exchanges.stream()
                     .filter(each -> each.node().equals(node))
                     .findFirst()
@@ -81,7 +80,7 @@ public final class UpgradeKind implements OperationKind {
     private record Upgraded(
             String cluster, List<String> nodes, String version, String revision, long durationMs, String wayBack) {}
 
-    Procedure procedure(RollingChange rolling, Findings findings) {
+    Procedure procedure(RollingChange rolling, UpgradePreflightResult findings) {
         Parameters parameters = new Parameters(
                 rolling.toJson(), findings.exchanges(), findings.oneWay().orElse(null), findings.onRequest());
         return procedure(parameters, findings.exceptions());
@@ -109,7 +108,7 @@ public final class UpgradeKind implements OperationKind {
                 consequences);
     }
 
-    private static String title(RollingChange rolling, Exchange first) {
+    private static String title(RollingChange rolling, BinaryReplacement first) {
         return "Change " + String.join(", ", rolling.ids()) + " of " + rolling.cluster() + " to raftkv-agent "
                 + first.version() + (first.running() == null ? "" : " (from " + first.running() + ")");
     }
@@ -120,7 +119,7 @@ public final class UpgradeKind implements OperationKind {
     }
 
     @Override
-    public LeaseCover lease(JsonNode parameters) {
+    public LeasePolicy lease(JsonNode parameters) {
         return Parameters.of(parameters).rolling().lease();
     }
 
@@ -154,7 +153,7 @@ public final class UpgradeKind implements OperationKind {
     public Report report(Operation done) {
         Parameters parameters = Parameters.of(done.begun().parameters());
         RollingChange rolling = parameters.rolling();
-        Exchange first = parameters.exchanges().get(0);
+        BinaryReplacement first = parameters.exchanges().get(0);
         long millis = Math.max(0, done.lastMillis() - done.begun().atMillis());
         Report report = Report.of(
                         "Upgraded",
@@ -193,7 +192,7 @@ public final class UpgradeKind implements OperationKind {
         }
 
         @Override
-        public String words(ChangedNode node) {
+        public String words(RollingUpdateTarget node) {
             return "install raftkv-agent " + parameters.exchanges().get(0).version();
         }
 
@@ -225,7 +224,7 @@ public final class UpgradeKind implements OperationKind {
         /** The service may start another program than the one that was installed: its unit says which. */
         @Override
         public void require(String node) {
-            Exchange exchange = parameters.of(node);
+            BinaryReplacement exchange = parameters.of(node);
             VersionResponse runs =
                     invocation.client().at(entry(invocation, node).http()).version();
             if (!runs.version().equals(exchange.version()) || !runs.revision().equals(exchange.revision())) {

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.campaign.Campaign;
+import io.raftkv.ctl.context.ClientTlsFiles;
 import io.raftkv.ctl.context.Context;
-import io.raftkv.ctl.context.Context.TlsFiles;
 import io.raftkv.ctl.hosts.SecretsFile;
 import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.CtlRun;
@@ -91,7 +91,7 @@ final class AccessCloseIT {
             token = Optional.of(program.succeed("token", "create", "clients", "--role", "write")
                     .out()
                     .strip());
-            TlsFiles trust = new TlsFiles(Optional.of(ca), Optional.empty(), Optional.empty());
+            ClientTlsFiles trust = new ClientTlsFiles(Optional.of(ca), Optional.empty(), Optional.empty());
             whileWriting(Context.of("closed", secure).withTls(trust), () -> {
                 Await.that(
                         "no client comes unprotected",

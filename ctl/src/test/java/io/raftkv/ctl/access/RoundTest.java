@@ -3,11 +3,9 @@ package io.raftkv.ctl.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.api.NodeApi.ConfigResponse;
-import io.raftkv.api.NodeApi.ConfigResponse.Setting;
+import io.raftkv.api.ConfigResponse;
+import io.raftkv.api.ReportedSetting;
 import io.raftkv.config.ConfigFile;
-import io.raftkv.ctl.access.ClusterAccess.Member;
-import io.raftkv.ctl.access.Protection.Certificates;
 import io.raftkv.ctl.setup.ConfigEdit;
 import java.io.StringReader;
 import java.util.ArrayList;
@@ -20,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The rounds, applied to the text of a configuration and read back by the agent's own reader. */
 final class RoundTest {
-    private static final Certificates FILES = new Certificates("/tls/node.pem", "/tls/ca.pem", "member.raftkv");
+    private static final NodeTlsSettings FILES = new NodeTlsSettings("/tls/node.pem", "/tls/ca.pem", "member.raftkv");
     private static final String OPEN = """
             server:
               advertise_http: http://node2:8080   # behind NAT
@@ -102,27 +100,29 @@ final class RoundTest {
 
     @Test
     void shouldNameAVariableThatWouldWinOverTheFile() {
-        Setting variable = new Setting("auth.enabled", "false", "environment", "RAFTKV_AUTH__ENABLED", false);
-        Member member = new Member("node2", null, new ConfigResponse("node2", "f", List.of(variable), List.of()));
+        ReportedSetting variable =
+                new ReportedSetting("auth.enabled", "false", "environment", "RAFTKV_AUTH__ENABLED", false);
+        MemberSecurity member =
+                new MemberSecurity("node2", null, new ConfigResponse("node2", "f", List.of(variable), List.of()));
 
         assertThatThrownBy(() -> new Round(true, true, Stage.ABLE).edits(member, member.protection(), FILES))
                 .hasMessageContaining("node2 reads auth.enabled from RAFTKV_AUTH__ENABLED");
     }
 
     private static String after(Round round, String text) {
-        Member member = member(text);
+        MemberSecurity member = member(text);
         return ConfigEdit.apply("f", text, round.edits(member, member.protection(), FILES));
     }
 
-    private static Member member(String text) {
-        List<Setting> settings = ConfigFile.read("f", new StringReader(text)).settings().stream()
-                .map(each -> new Setting(
+    private static MemberSecurity member(String text) {
+        List<ReportedSetting> settings = ConfigFile.read("f", new StringReader(text)).settings().stream()
+                .map(each -> new ReportedSetting(
                         each.key(),
                         each.value().orElse(null),
                         each.source().name().toLowerCase(Locale.ROOT),
                         each.origin(),
                         false))
                 .toList();
-        return new Member("node2", null, new ConfigResponse("node2", "f", settings, List.of()));
+        return new MemberSecurity("node2", null, new ConfigResponse("node2", "f", settings, List.of()));
     }
 }

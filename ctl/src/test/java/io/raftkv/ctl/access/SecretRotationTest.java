@@ -3,7 +3,6 @@ package io.raftkv.ctl.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.ctl.access.SecretChange.Turn;
 import io.raftkv.ctl.hosts.SecretsFile;
 import java.util.List;
 import java.util.Optional;
@@ -30,8 +29,9 @@ final class SecretRotationTest {
 
     @Test
     void shouldNeverTakeTheNewSecretForTheOldOne() {
-        assertThat(turnsLeft(file(FIRST, SECOND))).containsExactly(Turn.USE, Turn.FORGET);
-        assertThat(turnsLeft(file(SECOND, FIRST) + SecretChange.SECOND_IS_OLD)).containsExactly(Turn.FORGET);
+        assertThat(turnsLeft(file(FIRST, SECOND))).containsExactly(SecretRotationPhase.USE, SecretRotationPhase.FORGET);
+        assertThat(turnsLeft(file(SECOND, FIRST) + SecretChange.SECOND_IS_OLD))
+                .containsExactly(SecretRotationPhase.FORGET);
     }
 
     @Test
@@ -53,9 +53,9 @@ final class SecretRotationTest {
                 .isEqualTo("# Secrets\n#RAFTKV_JWT_SECRET=\nJAVA_OPTS=-Dx=1\nRAFTKV_JWT_SECRET=new\n");
     }
 
-    private static List<Turn> turnsLeft(String file) {
+    private static List<SecretRotationPhase> turnsLeft(String file) {
         int number = AccessRotateCommand.nextNumber(List.of(file));
-        return Stream.of(Turn.values())
+        return Stream.of(SecretRotationPhase.values())
                 .filter(turn -> !turn.isMadeIn(file, number))
                 .toList();
     }

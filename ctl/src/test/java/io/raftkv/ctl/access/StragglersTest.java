@@ -3,8 +3,8 @@ package io.raftkv.ctl.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.AccessResponse;
-import io.raftkv.api.AccessResponse.Lack;
-import io.raftkv.api.AccessResponse.Unprotected;
+import io.raftkv.api.InsecureRequestSummary;
+import io.raftkv.api.SecurityGap;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -25,13 +25,13 @@ final class StragglersTest {
                 node(40 * HOUR, request("curl/8", "POST /batch", 3 * HOUR))));
 
         assertThat(seen.quiet()).hasHours(3);
-        assertThat(seen.clients()).extracting(Unprotected::route).containsExactly("POST /batch");
+        assertThat(seen.clients()).extracting(InsecureRequestSummary::route).containsExactly("POST /batch");
     }
 
     @Test
     void shouldTellTheNightlyBackupFromTheRequestsOfTheRoundItself() {
-        Unprotected ofTheRound = request("raftkvctl", "POST /admin/drain", 30 * HOUR - 5000);
-        Unprotected nightly = request("raftkvctl", "GET /admin/backup", 20 * HOUR);
+        InsecureRequestSummary ofTheRound = request("raftkvctl", "POST /admin/drain", 30 * HOUR - 5000);
+        InsecureRequestSummary nightly = request("raftkvctl", "GET /admin/backup", 20 * HOUR);
 
         assertThat(Stragglers.of(List.of(node(30 * HOUR, ofTheRound))).clients())
                 .isEmpty();
@@ -39,11 +39,12 @@ final class StragglersTest {
                 .hasHours(20);
     }
 
-    private static AccessResponse node(long watchedMillis, Unprotected... seen) {
+    private static AccessResponse node(long watchedMillis, InsecureRequestSummary... seen) {
         return new AccessResponse("node", List.of(), List.of(seen), watchedMillis);
     }
 
-    private static Unprotected request(String program, String route, long agoMillis) {
-        return new Unprotected("10.0.9.7", List.of(Lack.CREDENTIALS), route, program, null, 1, agoMillis);
+    private static InsecureRequestSummary request(String program, String route, long agoMillis) {
+        return new InsecureRequestSummary(
+                "10.0.9.7", List.of(SecurityGap.CREDENTIALS), route, program, null, 1, agoMillis);
     }
 }

@@ -1,16 +1,16 @@
 package io.raftkv.ctl.backup;
 
-import io.raftkv.backup.BackupManifest.ArchivedState;
+import io.raftkv.backup.ArchivedState;
+import io.raftkv.backup.BackupSource;
 import io.raftkv.backup.BackupStart;
 import io.raftkv.backup.BackupVerifier;
-import io.raftkv.backup.BackupVerifier.VerifiedBackup;
 import io.raftkv.backup.BackupWriter;
-import io.raftkv.backup.PreparedBackup.BackupSource;
+import io.raftkv.backup.VerifiedBackup;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.wal.Wal;
-import io.raftkv.wal.Wal.WalListener;
-import io.raftkv.wal.Wal.WalOptions;
 import io.raftkv.wal.WalEntry;
+import io.raftkv.wal.WalListener;
+import io.raftkv.wal.WalOptions;
 import io.raftkv.wal.WalRecovery;
 import io.raftkv.wal.WalScan;
 import java.io.IOException;

@@ -3,11 +3,11 @@ package io.raftkv.ctl.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.repository.CatalogueEntry.Outcome;
-import io.raftkv.ctl.repository.CatalogueEntry.Proof;
+import io.raftkv.ctl.repository.BackupCheckResult;
 import io.raftkv.ctl.repository.DirectoryStorage;
 import io.raftkv.ctl.repository.Repository;
 import io.raftkv.ctl.repository.RepositoryLock;
+import io.raftkv.ctl.repository.VerificationLevel;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.DataDirectoryFixture;
 import io.raftkv.ctl.testing.FakeCluster;
@@ -296,7 +296,7 @@ final class IncrementalBackupTest {
         String doubtful = succeed("backup", "create", "-o", "name").outLines().get(0);
         Repository opened = Repository.open(new DirectoryStorage(new LocalDisk(), repository));
         try (RepositoryLock lock = opened.lockShared("backup drill", ignored -> {})) {
-            opened.record(lock, doubtful, Outcome.bad(1, Proof.RESTORED, "it has another hash"));
+            opened.record(lock, doubtful, BackupCheckResult.bad(1, VerificationLevel.RESTORED, "it has another hash"));
         }
 
         assertThat(succeed("restore", "plan", "latest", "--data-dir", home + "/plan")

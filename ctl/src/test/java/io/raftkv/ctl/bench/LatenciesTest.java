@@ -2,7 +2,6 @@ package io.raftkv.ctl.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.ctl.bench.Load.Latencies;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Random;
@@ -10,7 +9,7 @@ import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.Test;
 
 final class LatenciesTest {
-    private final Latencies latencies = new Latencies();
+    private final BenchLatencyHistogram latencies = new BenchLatencyHistogram();
 
     @Test
     void shouldKnowPercentilesToWithinTwoPercent() {
@@ -31,7 +30,7 @@ final class LatenciesTest {
 
     @Test
     void shouldJoinWhatManyClientsSaw() {
-        Latencies other = new Latencies();
+        BenchLatencyHistogram other = new BenchLatencyHistogram();
         latencies.record(10);
         other.record(Duration.ofSeconds(7).toNanos());
 

@@ -3,8 +3,7 @@ package io.raftkv.ctl.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.Json;
-import io.raftkv.ctl.cli.CommandAudit.CommandEntry;
-import io.raftkv.ctl.op.AuditCommand.AuditRow;
+import io.raftkv.ctl.op.AuditRow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,9 +17,9 @@ final class CommandEntryGoldenTest {
 
     @Test
     void shouldReadAndWriteWhatVersionOneWrote() throws IOException {
-        List<CommandEntry> entries = new ArrayList<>();
+        List<CommandAuditEntry> entries = new ArrayList<>();
         for (String line : Files.readAllLines(GOLDEN)) {
-            CommandEntry entry = Json.mapper().readValue(line, CommandEntry.class);
+            CommandAuditEntry entry = Json.mapper().readValue(line, CommandAuditEntry.class);
             entries.add(entry);
             assertThat(Json.text(entry)).isEqualTo(line);
         }

@@ -6,20 +6,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
-import io.raftkv.ctl.cli.OperationKind.LeaseCover;
-import io.raftkv.ctl.cli.RootCommand.Registry;
+import io.raftkv.ctl.journal.LockedOperation;
 import io.raftkv.ctl.journal.Operation;
-import io.raftkv.ctl.journal.OperationStore.OpenOperation;
-import io.raftkv.ctl.journal.OperationStore.StoredOperation;
+import io.raftkv.ctl.journal.OperationState;
 import io.raftkv.ctl.journal.Procedure;
+import io.raftkv.ctl.journal.ProgressListener;
 import io.raftkv.ctl.journal.Step;
-import io.raftkv.ctl.journal.Step.ProgressListener;
-import io.raftkv.ctl.journal.Step.UndoResult;
+import io.raftkv.ctl.journal.UndoResult;
 import io.raftkv.ctl.output.Console;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.output.Output;
-import io.raftkv.ctl.output.Output.OutputFormat;
+import io.raftkv.ctl.output.OutputFormat;
 import io.raftkv.ctl.output.Report;
+import io.raftkv.ctl.output.Verbosity;
 import io.raftkv.ctl.testing.FakeCluster;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -48,7 +47,7 @@ final class LeaseOfOperationTest {
     private final TreeSet<String> marks = new TreeSet<>();
     private final List<Runnable> actions = new ArrayList<>();
     private Runnable ready = () -> {};
-    private LeaseCover cover = LeaseCover.WHOLE;
+    private LeasePolicy cover = LeasePolicy.WHOLE;
     private FakeCluster cluster;
     private Invocation invocation;
     private Operations operations;
@@ -70,10 +69,10 @@ final class LeaseOfOperationTest {
         PrintStream err = new PrintStream(said, true, StandardCharsets.UTF_8);
         Console console = new Console(new ByteArrayInputStream(new byte[0]), err, err, false, false, false);
         invocation = new Invocation(
-                Registry.EMPTY,
+                ExtensionRegistry.EMPTY,
                 new GlobalOptions(),
                 Map.of("RAFTKVCTL_ENDPOINTS", cluster.endpoints(), "XDG_STATE_HOME", home.toString()),
-                new Output(console, OutputFormat.TABLE, Output.Verbosity.NORMAL, false));
+                new Output(console, OutputFormat.TABLE, Verbosity.NORMAL, false));
         operations = new Operations(invocation);
     }
 
@@ -120,7 +119,7 @@ final class LeaseOfOperationTest {
 
         assertThatThrownBy(this::resume).hasMessageContaining("bob@ops2 pid 3 holds lease");
         assertThat(marks).hasSize(1);
-        assertThat(state()).isEqualTo(StoredOperation.State.INTERRUPTED);
+        assertThat(state()).isEqualTo(OperationState.INTERRUPTED);
     }
 
     @Test
@@ -138,7 +137,7 @@ final class LeaseOfOperationTest {
 
         resume();
 
-        assertThat(state()).isEqualTo(StoredOperation.State.DONE);
+        assertThat(state()).isEqualTo(OperationState.DONE);
         assertThat(cluster.lease().isHeld()).isFalse();
     }
 
@@ -155,17 +154,17 @@ final class LeaseOfOperationTest {
         cluster.lease().heldBy(self + " pid 1", "Change everything (operation 9f2c)");
         process();
 
-        try (OpenOperation open = operations.store().open(ID, message -> {})) {
+        try (LockedOperation open = operations.store().open(ID, message -> {})) {
             operations.abort(new Kind(), open);
         }
 
-        assertThat(state()).isEqualTo(StoredOperation.State.ABORTED);
+        assertThat(state()).isEqualTo(OperationState.ABORTED);
         assertThat(cluster.lease().isHeld()).isFalse();
 
         // The abort itself was killed when it was over but for the lease.
         cluster.lease().heldBy(self + " pid 2", "Change everything (operation 9f2c)");
         process();
-        try (OpenOperation open = operations.store().open(ID, message -> {})) {
+        try (LockedOperation open = operations.store().open(ID, message -> {})) {
             operations.abort(new Kind(), open);
         }
         assertThat(cluster.lease().isHeld()).isFalse();
@@ -188,7 +187,7 @@ final class LeaseOfOperationTest {
 
     @Test
     void shouldSayThatThereIsNoLeaseWhereTheClusterIsLost() throws IOException {
-        cover = new LeaseCover(step -> true, true, true);
+        cover = new LeasePolicy(step -> true, true, true);
         cluster.close();
         step(() -> {});
         step(() -> {});
@@ -202,7 +201,7 @@ final class LeaseOfOperationTest {
     /** Its nodes are stopped or started in the middle: without a majority nobody could renew the lease. */
     @Test
     void shouldGoOnWithoutTheLeaseOfAClusterThatStandsStill() throws IOException {
-        cover = new LeaseCover(step -> true, true, true);
+        cover = new LeasePolicy(step -> true, true, true);
         step(cluster::close);
         step(() -> {});
 
@@ -223,7 +222,7 @@ final class LeaseOfOperationTest {
 
     @Test
     void shouldHoldTheLeaseOnlyWhileThereIsAClusterThatGaveIt() throws IOException {
-        cover = new LeaseCover(step -> step != 2, true, false);
+        cover = new LeasePolicy(step -> step != 2, true, false);
         List<Long> numbers = new ArrayList<>();
         step(() -> numbers.add(cluster.lease().number()));
         step(() -> cluster.lease().heldBy("bob@ops2 pid 3", "of the epoch before"));
@@ -247,12 +246,12 @@ final class LeaseOfOperationTest {
     }
 
     private void resume() throws IOException {
-        try (OpenOperation open = operations.store().open(ID, message -> {})) {
+        try (LockedOperation open = operations.store().open(ID, message -> {})) {
             operations.resume(new Kind(), open);
         }
     }
 
-    private StoredOperation.State state() throws IOException {
+    private OperationState state() throws IOException {
         return operations.store().read(ID).state();
     }
 
@@ -315,7 +314,7 @@ final class LeaseOfOperationTest {
         }
 
         @Override
-        public LeaseCover lease(JsonNode parameters) {
+        public LeasePolicy lease(JsonNode parameters) {
             return cover;
         }
 

@@ -2,11 +2,12 @@ package io.raftkv.ctl.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.ctl.journal.Step.ProgressListener;
-import io.raftkv.ctl.journal.Step.UndoResult;
+import io.raftkv.ctl.journal.ProgressListener;
+import io.raftkv.ctl.journal.UndoResult;
 import io.raftkv.ctl.output.Console;
 import io.raftkv.ctl.output.Output;
-import io.raftkv.ctl.output.Output.OutputFormat;
+import io.raftkv.ctl.output.OutputFormat;
+import io.raftkv.ctl.output.Verbosity;
 import io.raftkv.ctl.testing.Await;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -19,7 +20,7 @@ final class OperationProgressTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
-    private void tell(boolean terminal, Output.Verbosity verbosity, Consumer<OperationProgress> story) {
+    private void tell(boolean terminal, Verbosity verbosity, Consumer<OperationProgress> story) {
         Console console = new Console(
                 new ByteArrayInputStream(new byte[0]),
                 new PrintStream(out, true, StandardCharsets.UTF_8),
@@ -51,7 +52,7 @@ final class OperationProgressTest {
 
     @Test
     void shouldLeaveOnePlainLineForEachStepOffATerminal() {
-        tell(false, Output.Verbosity.NORMAL, OperationProgressTest::story);
+        tell(false, Verbosity.NORMAL, OperationProgressTest::story);
 
         assertThat(said()).isEqualTo("""
                         ✓ stop node2
@@ -66,13 +67,13 @@ final class OperationProgressTest {
 
     @Test
     void shouldBeSilentWhenQuiet() {
-        tell(true, Output.Verbosity.QUIET, OperationProgressTest::story);
+        tell(true, Verbosity.QUIET, OperationProgressTest::story);
         assertThat(said()).isEmpty();
     }
 
     @Test
     void shouldMoveByItselfWhereSomebodyLooksAndTakeTheMovingLineAway() {
-        tell(true, Output.Verbosity.NORMAL, progress -> {
+        tell(true, Verbosity.NORMAL, progress -> {
             progress.started(1, "stop node2").note("waiting for systemd");
             Await.until(() -> said().contains("stop node2  ") && said().contains("waiting for systemd"));
             progress.done(1, "stop node2");
@@ -87,7 +88,7 @@ final class OperationProgressTest {
 
     @Test
     void shouldShowBytesOfAStepThatCountsThemAndStartAgainWhenItDoes() {
-        tell(true, Output.Verbosity.NORMAL, progress -> {
+        tell(true, Verbosity.NORMAL, progress -> {
             ProgressListener listener = progress.started(1, "copy");
             listener.bytes(0, 1000);
             Await.until(() -> {
@@ -110,7 +111,7 @@ final class OperationProgressTest {
     /** A proof may have to read a large data directory on a host. */
     @Test
     void shouldMoveWhileAProofIsAsked() {
-        tell(true, Output.Verbosity.NORMAL, progress -> {
+        tell(true, Verbosity.NORMAL, progress -> {
             progress.examined(1, "stop node2");
             Await.until(() ->
                     said().contains("stop node2  ") && said().contains("checking the step's status and preconditions"));
@@ -123,7 +124,7 @@ final class OperationProgressTest {
     /** Unpacking and hashing take minutes, and a full bar says that nothing happens. */
     @Test
     void shouldGoOnMovingAfterTheLastByte() {
-        tell(true, Output.Verbosity.NORMAL, progress -> {
+        tell(true, Verbosity.NORMAL, progress -> {
             ProgressListener listener = progress.started(1, "copy");
             listener.bytes(1000, 1000);
             listener.note("hashing every key");

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.context.Context.TlsFiles;
+import io.raftkv.ctl.context.ClientTlsFiles;
 import io.raftkv.ctl.testing.CtlRun;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -140,7 +140,7 @@ final class PrivateAuthorityTest {
     }
 
     private void queryPrometheus(String ca) {
-        TlsFiles tls = new TlsFiles(Optional.of(keyFiles.resolve(ca)), Optional.empty(), Optional.empty());
+        ClientTlsFiles tls = new ClientTlsFiles(Optional.of(keyFiles.resolve(ca)), Optional.empty(), Optional.empty());
         try (PrometheusClient prometheus = new PrometheusClient(url(), tls, Duration.ofSeconds(30))) {
             assertThat(prometheus.targets()).isEmpty();
         }

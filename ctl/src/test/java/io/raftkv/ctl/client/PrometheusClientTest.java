@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
-import io.raftkv.ctl.context.Context.TlsFiles;
+import io.raftkv.ctl.context.ClientTlsFiles;
 import io.raftkv.ctl.output.CtlException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class PrometheusClientTest {
     private static PrometheusClient client(String url) {
-        return new PrometheusClient(url, TlsFiles.NONE, Duration.ofSeconds(5));
+        return new PrometheusClient(url, ClientTlsFiles.NONE, Duration.ofSeconds(5));
     }
 
     @ParameterizedTest

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import io.raftkv.ctl.context.Context.TlsFiles;
+import io.raftkv.ctl.context.ClientTlsFiles;
 import io.raftkv.pem.PemFiles;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -32,7 +32,7 @@ final class ReloadingTlsTest {
     void shouldUseAReplacedCaFileAndIgnoreAHalfWrittenOne() throws Exception {
         Path ca = Files.setLastModifiedTime(selfSigned("old"), FileTime.fromMillis(1000));
         Path renewed = selfSigned("new");
-        ReloadingTls tls = new ReloadingTls(new TlsFiles(Optional.of(ca), Optional.empty(), Optional.empty()));
+        ReloadingTls tls = new ReloadingTls(new ClientTlsFiles(Optional.of(ca), Optional.empty(), Optional.empty()));
         HttpsServer server = serve(renewed, home.resolve("new.key"));
         try {
             assertThatThrownBy(() -> connect(tls, server)).isInstanceOf(SSLException.class);

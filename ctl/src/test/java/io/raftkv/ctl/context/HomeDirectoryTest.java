@@ -21,6 +21,6 @@ final class HomeDirectoryTest {
 
     @Test
     void shouldNotUseTheWorkingDirectoryWhenHomeIsEmpty() {
-        assertThat(ContextStore.StateDirectory.of(Map.of("HOME", ""))).isAbsolute();
+        assertThat(StateDirectory.of(Map.of("HOME", ""))).isAbsolute();
     }
 }

@@ -2,18 +2,20 @@ package io.raftkv.ctl.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.api.NodeApi.ConfigResponse;
-import io.raftkv.api.NodeApi.HealthResponse;
+import io.raftkv.api.ConfigResponse;
+import io.raftkv.api.HealthResponse;
+import io.raftkv.api.ReportedSetting;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.client.EarlierAgents;
 import io.raftkv.ctl.client.MetricsSample;
 import io.raftkv.ctl.cluster.ClusterStatus;
-import io.raftkv.ctl.cluster.ClusterStatus.Finding.Severity;
+import io.raftkv.ctl.cluster.ClusterVerdict;
+import io.raftkv.ctl.cluster.FindingSeverity;
 import io.raftkv.ctl.cluster.NodeStatus;
-import io.raftkv.ctl.doctor.Examination.NodeFacts;
 import io.raftkv.ctl.hosts.ExitReason;
-import io.raftkv.ctl.hosts.Service.ServiceStatus;
+import io.raftkv.ctl.hosts.ServiceState;
+import io.raftkv.ctl.hosts.ServiceStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +57,7 @@ final class ChecksTest {
             jvm_memory_max_bytes{area="heap"} 1.0E9
             """;
 
-    private static NodeFacts node(boolean up, String metrics, Map<String, String> host, ServiceStatus.State service) {
+    private static NodeFacts node(boolean up, String metrics, Map<String, String> host, ServiceState service) {
         Optional<MetricsSample> sample = Optional.of(metrics).map(MetricsSample::parse);
         return new NodeFacts(
                 status("node1", up),
@@ -103,21 +105,21 @@ final class ChecksTest {
     @Test
     void shouldCapCertificateThresholdsAtAShareOfTheValidity() {
         assertThat(certificateFindings(24, 7)).isEmpty();
-        assertThat(certificateFindings(24, 3)).containsExactly(Severity.WARNING);
-        assertThat(certificateFindings(24, 1)).containsExactly(Severity.FAILURE);
-        assertThat(certificateFindings(24, -1)).containsExactly(Severity.FAILURE);
+        assertThat(certificateFindings(24, 3)).containsExactly(FindingSeverity.WARNING);
+        assertThat(certificateFindings(24, 1)).containsExactly(FindingSeverity.FAILURE);
+        assertThat(certificateFindings(24, -1)).containsExactly(FindingSeverity.FAILURE);
         assertThat(certificateFindings(365 * 24, 15 * 24)).isEmpty();
-        assertThat(certificateFindings(365 * 24, 13 * 24)).containsExactly(Severity.WARNING);
-        assertThat(certificateFindings(365 * 24, 47)).containsExactly(Severity.FAILURE);
+        assertThat(certificateFindings(365 * 24, 13 * 24)).containsExactly(FindingSeverity.WARNING);
+        assertThat(certificateFindings(365 * 24, 47)).containsExactly(FindingSeverity.FAILURE);
     }
 
-    private static List<Severity> certificateFindings(long validityHours, long remainingHours) {
+    private static List<FindingSeverity> certificateFindings(long validityHours, long remainingHours) {
         long notAfter = Instant.now().getEpochSecond() + remainingHours * 3600;
         String metrics = HEALTHY + """
                 raftkv_tls_certificate_not_before_timestamp_seconds{file="node.pem"} %d
                 raftkv_tls_certificate_not_after_timestamp_seconds{file="node.pem"} %d
                 """.formatted(notAfter - validityHours * 3600, notAfter);
-        return AgentChecks.of(null, node(true, metrics, Map.of(), ServiceStatus.State.RUNNING)).stream()
+        return AgentChecks.of(null, node(true, metrics, Map.of(), ServiceState.RUNNING)).stream()
                 .map(complaint -> complaint.finding().severity())
                 .toList();
     }
@@ -128,7 +130,7 @@ final class ChecksTest {
 
     private static List<String> agent(String find, String replacement) {
         assertThat(HEALTHY).contains(find);
-        NodeFacts facts = node(true, HEALTHY.replace(find, replacement), Map.of(), ServiceStatus.State.RUNNING);
+        NodeFacts facts = node(true, HEALTHY.replace(find, replacement), Map.of(), ServiceState.RUNNING);
         return codes(AgentChecks.of(null, facts));
     }
 
@@ -165,7 +167,7 @@ final class ChecksTest {
                 raftkv_raft_peer_heartbeat_seconds_total{peer="node2"} %s
                 raftkv_raft_peer_heartbeat_seconds_total{peer="node3"} %s
                 """.formatted(10 * node2, 10 * node3);
-        return AgentChecks.of(null, node(true, HEALTHY + heartbeats, Map.of(), ServiceStatus.State.RUNNING));
+        return AgentChecks.of(null, node(true, HEALTHY + heartbeats, Map.of(), ServiceState.RUNNING));
     }
 
     @Test
@@ -197,7 +199,7 @@ final class ChecksTest {
     void shouldTellHowSlowWritesAre() {
         String slow = HEALTHY.replace("le=\"0.01\"} 995.0", "le=\"0.01\"} 100.0")
                 .replace("le=\"0.1\"} 1000.0", "le=\"0.1\"} 980.0");
-        List<Complaint> complaints = AgentChecks.of(null, node(true, slow, Map.of(), ServiceStatus.State.RUNNING));
+        List<Complaint> complaints = AgentChecks.of(null, node(true, slow, Map.of(), ServiceState.RUNNING));
 
         assertThat(codes(complaints)).containsExactly("WRITE_LATENCY");
         assertThat(complaints.get(0).evidence()).isEqualTo("p99 write latency is up to 500ms");
@@ -208,7 +210,7 @@ final class ChecksTest {
     void shouldNotBlameAnAgentForItsOverloadedMachine() {
         String slow = HEALTHY.replace("le=\"0.01\"} 995.0", "le=\"0.01\"} 100.0")
                 .replace("le=\"0.1\"} 1000.0", "le=\"0.1\"} 980.0");
-        NodeFacts busy = node(true, slow, Map.of("load", "9"), ServiceStatus.State.RUNNING);
+        NodeFacts busy = node(true, slow, Map.of("load", "9"), ServiceState.RUNNING);
 
         assertThat(AgentChecks.of(null, busy)).isEmpty();
         assertThat(new Examination(null, List.of(busy), Optional.empty(), List.of()).remarks())
@@ -249,7 +251,7 @@ final class ChecksTest {
 
     private static NodeFacts with(String key, String value) {
         ConfigResponse config = new ConfigResponse(
-                "node1", null, List.of(new ConfigResponse.Setting(key, value, "file", null, false)), List.of());
+                "node1", null, List.of(new ReportedSetting(key, value, "file", null, false)), List.of());
         return new NodeFacts(
                 status("node1", true),
                 Optional.empty(),
@@ -262,7 +264,7 @@ final class ChecksTest {
 
     private static ClusterStatus cluster(List<NodeStatus> nodes) {
         return new ClusterStatus(
-                "lab", null, null, ClusterStatus.Verdict.DEGRADED, "node1", 1L, nodes.size(), 0, nodes, List.of());
+                "lab", null, null, ClusterVerdict.DEGRADED, "node1", 1L, nodes.size(), 0, nodes, List.of());
     }
 
     /** While systemd starts a service, that it will fail again shows only in what happened before. */
@@ -277,7 +279,7 @@ final class ChecksTest {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
-                    Optional.of(new ServiceStatus(ServiceStatus.State.STARTING, Optional.of(7L), "activating")),
+                    Optional.of(new ServiceStatus(ServiceState.STARTING, Optional.of(7L), "activating")),
                     Optional.of(refusal),
                     Optional.of(look(Map.of("NRestarts", "" + restarts), 0, 0.01)));
             assertThat(facts.isStarting()).isEqualTo(restarts == 0);
@@ -288,7 +290,7 @@ final class ChecksTest {
     void shouldSeeWhatIsWrongWithAMachine() {
         Map<String, String> healthy =
                 Map.of("inodes", "40", "NRestarts", "0", "User", "raftkv", "MemoryMax", "infinity");
-        assertThat(codes(HostChecks.of(null, node(true, HEALTHY, healthy, ServiceStatus.State.RUNNING))))
+        assertThat(codes(HostChecks.of(null, node(true, HEALTHY, healthy, ServiceState.RUNNING))))
                 .isEmpty();
 
         Map<String, String> troubled = Map.of(
@@ -306,13 +308,13 @@ final class ChecksTest {
                 "1100000000",
                 "disk_error",
                 "blk_update_request: I/O error, dev sda");
-        assertThat(codes(HostChecks.of(null, node(true, HEALTHY, troubled, ServiceStatus.State.RUNNING))))
+        assertThat(codes(HostChecks.of(null, node(true, HEALTHY, troubled, ServiceState.RUNNING))))
                 .containsExactly("OLD_DATA", "DISK_ERRORS", "INODES", "RESTARTS", "MEMORY_LIMIT");
     }
 
     @Test
     void shouldSeeAProgramThatHasThePortOfANodeThatDoesNotStart() {
-        NodeFacts facts = node(false, HEALTHY, Map.of("listener", "8080 4711 nginx"), ServiceStatus.State.FAILED);
+        NodeFacts facts = node(false, HEALTHY, Map.of("listener", "8080 4711 nginx"), ServiceState.FAILED);
 
         List<Complaint> complaints = HostChecks.of(null, facts);
 
@@ -335,7 +337,7 @@ final class ChecksTest {
         Map<String, String> host =
                 Map.of("old1", "864000 2048 /srv/my data.backup.1", "old2", "7200 1024 /srv/my data.removed.2");
 
-        Complaint old = HostChecks.of(null, node(true, HEALTHY, host, ServiceStatus.State.RUNNING))
+        Complaint old = HostChecks.of(null, node(true, HEALTHY, host, ServiceState.RUNNING))
                 .get(0);
 
         assertThat(old.evidence()).contains(".backup.1 (2.0MiB, 10d old)", ".removed.2 (1.0MiB, 2h old)");
@@ -344,7 +346,7 @@ final class ChecksTest {
 
     @Test
     void shouldOfferNoStartThatCannotWork(@TempDir Path directory) throws IOException {
-        NodeFacts masked = node(false, HEALTHY, Map.of("LoadState", "masked"), ServiceStatus.State.STOPPED);
+        NodeFacts masked = node(false, HEALTHY, Map.of("LoadState", "masked"), ServiceState.STOPPED);
         ExitReason words = new ExitReason("/etc/raftkv/config.yaml:14: storage_x: unknown key", Optional.empty());
         NodeFacts misconfigured = new NodeFacts(
                 masked.status(),
@@ -369,14 +371,14 @@ final class ChecksTest {
         Invocation invocation = invocation(directory);
         Map<String, String> host = Map.of("User", "raftkv", "owner", "root", "foreign", "/var/lib/raftkv/1.wal");
 
-        List<Complaint> complaints = HostChecks.of(invocation, node(false, HEALTHY, host, ServiceStatus.State.FAILED));
+        List<Complaint> complaints = HostChecks.of(invocation, node(false, HEALTHY, host, ServiceState.FAILED));
 
         assertThat(codes(complaints)).containsExactly("DATA_OWNER", "SERVICE_DOWN");
     }
 
     @Test
     void shouldCompareClocksOnlyAsFarAsAskingAllows() {
-        NodeFacts here = node(true, HEALTHY, Map.of(), ServiceStatus.State.RUNNING);
+        NodeFacts here = node(true, HEALTHY, Map.of(), ServiceState.RUNNING);
         for (double error : new double[] {0.1, 5}) {
             NodeFacts ahead = new NodeFacts(
                     here.status(),

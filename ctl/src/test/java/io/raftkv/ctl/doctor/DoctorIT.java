@@ -15,7 +15,7 @@ import io.raftkv.ctl.testing.MortalProgram;
 import io.raftkv.ctl.testing.SilentPlaygroundAgents;
 import io.raftkv.ctl.testing.SmallDisk;
 import io.raftkv.pem.CertificateMaker;
-import io.raftkv.pem.CertificateMaker.Issued;
+import io.raftkv.pem.IssuedCertificate;
 import io.raftkv.pem.PemFiles;
 import io.raftkv.pem.TestAuthority;
 import java.io.IOException;
@@ -244,8 +244,8 @@ final class DoctorIT {
 
     private void certifyFor(int days) throws Exception {
         CertificateMaker maker = TestAuthority.days(-365, days);
-        Issued authority = maker.authority("CA");
-        Issued node = maker.node(authority, "node", List.of("127.0.0.1"));
+        IssuedCertificate authority = maker.authority("CA");
+        IssuedCertificate node = maker.node(authority, "node", List.of("127.0.0.1"));
         Files.writeString(home.resolve("node.key"), PemFiles.text(node.key()));
         Files.writeString(
                 home.resolve("node.pem"), PemFiles.text(node.certificate()) + PemFiles.text(authority.certificate()));

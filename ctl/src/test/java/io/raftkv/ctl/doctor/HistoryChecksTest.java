@@ -1,23 +1,21 @@
 package io.raftkv.ctl.doctor;
 
-import static io.raftkv.api.HistoryApi.Measure.DISK_BYTES;
-import static io.raftkv.api.HistoryApi.Measure.FORCE_P99_MICROS;
-import static io.raftkv.api.HistoryApi.Measure.FREE_BYTES;
-import static io.raftkv.api.HistoryApi.Measure.GETS;
-import static io.raftkv.api.HistoryApi.Measure.GET_P99_MICROS;
-import static io.raftkv.api.HistoryApi.Measure.HEAP_BYTES;
-import static io.raftkv.api.HistoryApi.Measure.HEAP_MAX_BYTES;
-import static io.raftkv.api.HistoryApi.Measure.PUTS;
-import static io.raftkv.api.HistoryApi.Measure.PUT_P99_MICROS;
-import static io.raftkv.api.HistoryApi.Measure.REFUSALS;
-import static io.raftkv.api.HistoryApi.Measure.ROUND_TRIP_MICROS;
-import static io.raftkv.api.HistoryApi.Measure.STARTS;
+import static io.raftkv.api.HistoryMetric.DISK_BYTES;
+import static io.raftkv.api.HistoryMetric.FORCE_P99_MICROS;
+import static io.raftkv.api.HistoryMetric.FREE_BYTES;
+import static io.raftkv.api.HistoryMetric.GETS;
+import static io.raftkv.api.HistoryMetric.GET_P99_MICROS;
+import static io.raftkv.api.HistoryMetric.HEAP_BYTES;
+import static io.raftkv.api.HistoryMetric.HEAP_MAX_BYTES;
+import static io.raftkv.api.HistoryMetric.PUTS;
+import static io.raftkv.api.HistoryMetric.PUT_P99_MICROS;
+import static io.raftkv.api.HistoryMetric.REFUSALS;
+import static io.raftkv.api.HistoryMetric.ROUND_TRIP_MICROS;
+import static io.raftkv.api.HistoryMetric.STARTS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.api.HistoryApi.Measure;
-import io.raftkv.api.HistoryApi.Sample;
-import io.raftkv.ctl.doctor.Examination.NodeFacts;
-import io.raftkv.ctl.doctor.HistoryChecks.Result;
+import io.raftkv.api.HistoryMetric;
+import io.raftkv.api.HistorySample;
 import io.raftkv.ctl.past.MadeUpCluster;
 import io.raftkv.ctl.past.NodePast;
 import java.nio.file.Path;
@@ -41,7 +39,7 @@ class HistoryChecksTest {
     private static final int NINE_TWELVE = 108;
     private static final int DAY = 24 * 60;
     private static final long MIB = 1L << 20;
-    private static final Map<Measure, Long> ORDINARY = Map.of(
+    private static final Map<HistoryMetric, Long> ORDINARY = Map.of(
             PUTS, 600L,
             GETS, 600L,
             PUT_P99_MICROS, 3000L,
@@ -51,10 +49,10 @@ class HistoryChecksTest {
 
     private final List<Change> changes = new ArrayList<>();
     private final List<NodePast> others = new ArrayList<>();
-    private List<Sample> hours = List.of();
+    private List<HistorySample> hours = List.of();
     private int minutes = 3 * DAY;
 
-    private record Change(Measure measure, long value, IntPredicate when) {}
+    private record Change(HistoryMetric measure, long value, IntPredicate when) {}
 
     @Test
     void shouldSaySinceWhenPutsAreSlowAndWhoseDiskIs() {
@@ -93,7 +91,8 @@ class HistoryChecksTest {
     void shouldDateTheFindingOfAFixedLimitInsteadOfRepeatingIt() {
         set(PUT_P99_MICROS, 120_000, age -> age <= NINE_TWELVE);
 
-        Result result = check(Complaint.warning("WRITE_LATENCY", "node2", "slow", null, null, "HighWriteLatency"));
+        HistoryCheckResult result =
+                check(Complaint.warning("WRITE_LATENCY", "node2", "slow", null, null, "HighWriteLatency"));
 
         assertThat(result.complaints()).singleElement().satisfies(found -> {
             assertThat(found.evidence()).isEqualTo("slow; p99 put latency is 120 ms, up from 3 ms before 09:12 today");
@@ -125,7 +124,7 @@ class HistoryChecksTest {
         set(PUT_P99_MICROS, 120_000, age -> age < 20 || age > DAY && age % DAY >= 60 && age % DAY < 80);
         set(GET_P99_MICROS, 120_000, age -> age % (7 * DAY) < 20);
 
-        assertThat(check()).isEqualTo(new Result(List.of(), List.of()));
+        assertThat(check()).isEqualTo(new HistoryCheckResult(List.of(), List.of()));
     }
 
     @Test
@@ -179,7 +178,7 @@ class HistoryChecksTest {
     void shouldOnlyRemarkOnAYoungCluster() {
         set(PUT_P99_MICROS, 120_000, age -> age <= NINE_TWELVE);
         minutes = NINE_TWELVE + 20;
-        assertThat(check()).isEqualTo(new Result(List.of(), List.of()));
+        assertThat(check()).isEqualTo(new HistoryCheckResult(List.of(), List.of()));
 
         minutes = DAY / 2;
 
@@ -196,7 +195,7 @@ class HistoryChecksTest {
         others.add(NodePast.unknown("node3", "this token may not"));
 
         assertThat(check())
-                .isEqualTo(new Result(
+                .isEqualTo(new HistoryCheckResult(
                         List.of(),
                         List.of(
                                 "node3: node history could not be read: this token may not",
@@ -224,7 +223,7 @@ class HistoryChecksTest {
     /** Both in MiB, by the age of the hour. */
     private void grow(LongUnaryOperator free, LongUnaryOperator heap) {
         hours = LongStream.iterate(20 * 24, age -> age >= 0, age -> age - 1)
-                .mapToObj(age -> Sample.of(
+                .mapToObj(age -> HistorySample.of(
                         NOW.minusSeconds(3600 * age),
                         Map.of(
                                 DISK_BYTES, 10_000 * MIB,
@@ -234,7 +233,7 @@ class HistoryChecksTest {
                 .toList();
     }
 
-    private void set(Measure measure, long value, IntPredicate when) {
+    private void set(HistoryMetric measure, long value, IntPredicate when) {
         changes.add(new Change(measure, value, when));
     }
 
@@ -242,19 +241,19 @@ class HistoryChecksTest {
         return NOW.minusSeconds(60L * age).toEpochMilli();
     }
 
-    private Sample minute(int age) {
-        Map<Measure, Long> figures = new EnumMap<>(ORDINARY);
+    private HistorySample minute(int age) {
+        Map<HistoryMetric, Long> figures = new EnumMap<>(ORDINARY);
         changes.stream()
                 .filter(change -> change.when().test(age))
                 .forEach(change -> figures.put(change.measure(), change.value()));
-        return Sample.of(Instant.ofEpochMilli(millis(age)), figures);
+        return HistorySample.of(Instant.ofEpochMilli(millis(age)), figures);
     }
 
     private List<String> codes() {
         return check().complaints().stream().map(Complaint::code).toList();
     }
 
-    private Result check(Complaint... found) {
+    private HistoryCheckResult check(Complaint... found) {
         List<NodePast> pasts = new ArrayList<>(others);
         pasts.add(NodePast.of(
                 "node2",
@@ -272,7 +271,7 @@ class HistoryChecksTest {
                         Optional.empty(),
                         Optional.empty()))
                 .toList();
-        Result result = HistoryChecks.of(
+        HistoryCheckResult result = HistoryChecks.of(
                 new Examination(MadeUpCluster.STATUS, nodes, Optional.empty(), List.of()),
                 new Memories(pasts, List.of(NodePast.of("node2", hours, List.of())), NOW),
                 List.of(found),

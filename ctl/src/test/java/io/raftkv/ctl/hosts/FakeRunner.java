@@ -26,13 +26,13 @@ final class FakeRunner implements CommandRunner {
     }
 
     @Override
-    public Ending run(HostCommand command, OutputStream out) {
+    public CommandExit run(HostCommand command, OutputStream out) {
         commands.add(command);
         try {
             out.write(output.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return new Ending(exitStatus, errors);
+        return new CommandExit(exitStatus, errors);
     }
 }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.output.CtlException;
+import io.raftkv.move.DataMove;
 import io.raftkv.move.DataPlace;
 import io.raftkv.move.MovedData;
-import io.raftkv.move.MovedData.Move;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -63,12 +63,12 @@ final class HostMoverTest {
     @ValueSource(strings = {"echo \"raftkv-agent: Unmatched arguments (see --help)\" >&2; exit 2", "exit 127"})
     void shouldBringAHostWhatItsAgentDoesNotKnow(String script) throws IOException {
         agent(script);
-        moved().move(Move.SET_ASIDE);
+        moved().move(DataMove.SET_ASIDE);
         assertThat(place.aside().orElseThrow().resolve("old")).hasContent("x");
-        moved().move(Move.PROVIDE);
+        moved().move(DataMove.PROVIDE);
         Files.createDirectory(data.resolve("raft"));
-        assertThat(moved().move(Move.KEEP)).contains(place.aborted());
-        moved().move(Move.PUT_BACK);
+        assertThat(moved().move(DataMove.KEEP)).contains(place.aborted());
+        moved().move(DataMove.PUT_BACK);
         assertThat(data.resolve("old")).hasContent("x");
     }
 
@@ -77,7 +77,7 @@ final class HostMoverTest {
         agent("exit 127");
         try (FileChannel agent = FileChannel.open(data.resolve("LOCK"), StandardOpenOption.WRITE)) {
             agent.lock();
-            assertThatThrownBy(() -> moved().move(Move.SET_ASIDE)).isInstanceOfSatisfying(CtlException.class, e -> {
+            assertThatThrownBy(() -> moved().move(DataMove.SET_ASIDE)).isInstanceOfSatisfying(CtlException.class, e -> {
                 assertThat(e.exitCode()).isEqualTo(ExitCode.LOCKED);
                 assertThat(e).hasMessage("node1: an agent is using " + data);
                 assertThat(e.remedy())
@@ -90,7 +90,7 @@ final class HostMoverTest {
     @Test
     void shouldLeaveItToAnAgentThatKnowsHow() throws IOException {
         agent("echo \"$@\" >" + directory + "/called\necho /kept/here\n");
-        assertThat(moved().move(Move.KEEP)).contains(Path.of("/kept/here"));
+        assertThat(moved().move(DataMove.KEEP)).contains(Path.of("/kept/here"));
         assertThat(Files.readString(directory.resolve("called")))
                 .isEqualTo("--throwaway offline move KEEP 9f2c " + data + " "
                         + place.aside().orElseThrow() + "\n");

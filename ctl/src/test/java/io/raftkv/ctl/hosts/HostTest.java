@@ -3,10 +3,6 @@ package io.raftkv.ctl.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.ctl.hosts.CommandRunner.CommandOutcome;
-import io.raftkv.ctl.hosts.HostException.HostProblem;
-import io.raftkv.ctl.hosts.Service.LogQuery;
-import io.raftkv.ctl.hosts.Service.ServiceStatus;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,7 +76,7 @@ final class HostTest {
         ServiceStatus failed = service.status();
         runner.answers(0, "LoadState=not-found\nActiveState=inactive\nSubState=dead\nMainPID=0\n", "");
 
-        assertThat(running.state()).isEqualTo(ServiceStatus.State.RUNNING);
+        assertThat(running.state()).isEqualTo(ServiceState.RUNNING);
         assertThat(running.pid()).contains(42L);
         assertThat(running.detail()).isEqualTo("active (running)");
         assertThat(failed.isDown()).isTrue();

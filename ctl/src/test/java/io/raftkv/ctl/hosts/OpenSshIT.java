@@ -4,11 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.ctl.context.NodeEntry;
-import io.raftkv.ctl.hosts.CommandRunner.CommandInput;
-import io.raftkv.ctl.hosts.CommandRunner.CommandOutcome;
-import io.raftkv.ctl.hosts.FileCopy.HostFile;
-import io.raftkv.ctl.hosts.HostException.HostProblem;
-import io.raftkv.ctl.hosts.OpenSsh.SshConnections;
 import io.raftkv.ctl.testing.Await;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -10,7 +10,7 @@ final class ProcessIdentityTest {
     void shouldKnowItsOwnProcess() throws Exception {
         ProcessIdentity own = ProcessIdentity.of(ProcessHandle.current().pid()).orElseThrow();
 
-        assertThat(own.state()).contains(ProcessIdentity.State.RUNNING);
+        assertThat(own.state()).contains(LiveProcessState.RUNNING);
     }
 
     @Test

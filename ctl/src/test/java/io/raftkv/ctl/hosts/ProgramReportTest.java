@@ -3,7 +3,6 @@ package io.raftkv.ctl.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.ctl.hosts.Software.ProgramReport;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -16,8 +15,8 @@ final class ProgramReportTest {
     void shouldPassOverWhatTheJvmSaysOfItsClassArchive() {
         String formats = "{\"version\":\"1.1.0\",\"revision\":\"1\",\"formats\":{\"wal\":1},\"oldest\":{\"wal\":1}}";
 
-        ProgramReport report =
-                ProgramReport.parse("node1", List.of(WARNING, ERROR, formats, WARNING, "unknown key tls.plain"));
+        AgentBinaryReport report =
+                AgentBinaryReport.parse("node1", List.of(WARNING, ERROR, formats, WARNING, "unknown key tls.plain"));
 
         assertThat(report.program().version()).isEqualTo("1.1.0");
         assertThat(report.problems()).containsExactly("unknown key tls.plain");
@@ -25,6 +24,7 @@ final class ProgramReportTest {
 
     @Test
     void shouldQuoteTheJvmWhereNobodyElseSpeaks() {
-        assertThatThrownBy(() -> ProgramReport.parse("node1", List.of(ERROR))).hasMessageContaining(ERROR);
+        assertThatThrownBy(() -> AgentBinaryReport.parse("node1", List.of(ERROR)))
+                .hasMessageContaining(ERROR);
     }
 }

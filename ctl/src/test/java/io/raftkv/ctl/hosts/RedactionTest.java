@@ -2,7 +2,6 @@ package io.raftkv.ctl.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.ctl.hosts.Host.Redaction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,13 +22,13 @@ final class RedactionTest {
                 "-----BEGIN PRIVATE KEY-----\nhunter22 cut off"
             })
     void shouldShowNoSecret(String text) {
-        assertThat(Redaction.of(text)).doesNotContain("hunter22").contains("[redacted]");
+        assertThat(HostOutputRedactor.of(text)).doesNotContain("hunter22").contains("[redacted]");
     }
 
     @Test
     void shouldLeaveTheRestAlone() {
         String line = "2026-01-01T00:00:00Z INFO KvService slow operation key=12 queue=3ms http://node1:8080/keys";
 
-        assertThat(Redaction.of(line)).isEqualTo(line);
+        assertThat(HostOutputRedactor.of(line)).isEqualTo(line);
     }
 }

@@ -2,7 +2,6 @@ package io.raftkv.ctl.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.ctl.hosts.OpenSsh.SshConnections;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

@@ -3,7 +3,6 @@ package io.raftkv.ctl.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.hosts.HostException.HostProblem;
 import io.raftkv.ctl.hosts.OpenSsh.SshFailure;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,5 @@
 package io.raftkv.ctl.journal;
 
-import io.raftkv.ctl.journal.Step.ProgressListener;
-import io.raftkv.ctl.journal.Step.UndoResult;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,12 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.Json;
 import io.raftkv.campaign.Campaign;
-import io.raftkv.ctl.journal.JournalFile.JournalDamagedException;
 import io.raftkv.ctl.journal.JournalRecord.Begun;
-import io.raftkv.ctl.journal.Operation.Ending;
-import io.raftkv.ctl.journal.OperationRun.OperationListener;
-import io.raftkv.ctl.journal.OperationRun.StepPermit;
-import io.raftkv.ctl.journal.OperationStore.OpenOperation;
 import io.raftkv.disk.SimulatedDisk;
 import io.raftkv.disk.SimulatedDisk.Survival;
 import java.io.IOException;
@@ -40,7 +35,7 @@ final class InterruptedOperationTest {
             life.world.letLive();
             life.carryOut();
             assertThat(life.world.marks()).isEqualTo(life.expected());
-            assertThat(life.operation().ended()).map(JournalRecord.Ended::as).contains(Ending.DONE);
+            assertThat(life.operation().ended()).map(JournalRecord.Ended::as).contains(OperationOutcome.DONE);
             assertThat(life.world.actions())
                     .as("every step acted unless its effect was there")
                     .containsAll(life.namesWithoutEffectBefore());
@@ -60,7 +55,7 @@ final class InterruptedOperationTest {
             life.world.letLive();
             life.takeBack();
             assertThat(life.world.marks()).isEqualTo(before);
-            assertThat(life.operation().ended()).map(JournalRecord.Ended::as).contains(Ending.ABORTED);
+            assertThat(life.operation().ended()).map(JournalRecord.Ended::as).contains(OperationOutcome.ABORTED);
         });
     }
 
@@ -113,7 +108,7 @@ final class InterruptedOperationTest {
                         carryOut();
                     }
                 } catch (FakeWorld.Killed | IOException e) {
-                    assertThat(e).isNotInstanceOf(JournalDamagedException.class);
+                    assertThat(e).isNotInstanceOf(JournalCorruptException.class);
                 }
                 if (power || random.nextInt(4) == 0) {
                     disk.crash(Survival.values()[random.nextInt(Survival.values().length)]);
@@ -124,7 +119,7 @@ final class InterruptedOperationTest {
         }
 
         void carryOut() throws IOException {
-            try (OpenOperation open = open()) {
+            try (LockedOperation open = open()) {
                 if (open.operation().ended().isEmpty()) {
                     run(open).carryOut();
                 }
@@ -132,19 +127,19 @@ final class InterruptedOperationTest {
         }
 
         void takeBack() throws IOException {
-            try (OpenOperation open = open()) {
+            try (LockedOperation open = open()) {
                 if (open.operation().ended().isEmpty()) {
                     run(open).takeBack(operator());
                 }
             }
         }
 
-        private OperationRun run(OpenOperation open) {
+        private OperationRun run(LockedOperation open) {
             return new OperationRun(
                     procedure, open, OperationListener.NONE, () -> false, StepPermit.ALWAYS, Clock.systemUTC());
         }
 
-        private OpenOperation open() throws IOException {
+        private LockedOperation open() throws IOException {
             JournalFile journal;
             if (!disk.exists(JOURNAL)) {
                 journal = JournalFile.create(disk, JOURNAL, path -> {}, begun());
@@ -154,7 +149,7 @@ final class InterruptedOperationTest {
             } else {
                 journal = JournalFile.open(disk, JOURNAL);
             }
-            return new OpenOperation(JOURNAL, journal, () -> {});
+            return new LockedOperation(JOURNAL, journal, () -> {});
         }
 
         private Begun begun() {

@@ -3,7 +3,6 @@ package io.raftkv.ctl.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.ctl.journal.JournalFile.JournalDamagedException;
 import io.raftkv.ctl.journal.JournalFile.JournalLines;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,7 +46,7 @@ final class JournalDamageTest {
             int position = at;
             assertThatThrownBy(() -> JournalLines.decode(GOLDEN, flipped))
                     .as("byte %d", at)
-                    .isInstanceOf(JournalDamagedException.class)
+                    .isInstanceOf(JournalCorruptException.class)
                     .hasMessageContaining("is corrupt at line " + line(whole, position) + ", byte ");
         }
     }
@@ -72,7 +71,7 @@ final class JournalDamageTest {
                 String.format("%08x %s%n", crc.getValue(), json).getBytes(java.nio.charset.StandardCharsets.UTF_8);
 
         assertThatThrownBy(() -> JournalLines.decode(GOLDEN, line))
-                .isInstanceOf(JournalDamagedException.class)
+                .isInstanceOf(JournalCorruptException.class)
                 .hasMessageContaining("teleported");
     }
 

@@ -13,8 +13,6 @@ import io.raftkv.ctl.journal.JournalRecord.Failed;
 import io.raftkv.ctl.journal.JournalRecord.Intended;
 import io.raftkv.ctl.journal.JournalRecord.Resumed;
 import io.raftkv.ctl.journal.JournalRecord.Undone;
-import io.raftkv.ctl.journal.Operation.Ending;
-import io.raftkv.ctl.journal.Operation.StepState;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,7 +52,7 @@ final class JournalGoldenTest {
                 new AbortBegun(eva, at + 7),
                 new Undone(3, true, "kept in /data.aborted-9f2c", at + 8),
                 new Undone(1, false, "cannot be taken back", at + 9),
-                new Ended(Ending.ABORTED, null, at + 10));
+                new Ended(OperationOutcome.ABORTED, null, at + 10));
     }
 
     private static byte[] written() {
@@ -76,10 +74,10 @@ final class JournalGoldenTest {
         assertThat(content.records()).isEqualTo(records());
         assertThat(content.validBytes()).isEqualTo(golden.length);
         Operation operation = Operation.of(content.records());
-        assertThat(operation.ended().orElseThrow().as()).isEqualTo(Ending.ABORTED);
+        assertThat(operation.ended().orElseThrow().as()).isEqualTo(OperationOutcome.ABORTED);
         assertThat(operation.notUndone()).extracting(StepState::number).containsExactly(1);
         assertThat(operation.steps())
-                .filteredOn(step -> step.progress() == Operation.StepState.Progress.UNDONE)
+                .filteredOn(step -> step.progress() == StepPhase.UNDONE)
                 .flatMap(step -> step.note().stream().toList())
                 .containsExactly("kept in /data.aborted-9f2c");
     }

@@ -5,14 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
-import io.raftkv.ctl.journal.JournalFile.JournalWriteException;
-import io.raftkv.ctl.journal.Operation.Ending;
-import io.raftkv.ctl.journal.Operation.StepState;
-import io.raftkv.ctl.journal.OperationRun.OperationListener;
-import io.raftkv.ctl.journal.OperationRun.StepPermit;
-import io.raftkv.ctl.journal.OperationStore.OpenOperation;
-import io.raftkv.ctl.journal.Step.ProgressListener;
-import io.raftkv.ctl.journal.Step.UndoResult;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.disk.SimulatedDisk;
 import java.io.IOException;
@@ -69,7 +61,7 @@ final class OperationRunTest {
 
     @Test
     void shouldEndAsAbortedWhenItCouldNotEvenBegin() throws IOException {
-        OpenOperation open = begin(new Changed("a") {
+        LockedOperation open = begin(new Changed("a") {
             @Override
             public void requireReady() {
                 throw new CtlException(ExitCode.LOCKED, "in use");
@@ -78,7 +70,7 @@ final class OperationRunTest {
 
         assertThatThrownBy(() -> carryOut(open, () -> false)).hasMessage("in use");
 
-        assertThat(open.operation().ended().orElseThrow().as()).isEqualTo(Ending.ABORTED);
+        assertThat(open.operation().ended().orElseThrow().as()).isEqualTo(OperationOutcome.ABORTED);
         assertThat(world.actions()).isEmpty();
     }
 
@@ -86,7 +78,7 @@ final class OperationRunTest {
     @Test
     void shouldAlwaysTakeBackWhatBeganEarly() throws IOException {
         List<String> undone = new ArrayList<>();
-        OpenOperation open = begin(new Changed("a") {
+        LockedOperation open = begin(new Changed("a") {
             @Override
             public boolean isBegunEarly() {
                 return true;
@@ -113,7 +105,7 @@ final class OperationRunTest {
 
     @Test
     void shouldTakeAFailedActionAsDoneWhenItsProofHolds() throws IOException {
-        OpenOperation open = begin(new Changed("a") {
+        LockedOperation open = begin(new Changed("a") {
             @Override
             public void act(ProgressListener listener) throws IOException {
                 super.act(listener);
@@ -121,12 +113,12 @@ final class OperationRunTest {
             }
         });
 
-        assertThat(carryOut(open, () -> false)).isEqualTo(OperationRun.Outcome.ENDED);
+        assertThat(carryOut(open, () -> false)).isEqualTo(ExecutionOutcome.ENDED);
     }
 
     @Test
     void shouldNotTakeAnActionAsDoneThatDoesNotShow() throws IOException {
-        OpenOperation open = begin(new Changed("a") {
+        LockedOperation open = begin(new Changed("a") {
             @Override
             public void act(ProgressListener listener) {}
         });
@@ -134,7 +126,7 @@ final class OperationRunTest {
         assertThatThrownBy(() -> carryOut(open, () -> false)).hasMessageContaining("did not have the expected effect");
 
         assertThat(open.operation().ended()).isEmpty();
-        assertThat(open.operation().steps().get(0).progress()).isEqualTo(StepState.Progress.FAILED);
+        assertThat(open.operation().steps().get(0).progress()).isEqualTo(StepPhase.FAILED);
     }
 
     @Test
@@ -145,7 +137,7 @@ final class OperationRunTest {
                 throw new IOException("no answer");
             }
         };
-        OpenOperation open = begin(world.step("a", List.of("a")), cannotTell, world.step("c", List.of("c")));
+        LockedOperation open = begin(world.step("a", List.of("a")), cannotTell, world.step("c", List.of("c")));
 
         OperationRun run = run(last, open, () -> false);
         assertThatThrownBy(run::carryOut).hasMessage("no answer");
@@ -157,19 +149,19 @@ final class OperationRunTest {
 
     @Test
     void shouldStopBetweenTwoStepsAndGoOnThere() throws IOException {
-        OpenOperation open = begin(world.step("a", List.of("a")), world.step("b", List.of("b")));
+        LockedOperation open = begin(world.step("a", List.of("a")), world.step("b", List.of("b")));
         AtomicInteger asked = new AtomicInteger();
 
-        assertThat(carryOut(open, () -> asked.incrementAndGet() > 1)).isEqualTo(OperationRun.Outcome.STOPPED);
+        assertThat(carryOut(open, () -> asked.incrementAndGet() > 1)).isEqualTo(ExecutionOutcome.STOPPED);
         assertThat(world.marks()).containsExactly("a");
 
-        assertThat(carryOut(open, () -> false)).isEqualTo(OperationRun.Outcome.ENDED);
+        assertThat(carryOut(open, () -> false)).isEqualTo(ExecutionOutcome.ENDED);
         assertThat(world.actions()).containsExactly("a", "b");
     }
 
     @Test
     void shouldGoBackToAStepWhoseEffectWasLost() throws IOException {
-        OpenOperation open = begin(world.step("a", List.of("a")), world.step("b", List.of("b")));
+        LockedOperation open = begin(world.step("a", List.of("a")), world.step("b", List.of("b")));
         AtomicInteger asked = new AtomicInteger();
         carryOut(open, () -> asked.incrementAndGet() > 1);
         world.remove("a");
@@ -187,7 +179,7 @@ final class OperationRunTest {
                 throw new IOException("not now");
             }
         };
-        OpenOperation open = begin(stuck, world.step("b", List.of("b")), world.step("c", List.of("c")));
+        LockedOperation open = begin(stuck, world.step("b", List.of("b")), world.step("c", List.of("c")));
         AtomicInteger asked = new AtomicInteger();
         carryOut(open, () -> asked.incrementAndGet() > 2);
 
@@ -208,7 +200,7 @@ final class OperationRunTest {
                 return UndoResult.impossible("a removed node stays removed");
             }
         };
-        OpenOperation open = begin(world.step("a", List.of("a")), forGood, world.step("c", List.of("c")));
+        LockedOperation open = begin(world.step("a", List.of("a")), forGood, world.step("c", List.of("c")));
         AtomicInteger asked = new AtomicInteger();
         carryOut(open, () -> asked.incrementAndGet() > 2);
 
@@ -216,13 +208,13 @@ final class OperationRunTest {
 
         assertThat(world.marks()).containsExactly("b");
         assertThat(open.operation().notUndone()).extracting(StepState::name).containsExactly("b");
-        assertThat(open.operation().ended().orElseThrow().as()).isEqualTo(Ending.ABORTED);
+        assertThat(open.operation().ended().orElseThrow().as()).isEqualTo(OperationOutcome.ABORTED);
     }
 
     @Test
     void shouldNotTakeBackWhatWasThereBefore() throws IOException {
         world.add("a");
-        OpenOperation open = begin(world.step("a", List.of("a")), world.step("b", List.of("b")));
+        LockedOperation open = begin(world.step("a", List.of("a")), world.step("b", List.of("b")));
         AtomicInteger asked = new AtomicInteger();
         carryOut(open, () -> asked.incrementAndGet() > 1);
 
@@ -233,7 +225,7 @@ final class OperationRunTest {
 
     @Test
     void shouldRefuseStepsThatItDidNotBeginWith() throws IOException {
-        OpenOperation open = begin(world.step("a", List.of("a")));
+        LockedOperation open = begin(world.step("a", List.of("a")));
 
         assertThatThrownBy(() -> run(procedure(world.step("b", List.of("b"))), open, () -> false))
                 .isInstanceOfSatisfying(
@@ -242,7 +234,7 @@ final class OperationRunTest {
 
     @Test
     void shouldDoNothingMoreWhenTheJournalCannotBeWritten() throws IOException {
-        OpenOperation open = begin(world.step("a", List.of("a")), world.step("b", List.of("b")));
+        LockedOperation open = begin(world.step("a", List.of("a")), world.step("b", List.of("b")));
         disk.failForceAfter(1);
 
         assertThatThrownBy(() -> carryOut(open, () -> false)).isInstanceOf(JournalWriteException.class);
@@ -253,11 +245,11 @@ final class OperationRunTest {
 
     private Procedure last;
 
-    private OpenOperation begin(Step... steps) throws IOException {
+    private LockedOperation begin(Step... steps) throws IOException {
         last = procedure(steps);
         JournalRecord.Begun begun = new JournalRecord.Begun(
                 1, "9f2c", "test", "Test", "world", "prod", null, EVA, "test", 1, null, last.stepNames());
-        return new OpenOperation(JOURNAL, JournalFile.create(disk, JOURNAL, path -> {}, begun), () -> {});
+        return new LockedOperation(JOURNAL, JournalFile.create(disk, JOURNAL, path -> {}, begun), () -> {});
     }
 
     private static Procedure procedure(Step... steps) {
@@ -265,15 +257,15 @@ final class OperationRunTest {
                 "test", "Test", "world", Optional.empty(), Json.mapper().createObjectNode(), List.of(steps), List.of());
     }
 
-    private OperationRun.Outcome carryOut(OpenOperation open, BooleanSupplier stop) throws IOException {
+    private ExecutionOutcome carryOut(LockedOperation open, BooleanSupplier stop) throws IOException {
         return run(last, open, stop).carryOut();
     }
 
-    private void takeBack(OpenOperation open) throws IOException {
+    private void takeBack(LockedOperation open) throws IOException {
         run(last, open, () -> false).takeBack(EVA);
     }
 
-    private static OperationRun run(Procedure procedure, OpenOperation open, BooleanSupplier stop) {
+    private static OperationRun run(Procedure procedure, LockedOperation open, BooleanSupplier stop) {
         return new OperationRun(procedure, open, OperationListener.NONE, stop, StepPermit.ALWAYS, Clock.systemUTC());
     }
 }

@@ -6,11 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.hosts.ProcessIdentity;
-import io.raftkv.ctl.journal.Operation.Ending;
-import io.raftkv.ctl.journal.Operation.StepState;
-import io.raftkv.ctl.journal.OperationStore.OpenOperation;
-import io.raftkv.ctl.journal.OperationStore.Retention;
-import io.raftkv.ctl.journal.OperationStore.StoredOperation;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
@@ -43,10 +38,10 @@ final class OperationStoreTest {
     @BeforeEach
     void makeStore() {
         ops = home.resolve("state/ops");
-        store = storeAt(new Retention(3, Duration.ofDays(30)));
+        store = storeAt(new JournalRetention(3, Duration.ofDays(30)));
     }
 
-    private OperationStore storeAt(Retention retention) {
+    private OperationStore storeAt(JournalRetention retention) {
         return new OperationStore(new LocalDisk(), ops, Clock.fixed(now, ZoneOffset.UTC), retention);
     }
 
@@ -68,7 +63,7 @@ final class OperationStoreTest {
     void shouldGiveShortIdsThatNobodyHas() throws IOException {
         List<String> ids = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
-            OpenOperation open = begin("subject " + i);
+            LockedOperation open = begin("subject " + i);
             ids.add(open.operation().id());
             open.close();
         }
@@ -78,7 +73,7 @@ final class OperationStoreTest {
 
     @Test
     void shouldRefuseAnotherOperationOnTheSameSubjectUntilItIsOver() throws IOException {
-        OpenOperation open = begin("context prod");
+        LockedOperation open = begin("context prod");
         String id = open.operation().id();
 
         assertThatThrownBy(() -> begin("context prod"))
@@ -102,12 +97,12 @@ final class OperationStoreTest {
                 .isInstanceOfSatisfying(
                         CtlException.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.LOCKED))
                 .hasMessageContaining("process " + ProcessHandle.current().pid());
-        assertThat(store.read(id).state()).isEqualTo(StoredOperation.State.RUNNING);
+        assertThat(store.read(id).state()).isEqualTo(OperationState.RUNNING);
     }
 
     @Test
     void shouldTakeOverFromADeadProcessAndSaySo() throws IOException {
-        OpenOperation open = begin("a");
+        LockedOperation open = begin("a");
         String id = open.operation().id();
         open.close();
         ProcessIdentity own = ProcessIdentity.ofThisProcess();
@@ -118,7 +113,7 @@ final class OperationStoreTest {
             Files.writeString(lock, dead.format());
             List<String> said = new ArrayList<>();
 
-            assertThat(store.read(id).state()).isEqualTo(StoredOperation.State.INTERRUPTED);
+            assertThat(store.read(id).state()).isEqualTo(OperationState.INTERRUPTED);
             store.open(id, said::add).close();
 
             assertThat(said).hasSize(1).first().asString().contains("process " + own.pid(), "taking over");
@@ -155,7 +150,7 @@ final class OperationStoreTest {
         Files.write(journal, bytes);
         Files.writeString(ops.resolve("abcd.journal"), "0123");
 
-        assertThat(store.list()).extracting(StoredOperation::state).containsExactly(StoredOperation.State.DAMAGED);
+        assertThat(store.list()).extracting(StoredOperation::state).containsExactly(OperationState.DAMAGED);
         begin("b").close();
         assertThat(ops.resolve("abcd.journal")).doesNotExist();
         assertThat(journal).exists();
@@ -174,22 +169,22 @@ final class OperationStoreTest {
 
     @Test
     void shouldGoOnBehindATornTail() throws IOException {
-        OpenOperation open = begin("a");
+        LockedOperation open = begin("a");
         String id = open.operation().id();
         open.close();
         Path journal = ops.resolve(id + ".journal");
         Files.writeString(journal, "1c291ca3 {\"type\":\"inte", StandardOpenOption.APPEND);
 
-        try (OpenOperation again = store.open(id, message -> {})) {
+        try (LockedOperation again = store.open(id, message -> {})) {
             again.append(new JournalRecord.Intended(1, 2));
         }
 
         assertThat(store.read(id).operation().orElseThrow().steps().get(0).progress())
-                .isEqualTo(StepState.Progress.INTENDED);
+                .isEqualTo(StepPhase.INTENDED);
     }
 
     private String ended(String subject, boolean end) throws IOException {
-        OpenOperation open = begin(subject);
+        LockedOperation open = begin(subject);
         open.close();
         if (end) {
             end(open.operation().id());
@@ -198,13 +193,13 @@ final class OperationStoreTest {
     }
 
     private void end(String id) throws IOException {
-        try (OpenOperation open = store.open(id, message -> {})) {
+        try (LockedOperation open = store.open(id, message -> {})) {
             open.append(new JournalRecord.Intended(1, now.toEpochMilli()));
-            open.append(new JournalRecord.Ended(Ending.DONE, null, now.toEpochMilli()));
+            open.append(new JournalRecord.Ended(OperationOutcome.DONE, null, now.toEpochMilli()));
         }
     }
 
-    private OpenOperation begin(String subject) throws IOException {
+    private LockedOperation begin(String subject) throws IOException {
         Procedure procedure = new Procedure(
                 "test",
                 "Test",

@@ -1,10 +1,6 @@
 package io.raftkv.ctl.journal;
 
 import io.raftkv.ctl.journal.JournalRecord.Begun;
-import io.raftkv.ctl.journal.Operation.Ending;
-import io.raftkv.ctl.journal.OperationRun.OperationListener;
-import io.raftkv.ctl.journal.OperationRun.StepPermit;
-import io.raftkv.ctl.journal.OperationStore.OpenOperation;
 import io.raftkv.disk.SimulatedDisk;
 import io.raftkv.disk.SimulatedDisk.Survival;
 import java.io.IOException;
@@ -29,14 +25,14 @@ public final class SimulatedJournal {
     }
 
     /** Begins the operation, or goes on with it. */
-    public OpenOperation open(Procedure procedure) throws IOException {
+    public LockedOperation open(Procedure procedure) throws IOException {
         if (!hasBegun() && disk.exists(JOURNAL)) {
             disk.delete(JOURNAL); // never began
         }
         JournalFile journal = hasBegun()
                 ? JournalFile.open(disk, JOURNAL)
                 : JournalFile.create(disk, JOURNAL, path -> {}, begun(procedure));
-        return new OpenOperation(JOURNAL, journal, () -> {});
+        return new LockedOperation(JOURNAL, journal, () -> {});
     }
 
     private boolean hasBegun() throws IOException {
@@ -59,7 +55,7 @@ public final class SimulatedJournal {
                 procedure.stepNames());
     }
 
-    public OperationRun run(Procedure procedure, OpenOperation open) {
+    public OperationRun run(Procedure procedure, LockedOperation open) {
         return new OperationRun(
                 procedure, open, OperationListener.NONE, () -> false, StepPermit.ALWAYS, Clock.systemUTC());
     }
@@ -69,7 +65,7 @@ public final class SimulatedJournal {
         return disk.exists(JOURNAL) ? JournalFile.read(disk, JOURNAL) : Optional.empty();
     }
 
-    public Optional<Ending> ending() throws IOException {
+    public Optional<OperationOutcome> ending() throws IOException {
         return operation().flatMap(Operation::ended).map(JournalRecord.Ended::as);
     }
 

@@ -3,12 +3,9 @@ package io.raftkv.ctl.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.command.LogPosition;
-import io.raftkv.ctl.kv.HistoryPlan.Known;
-import io.raftkv.ctl.kv.HistoryPlan.LivingLog;
-import io.raftkv.ctl.kv.HistoryPlan.Part;
+import io.raftkv.ctl.repository.BackupCheckResult;
 import io.raftkv.ctl.repository.CatalogueEntry;
-import io.raftkv.ctl.repository.CatalogueEntry.Outcome;
-import io.raftkv.ctl.repository.CatalogueEntry.Proof;
+import io.raftkv.ctl.repository.VerificationLevel;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -27,7 +24,7 @@ final class HistoryPlanTest {
     private static final long SIZE = 1_000_000;
 
     private final Map<String, CatalogueEntry> entries = new TreeMap<>();
-    private Optional<LivingLog> living = Optional.empty();
+    private Optional<LiveWalRange> living = Optional.empty();
 
     private String full(long epoch, long from, long to) {
         return add(epoch, from, to, null);
@@ -62,7 +59,7 @@ final class HistoryPlanTest {
                         100,
                         made.toEpochMilli(),
                         "test",
-                        Outcome.good(made.toEpochMilli(), Proof.CONTENTS),
+                        BackupCheckResult.good(made.toEpochMilli(), VerificationLevel.CONTENTS),
                         null,
                         null));
         return id;
@@ -76,9 +73,9 @@ final class HistoryPlanTest {
     /** All parts, as if each was read to its end; the node's log is called {@code log}. */
     private List<String> parts(HistoryPlan plan) {
         List<String> read = new ArrayList<>();
-        Optional<Known> known = Optional.empty();
-        for (Optional<Part> next = plan.next(known); next.isPresent(); next = plan.next(known)) {
-            Part part = next.get();
+        Optional<KeyHistoryPosition> known = Optional.empty();
+        for (Optional<KeyHistorySegment> next = plan.next(known); next.isPresent(); next = plan.next(known)) {
+            KeyHistorySegment part = next.get();
             List<String> words = new ArrayList<>(
                     part.archives().stream().map(CatalogueEntry::id).toList());
             if (part.living()) {
@@ -89,7 +86,7 @@ final class HistoryPlanTest {
                 break;
             }
             CatalogueEntry end = part.archives().get(part.archives().size() - 1);
-            known = Optional.of(new Known(part.epoch(), end.last().index(), end.lastStampMillis()));
+            known = Optional.of(new KeyHistoryPosition(part.epoch(), end.last().index(), end.lastStampMillis()));
         }
         return read;
     }
@@ -111,7 +108,7 @@ final class HistoryPlanTest {
             last = incremental(last, to);
         }
         full(1, 950, 960);
-        living = Optional.of(new LivingLog(1, 250, SIZE));
+        living = Optional.of(new LiveWalRange(1, 250, SIZE));
 
         assertThat(parts(plan(150, 1000))).containsExactly("100-110 200 300 log");
     }
@@ -119,7 +116,7 @@ final class HistoryPlanTest {
     @Test
     void shouldNeedNoBackupWhereTheNodeHasItsWholeLog() {
         full(1, 100, 110);
-        living = Optional.of(new LivingLog(1, 1, SIZE / 2));
+        living = Optional.of(new LiveWalRange(1, 1, SIZE / 2));
         assertThat(parts(plan(150, 1000))).containsExactly("log");
         assertThat(parts(plan(50, 1000))).containsExactly("log");
         assertThat(parts(plan(50, 1000).withoutPast())).containsExactly("100-110 log");
@@ -133,9 +130,9 @@ final class HistoryPlanTest {
         full(1, 100, 110);
         full(1, 200, 210);
         full(1, 300, 310);
-        living = Optional.of(new LivingLog(1, 305, SIZE));
+        living = Optional.of(new LiveWalRange(1, 305, SIZE));
         assertThat(parts(plan(150, 1000))).containsExactly("100-110", "200-210", "300-310 log");
-        living = Optional.of(new LivingLog(1, 400, SIZE));
+        living = Optional.of(new LiveWalRange(1, 400, SIZE));
         assertThat(parts(plan(250, 1000))).containsExactly("200-210", "300-310", "log");
         living = Optional.empty();
         assertThat(parts(plan(50, 1000))).containsExactly("100-110", "200-210", "300-310");
@@ -165,7 +162,7 @@ final class HistoryPlanTest {
     void shouldReadOneEpochAfterTheOther() {
         full(1, 100, 500);
         full(600, 300, 700);
-        living = Optional.of(new LivingLog(600, 650, SIZE));
+        living = Optional.of(new LiveWalRange(600, 650, SIZE));
         assertThat(parts(plan(150, 1000))).containsExactly("100-500", "300-700 log");
         assertThat(parts(plan(650, 1000))).containsExactly("300-700 log");
         assertThat(parts(plan(150, 550))).containsExactly("100-500");

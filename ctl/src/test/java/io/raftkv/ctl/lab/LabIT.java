@@ -4,15 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.ctl.context.NodeEntry;
-import io.raftkv.ctl.hosts.FileCopy.HostFile;
 import io.raftkv.ctl.hosts.Host;
 import io.raftkv.ctl.hosts.HostCommand;
 import io.raftkv.ctl.hosts.HostException;
-import io.raftkv.ctl.hosts.HostException.HostProblem;
+import io.raftkv.ctl.hosts.HostFile;
+import io.raftkv.ctl.hosts.HostProblem;
 import io.raftkv.ctl.hosts.Hosts;
+import io.raftkv.ctl.hosts.LogQuery;
 import io.raftkv.ctl.hosts.Service;
-import io.raftkv.ctl.hosts.Service.LogQuery;
-import io.raftkv.ctl.hosts.Service.ServiceStatus;
+import io.raftkv.ctl.hosts.ServiceState;
+import io.raftkv.ctl.hosts.SystemdService;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,7 +93,7 @@ final class LabIT {
     @Test
     void shouldStopAndStartAServiceAndReadItsJournal() {
         Service service = service("node3");
-        assertThat(service.status().state()).isEqualTo(ServiceStatus.State.RUNNING);
+        assertThat(service.status().state()).isEqualTo(ServiceState.RUNNING);
 
         service.stop(PATIENCE);
         assertThat(service.status().isDown()).isTrue();
@@ -101,13 +102,11 @@ final class LabIT {
         service.start(PATIENCE);
         service.start(PATIENCE);
 
-        assertThat(service.status().state()).isEqualTo(ServiceStatus.State.RUNNING);
+        assertThat(service.status().state()).isEqualTo(ServiceState.RUNNING);
         List<String> lines = new ArrayList<>();
         service.log(new LogQuery(Optional.of(Duration.ofHours(1)), 200, false), lines::add);
         assertThat(lines).isNotEmpty().anyMatch(line -> line.contains("Started") && line.contains("raftkv.service"));
-        assertProblem(
-                HostProblem.SERVICE_UNKNOWN,
-                () -> new io.raftkv.ctl.hosts.SystemdService(host("node3"), "nosuch").start(PATIENCE));
+        assertProblem(HostProblem.SERVICE_UNKNOWN, () -> new SystemdService(host("node3"), "nosuch").start(PATIENCE));
     }
 
     @Test
@@ -161,7 +160,7 @@ final class LabIT {
             assertProblem(
                     HostProblem.HOST_ACCESS_DENIED,
                     () -> asGuest.service(node("node1", false)).log(LogQuery.last(1), line -> {}));
-            assertThat(asGuest.service(node("node1", false)).status().state()).isEqualTo(ServiceStatus.State.RUNNING);
+            assertThat(asGuest.service(node("node1", false)).status().state()).isEqualTo(ServiceState.RUNNING);
         }
     }
 

@@ -5,11 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.Json;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.ctl.journal.Procedure;
-import io.raftkv.ctl.member.MemberChange.Installation;
-import io.raftkv.ctl.member.MemberChange.JoiningNode;
-import io.raftkv.ctl.member.MemberChange.LeavingNode;
-import io.raftkv.ctl.member.MemberChange.Place;
-import io.raftkv.ctl.member.MemberSteps.IrreversibleStep;
 import io.raftkv.ctl.testing.OperationLife;
 import io.raftkv.ctl.testing.SimulatedCluster;
 import io.raftkv.ctl.testing.SimulatedData.Content;
@@ -27,12 +22,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class InterruptedMembershipTest {
     private static final String ASIDE = "/var/lib/raftkv.removed.1";
 
-    private static Place place(String id) {
-        return new Place(id, "http://" + id + ":8080", id, null, null, true);
+    private static MemberLocation place(String id) {
+        return new MemberLocation(id, "http://" + id + ":8080", id, null, null, true);
     }
 
     private static JoiningNode newcomer() {
-        Installation outfit = new Installation("1", "1.1.0", null, "node1", "/etc/raftkv/config.yaml", List.of());
+        AgentInstallSpec outfit =
+                new AgentInstallSpec("1", "1.1.0", null, "node1", "/etc/raftkv/config.yaml", List.of());
         return new JoiningNode(place("new"), "new:7000", "a1", null, false, false, false, 0, outfit);
     }
 
@@ -154,7 +150,7 @@ final class InterruptedMembershipTest {
     void shouldLeaveNothingOfAJoinThatIsAborted() {
         Campaign.of("joins aborted", 300, 30_000).forEachSeed(seed -> {
             OperationLife life = life(seed, List.of(newcomer()), List.of());
-            if (!life.abortsAfterInterruptions(IrreversibleStep.class)) {
+            if (!life.abortsAfterInterruptions(MemberRemovalStep.class)) {
                 return; // was over before anything cut it short
             }
             SimulatedNode node = life.cluster.node("new");
@@ -169,7 +165,7 @@ final class InterruptedMembershipTest {
     void shouldGiveANodeItsDataBackWhileItIsStillAMember() {
         Campaign.of("nodes that keep their old life", 300, 30_000).forEachSeed(seed -> {
             OperationLife life = life(seed, List.of(comeback()), List.of());
-            if (!life.abortsAfterInterruptions(IrreversibleStep.class)) {
+            if (!life.abortsAfterInterruptions(MemberRemovalStep.class)) {
                 return; // was over, or too far, before anything cut it short
             }
             SimulatedNode node = life.cluster.node("node2");

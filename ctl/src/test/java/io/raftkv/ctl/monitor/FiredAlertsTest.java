@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import io.raftkv.ctl.client.PrometheusClient;
-import io.raftkv.ctl.context.Context.TlsFiles;
-import io.raftkv.ctl.monitor.FiredAlerts.Episode;
+import io.raftkv.ctl.context.ClientTlsFiles;
 import io.raftkv.ctl.output.Stretch;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -57,9 +56,9 @@ final class FiredAlertsTest {
         server.stop(0);
     }
 
-    private List<Episode> episodes(String address, long seconds) {
+    private List<FiredAlert> episodes(String address, long seconds) {
         String url = "127.0.0.1:" + server.getAddress().getPort();
-        try (PrometheusClient client = new PrometheusClient(url, TlsFiles.NONE, Duration.ofSeconds(10))) {
+        try (PrometheusClient client = new PrometheusClient(url, ClientTlsFiles.NONE, Duration.ofSeconds(10))) {
             return FiredAlerts.of(client, "prod", Map.of(address, "node1"), new Stretch(second(0), second(seconds)));
         }
     }
@@ -72,8 +71,8 @@ final class FiredAlertsTest {
     void shouldTellTheEpisodesOfThisClusterOnly() {
         assertThat(episodes("a1:8080", 100))
                 .containsExactly(
-                        new Episode("ServiceDown", "critical", "node1", second(15), second(45)),
-                        new Episode("ServiceDown", "critical", "node1", second(75), null));
+                        new FiredAlert("ServiceDown", "critical", "node1", second(15), second(45)),
+                        new FiredAlert("ServiceDown", "critical", "node1", second(75), null));
     }
 
     @Test

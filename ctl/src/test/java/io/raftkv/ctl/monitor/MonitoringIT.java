@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.client.PrometheusClient;
-import io.raftkv.ctl.context.Context.TlsFiles;
+import io.raftkv.ctl.context.ClientTlsFiles;
 import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.SilentPlaygroundAgents;
@@ -84,7 +84,7 @@ final class MonitoringIT {
         Path configuration = generate();
 
         try (PrometheusServer server = PrometheusServer.start(configuration, home);
-                PrometheusClient prometheus = new PrometheusClient(server.url(), TlsFiles.NONE, DATA_MAX)) {
+                PrometheusClient prometheus = new PrometheusClient(server.url(), ClientTlsFiles.NONE, DATA_MAX)) {
             Await.that(
                     "every node is scraped",
                     DATA_MAX,
@@ -153,7 +153,7 @@ final class MonitoringIT {
         }
 
         try (PrometheusServer server = PrometheusServer.start(configuration, home);
-                PrometheusClient prometheus = new PrometheusClient(server.url(), TlsFiles.NONE, DATA_MAX)) {
+                PrometheusClient prometheus = new PrometheusClient(server.url(), ClientTlsFiles.NONE, DATA_MAX)) {
             succeed("playground", "kill", "node3");
             awaitFiring(prometheus, "ServiceDown", "RaftQuorumAtRisk");
             succeed("playground", "kill", "node2");

@@ -1,7 +1,7 @@
 package io.raftkv.ctl.monitor;
 
 import io.raftkv.ctl.client.PrometheusClient;
-import io.raftkv.ctl.context.Context.TlsFiles;
+import io.raftkv.ctl.context.ClientTlsFiles;
 import io.raftkv.ctl.hosts.FreePorts;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.testing.Await;
@@ -59,7 +59,7 @@ final class PrometheusServer implements AutoCloseable {
     }
 
     private boolean answers() {
-        try (PrometheusClient client = new PrometheusClient(url, TlsFiles.NONE, Duration.ofSeconds(1))) {
+        try (PrometheusClient client = new PrometheusClient(url, ClientTlsFiles.NONE, Duration.ofSeconds(1))) {
             client.targets();
             return true;
         } catch (CtlException notYet) {

@@ -3,8 +3,8 @@ package io.raftkv.ctl.node;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.api.NodeApi.ConfigResponse;
-import io.raftkv.api.NodeApi.ConfigResponse.Setting;
+import io.raftkv.api.ConfigResponse;
+import io.raftkv.api.ReportedSetting;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,8 +17,8 @@ final class RestartGateTest {
                 "node1",
                 "/etc/raftkv/config.yaml",
                 List.of(
-                        new Setting("auth.jwt_secret", secrets.substring(0, 1), "environment", "", false),
-                        new Setting(
+                        new ReportedSetting("auth.jwt_secret", secrets.substring(0, 1), "environment", "", false),
+                        new ReportedSetting(
                                 "auth.jwt_secret_also",
                                 secrets.length() > 1 ? secrets.substring(1) : null,
                                 "",

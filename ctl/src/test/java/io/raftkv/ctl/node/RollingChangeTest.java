@@ -5,11 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.campaign.Campaign;
+import io.raftkv.ctl.journal.ProgressListener;
 import io.raftkv.ctl.journal.Step;
-import io.raftkv.ctl.journal.Step.ProgressListener;
 import io.raftkv.ctl.node.RestartKind.EarlierStep;
 import io.raftkv.ctl.node.RestartKind.Restart;
-import io.raftkv.ctl.node.RollingChange.ChangedNode;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.testing.OperationLife;
 import io.raftkv.ctl.testing.SimulatedCluster;
@@ -33,7 +32,7 @@ final class RollingChangeTest {
     /** Another program for each node. */
     private record Programs(SimulatedCluster cluster) implements NodeEdit {
         @Override
-        public String words(ChangedNode node) {
+        public String words(RollingUpdateTarget node) {
             return "install 2";
         }
 
@@ -143,7 +142,7 @@ final class RollingChangeTest {
     /** Up to three for a node: "node1: drain it", "node1: stop it", "node1: start it". */
     private static List<Step> ofBefore(RollingChange change, SimulatedCluster cluster) {
         List<String> names = new ArrayList<>();
-        for (ChangedNode node : change.nodes()) {
+        for (RollingUpdateTarget node : change.nodes()) {
             if (node.bootId() != null) {
                 names.add(node.id() + (node.led() ? ": hand leadership over, then drain it" : ": drain it"));
                 names.add(node.id() + ": stop service raftkv on here");
@@ -236,7 +235,7 @@ final class RollingChangeTest {
         SimulatedCluster cluster = new SimulatedCluster(1, 3, 0);
         SimulatedNode hung = cluster.node("node3");
         hung.hang();
-        ChangedNode node = new ChangedNode("node3", null, true, false, true);
+        RollingUpdateTarget node = new RollingUpdateTarget("node3", null, true, false, true);
         Step step = new RollingChange("prod", SimulatedCluster.ID, 1, false, List.of(node))
                 .steps(cluster, RESTART)
                 .get(0);

@@ -3,7 +3,7 @@ package io.raftkv.ctl.op;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.api.AuditResponse.AuditEntry;
+import io.raftkv.api.AuditEntry;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.testing.CtlRun;

@@ -7,10 +7,10 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.hosts.FreePorts;
 import io.raftkv.ctl.journal.JournalRecord;
-import io.raftkv.ctl.journal.Operation.Ending;
+import io.raftkv.ctl.journal.JournalRetention;
+import io.raftkv.ctl.journal.LockedOperation;
+import io.raftkv.ctl.journal.OperationOutcome;
 import io.raftkv.ctl.journal.OperationStore;
-import io.raftkv.ctl.journal.OperationStore.OpenOperation;
-import io.raftkv.ctl.journal.OperationStore.Retention;
 import io.raftkv.ctl.journal.Operator;
 import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.testing.CtlRun;
@@ -45,18 +45,18 @@ final class OpCommandTest {
     void makeStore() throws IOException {
         nobody = "http://127.0.0.1:" + FreePorts.choose(1).get(0);
         ops = home.resolve(".local/state/raftkvctl/ops");
-        store = new OperationStore(new LocalDisk(), ops, Clock.systemUTC(), Retention.DEFAULT);
+        store = new OperationStore(new LocalDisk(), ops, Clock.systemUTC(), JournalRetention.DEFAULT);
     }
 
     private CtlRun run(String... arguments) {
         return CtlRun.with(home).endpoints(nobody).run(arguments);
     }
 
-    private OpenOperation begin(String id) throws IOException {
+    private LockedOperation begin(String id) throws IOException {
         return begin(id, "endpoints");
     }
 
-    private OpenOperation begin(String id, String context) throws IOException {
+    private LockedOperation begin(String id, String context) throws IOException {
         Procedure procedure = new Procedure(
                 "conversion",
                 "Convert prod",
@@ -70,15 +70,15 @@ final class OpCommandTest {
 
     /** The first step is done, the second one may have had an effect. */
     private void interrupted() throws IOException {
-        try (OpenOperation open = begin(ID)) {
+        try (LockedOperation open = begin(ID)) {
             open.append(new JournalRecord.Intended(1, 1000));
             open.append(new JournalRecord.Done(1, false, 4000));
             open.append(new JournalRecord.Intended(2, 5000));
         }
     }
 
-    private void ended(String id, Ending as) throws IOException {
-        try (OpenOperation open = begin(id)) {
+    private void ended(String id, OperationOutcome as) throws IOException {
+        try (LockedOperation open = begin(id)) {
             open.append(new JournalRecord.Ended(as, "because", System.currentTimeMillis()));
         }
     }
@@ -109,7 +109,7 @@ final class OpCommandTest {
 
     @Test
     void shouldListWhatIsUnfinishedAndWhatEnded() throws IOException {
-        ended("aaaa", Ending.DONE);
+        ended("aaaa", OperationOutcome.DONE);
         interrupted();
 
         CtlRun run = run("op", "list");
@@ -131,7 +131,7 @@ final class OpCommandTest {
     @Test
     void shouldSayThatAJournalIsDamagedAndListTheOthers() throws IOException {
         interrupted();
-        ended("aaaa", Ending.DONE);
+        ended("aaaa", OperationOutcome.DONE);
         try (var files = Files.list(ops)) {
             Path journal = files.filter(file -> file.getFileName().toString().startsWith("aaaa")
                             && !file.toString().endsWith(".lock"))
@@ -173,7 +173,7 @@ final class OpCommandTest {
 
     @Test
     void shouldNotOfferToGoOnWithWhatHasEnded() throws IOException {
-        ended(ID, Ending.ABORTED);
+        ended(ID, OperationOutcome.ABORTED);
         assertThat(run("op", "show", ID).out()).contains("aborted, because").doesNotContain("op resume");
     }
 
@@ -192,7 +192,7 @@ final class OpCommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"resume", "abort"})
     void shouldLeaveAnOperationToTheProcessThatIsAtIt(String verb) throws IOException {
-        try (OpenOperation open = begin(ID)) {
+        try (LockedOperation open = begin(ID)) {
             CtlRun run = run("op", verb, ID, "--yes");
 
             assertThat(run.code()).isEqualTo(ExitCode.LOCKED);
@@ -240,7 +240,7 @@ final class OpCommandTest {
 
     @Test
     void shouldNotGiveUpWhatIsDone() throws IOException {
-        ended(ID, Ending.DONE);
+        ended(ID, OperationOutcome.DONE);
 
         CtlRun run = run("op", "abort", ID, "--as-it-stands", "--yes");
 

@@ -2,8 +2,6 @@ package io.raftkv.ctl.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.ctl.output.Report.Table;
-import io.raftkv.ctl.output.Report.Table.Column;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

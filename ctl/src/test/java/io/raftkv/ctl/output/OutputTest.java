@@ -4,12 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.ctl.output.Console.Screen;
-import io.raftkv.ctl.output.Output.OutputFormat;
-import io.raftkv.ctl.output.Output.Verbosity;
-import io.raftkv.ctl.output.Palette.DisplayWidth;
-import io.raftkv.ctl.output.Palette.Style;
-import io.raftkv.ctl.output.Report.Cell;
-import io.raftkv.ctl.output.Report.Table;
 import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.CtlRun;
 import java.io.ByteArrayInputStream;
@@ -53,7 +47,7 @@ final class OutputTest {
     private static Report report() {
         return Report.of("Key", Map.of("key", HOSTILE))
                 .line("key ", HOSTILE + "\n")
-                .table(Table.withHeadings("KEY", "SIZE").row(Cell.of(HOSTILE, Style.GOOD), 1))
+                .table(Table.withHeadings("KEY", "SIZE").row(Cell.of(HOSTILE, TextStyle.GOOD), 1))
                 .name(HOSTILE);
     }
 
@@ -78,7 +72,7 @@ final class OutputTest {
     @Test
     void shouldBreakSentencesBetweenWordsWhereTheTerminalEnds() {
         Report report = Report.of("Finding", Map.of())
-                .sentence(5, Cell.of("FAIL ", Style.BAD), "NODE_DOWN node1: ", "it does not answer");
+                .sentence(5, Cell.of("FAIL ", TextStyle.BAD), "NODE_DOWN node1: ", "it does not answer");
 
         output(OutputFormat.TABLE, true, 30).print(report);
 
@@ -154,7 +148,7 @@ final class OutputTest {
     @Test
     void shouldOnlyAddTextOnADumbTerminal() {
         Output output = output(OutputFormat.TABLE, true, 80);
-        output.printNext(Report.of("Key", Map.of()).line(Cell.of("bad", Style.BAD)));
+        output.printNext(Report.of("Key", Map.of()).line(Cell.of("bad", TextStyle.BAD)));
         output.warn("bad");
         Progress progress = output.waiting("stopping node2");
         progress.close();
@@ -166,7 +160,7 @@ final class OutputTest {
 
     @Test
     void shouldLeaveOutSpareColumnsUntilATableFits() {
-        Report.Table table = Report.Table.withHeadings("NODE", "WAL", "STATE", "DISK")
+        Table table = Table.withHeadings("NODE", "WAL", "STATE", "DISK")
                 .row("kv-1.frankfurt.example", "1.2GiB", "up", "41%")
                 .sparing("WAL", "DISK");
 

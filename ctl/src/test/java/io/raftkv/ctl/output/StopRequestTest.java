@@ -2,7 +2,6 @@ package io.raftkv.ctl.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.ctl.output.Output.OutputFormat;
 import io.raftkv.ctl.testing.Await;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -38,7 +37,7 @@ final class StopRequestTest {
         output = new Output(
                 new Console(new ByteArrayInputStream(new byte[0]), stream, stream, true, true, true),
                 OutputFormat.TABLE,
-                Output.Verbosity.NORMAL,
+                Verbosity.NORMAL,
                 false);
     }
 

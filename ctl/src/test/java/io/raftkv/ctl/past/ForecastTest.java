@@ -2,8 +2,8 @@ package io.raftkv.ctl.past;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.api.HistoryApi.Measure;
-import io.raftkv.api.HistoryApi.Sample;
+import io.raftkv.api.HistoryMetric;
+import io.raftkv.api.HistorySample;
 import io.raftkv.ctl.past.Forecast.Full;
 import io.raftkv.ctl.past.Forecast.NotFilling;
 import io.raftkv.ctl.past.Forecast.TooFewDays;
@@ -97,11 +97,15 @@ class ForecastTest {
     }
 
     /** A disk of 10 GiB. */
-    private static List<Sample> disk(int days, IntToLongFunction used) {
+    private static List<HistorySample> disk(int days, IntToLongFunction used) {
         return IntStream.range(0, days * 24)
-                .mapToObj(hour -> Sample.of(
+                .mapToObj(hour -> HistorySample.of(
                         time(hour),
-                        Map.of(Measure.DISK_BYTES, 10 * GIB, Measure.FREE_BYTES, 10 * GIB - used.applyAsLong(hour))))
+                        Map.of(
+                                HistoryMetric.DISK_BYTES,
+                                10 * GIB,
+                                HistoryMetric.FREE_BYTES,
+                                10 * GIB - used.applyAsLong(hour))))
                 .toList();
     }
 
@@ -178,10 +182,10 @@ class ForecastTest {
                             + (hour % 24 == 2 ? dump : 0)
                             + (hour >= fileFrom && hour < fileUntil ? 40 * perDay : 0));
             long limit = IntStream.rangeClosed(asked, end).mapToLong(used).max().orElseThrow();
-            List<Sample> hours = hoursUp()
+            List<HistorySample> hours = hoursUp()
                     .mapToObj(hour -> {
                         long size = limit + RESERVE - (hour < enlarged ? (long) (5 * perDay) : 0);
-                        return Sample.of(time(hour), measure -> switch (measure) {
+                        return HistorySample.of(time(hour), measure -> switch (measure) {
                             case DISK_BYTES -> size;
                             case FREE_BYTES -> size - used.applyAsLong(hour);
                             case LOG_BYTES -> log.applyAsLong(hour);
@@ -199,8 +203,8 @@ class ForecastTest {
             double garbage = random.nextDouble(10) * perDay;
             IntToLongFunction live = hour -> (long) (data[hour] + 10 * perDay * Math.min(1, hour % restart / 4.0));
             long limit = IntStream.rangeClosed(asked, end).mapToLong(live).max().orElseThrow();
-            List<Sample> hours = hoursUp()
-                    .mapToObj(hour -> Sample.of(time(hour), measure -> switch (measure) {
+            List<HistorySample> hours = hoursUp()
+                    .mapToObj(hour -> HistorySample.of(time(hour), measure -> switch (measure) {
                         case HEAP_MAX_BYTES -> limit;
                         case HEAP_BYTES -> live.applyAsLong(hour) + (long) (garbage * (hour % collection) / collection);
                         default -> 0;

@@ -1,7 +1,7 @@
 package io.raftkv.ctl.past;
 
 import io.raftkv.ctl.cluster.ClusterStatus;
-import io.raftkv.ctl.cluster.ClusterStatus.Verdict;
+import io.raftkv.ctl.cluster.ClusterVerdict;
 import io.raftkv.ctl.cluster.NodeStatus;
 import java.util.List;
 import java.util.stream.Stream;
@@ -13,7 +13,7 @@ public final class MadeUpCluster {
             "prod",
             "7f3a",
             1L,
-            Verdict.HEALTHY,
+            ClusterVerdict.HEALTHY,
             "node2",
             1L,
             3,

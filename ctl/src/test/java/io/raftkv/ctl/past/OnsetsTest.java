@@ -1,22 +1,22 @@
 package io.raftkv.ctl.past;
 
-import static io.raftkv.api.HistoryApi.Event.FENCED;
-import static io.raftkv.api.HistoryApi.Event.LEADER_LOST;
-import static io.raftkv.api.HistoryApi.Event.LEADER_WON;
-import static io.raftkv.api.HistoryApi.Event.MEMBER_BACK;
-import static io.raftkv.api.HistoryApi.Event.MEMBER_SILENT;
-import static io.raftkv.api.HistoryApi.Event.ROOM_BACK;
-import static io.raftkv.api.HistoryApi.Event.ROOM_LOW;
-import static io.raftkv.api.HistoryApi.Event.STARTED;
-import static io.raftkv.api.HistoryApi.Event.STOPPED;
+import static io.raftkv.api.HistoryEvent.FENCED;
+import static io.raftkv.api.HistoryEvent.LEADER_LOST;
+import static io.raftkv.api.HistoryEvent.LEADER_WON;
+import static io.raftkv.api.HistoryEvent.MEMBER_BACK;
+import static io.raftkv.api.HistoryEvent.MEMBER_SILENT;
+import static io.raftkv.api.HistoryEvent.ROOM_BACK;
+import static io.raftkv.api.HistoryEvent.ROOM_LOW;
+import static io.raftkv.api.HistoryEvent.STARTED;
+import static io.raftkv.api.HistoryEvent.STOPPED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.api.HistoryApi.Event;
-import io.raftkv.api.HistoryApi.Measure;
-import io.raftkv.api.HistoryApi.Sample;
+import io.raftkv.api.HistoryEvent;
+import io.raftkv.api.HistoryMetric;
+import io.raftkv.api.HistorySample;
 import io.raftkv.api.Problem;
-import io.raftkv.ctl.cluster.ClusterStatus.Finding;
-import io.raftkv.ctl.cluster.ClusterStatus.Finding.Severity;
+import io.raftkv.ctl.cluster.ClusterFinding;
+import io.raftkv.ctl.cluster.FindingSeverity;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -59,7 +59,7 @@ class OnsetsTest {
     @Test
     void shouldBelieveTheFilesOfANodeThatWasDownBeforeAnybodyLed() {
         told("node2", event("05:00:00", LEADER_WON), event("05:00:02", MEMBER_SILENT));
-        measured("node3", Measure.ROLE, "02:14:00", "02:14:00", 1, 0);
+        measured("node3", HistoryMetric.ROLE, "02:14:00", "02:14:00", 1, 0);
         assertThat(since("SERVICE_DOWN", "node3")).contains(at("02:14:00"));
 
         told("node3", event("00:00:00", STARTED), event("02:14:30", STOPPED));
@@ -69,7 +69,7 @@ class OnsetsTest {
 
     @Test
     void shouldNotDateANodeThatOnlyThisMachineCannotReach() {
-        measured("node3", Measure.ROLE, "08:00:00", "08:00:00", 1, 0);
+        measured("node3", HistoryMetric.ROLE, "08:00:00", "08:00:00", 1, 0);
 
         assertThat(since("NODE_DOWN", "node3")).isEmpty();
         assertThat(since("SERVICE_DOWN", "node3")).contains(NOW);
@@ -77,7 +77,7 @@ class OnsetsTest {
 
     @Test
     void shouldCorrectTheClockOfTheNodeThatTells() {
-        List<Event> events = List.of(event("02:24:00", MEMBER_SILENT));
+        List<HistoryEvent> events = List.of(event("02:24:00", MEMBER_SILENT));
         pasts.add(new NodePast("node1", List.of(), events, Optional.empty(), Duration.ofMinutes(10), Optional.empty()));
 
         assertThat(since("NODE_DOWN", "node3")).contains(at("02:14:00"));
@@ -86,7 +86,7 @@ class OnsetsTest {
     @Test
     void shouldKnowSinceWhenNobodyLeadsWhetherTheLeaderDiedOrGaveUp() {
         told("node1", event("01:00:00", LEADER_WON), event("01:30:00", LEADER_LOST));
-        measured("node1", Measure.ROLE, "02:14:00", "08:00:00", Measure.FOLLOWS, 0);
+        measured("node1", HistoryMetric.ROLE, "02:14:00", "08:00:00", HistoryMetric.FOLLOWS, 0);
         assertThat(since("NO_LEADER", null)).contains(at("02:14:00"));
 
         told("node2", event("01:30:01", LEADER_WON), event("02:14:40", LEADER_LOST));
@@ -104,10 +104,10 @@ class OnsetsTest {
 
     @Test
     void shouldTakeTheLagOfAMemberFromItsLeader() {
-        measured("node3", Measure.LAG, "08:00:00", "08:00:00", 0, 0);
+        measured("node3", HistoryMetric.LAG, "08:00:00", "08:00:00", 0, 0);
         assertThat(since("LAG", "node3")).isEmpty();
 
-        measured("node2", Measure.LAG, "02:14:00", "08:00:00", 3, 5000);
+        measured("node2", HistoryMetric.LAG, "02:14:00", "08:00:00", 3, 5000);
 
         assertThat(since("LAG", "node3")).contains(at("02:14:00"));
     }
@@ -136,23 +136,23 @@ class OnsetsTest {
         return Instant.parse("2026-03-29T" + time + "Z");
     }
 
-    private static Event event(String time, String code) {
-        return new Event(at(time).toEpochMilli(), code, Map.of("member", "node3"));
+    private static HistoryEvent event(String time, String code) {
+        return new HistoryEvent(at(time).toEpochMilli(), code, Map.of("member", "node3"));
     }
 
-    private void told(String id, Event... events) {
+    private void told(String id, HistoryEvent... events) {
         pasts.add(NodePast.of(id, List.of(), List.of(events)));
     }
 
-    private void measured(String id, Measure measure, String change, String end, long before, long after) {
-        List<Sample> minutes = Stream.iterate(at("00:00:00"), at(end)::isAfter, time -> time.plusSeconds(60))
-                .map(time -> Sample.of(time, Map.of(measure, time.isBefore(at(change)) ? before : after)))
+    private void measured(String id, HistoryMetric measure, String change, String end, long before, long after) {
+        List<HistorySample> minutes = Stream.iterate(at("00:00:00"), at(end)::isAfter, time -> time.plusSeconds(60))
+                .map(time -> HistorySample.of(time, Map.of(measure, time.isBefore(at(change)) ? before : after)))
                 .toList();
         pasts.add(NodePast.of(id, minutes, List.of()));
     }
 
     private Optional<Instant> since(String code, String node) {
         return new Onsets(MadeUpCluster.STATUS, pasts, List.of(), NOW)
-                .of(new Finding(Severity.FAILURE, node, new Problem(code, "")));
+                .of(new ClusterFinding(FindingSeverity.FAILURE, node, new Problem(code, "")));
     }
 }

@@ -3,15 +3,14 @@ package io.raftkv.ctl.past;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.raftkv.api.HistoryApi.Event;
-import io.raftkv.api.HistoryApi.HistoryResponse;
-import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.api.HistoryEvent;
+import io.raftkv.api.HistoryResolution;
+import io.raftkv.api.HistoryResponse;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cluster.ClusterStatus;
 import io.raftkv.ctl.cluster.NodeStatus;
-import io.raftkv.ctl.past.Recall.Question;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -27,16 +26,16 @@ final class RecallTest {
     private static final Duration AHEAD = Duration.ofHours(1);
 
     /** An agent whose clock is ahead, and that remembers one event. */
-    private static HttpServer agent(Event event) throws IOException {
+    private static HttpServer agent(HistoryEvent event) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 5);
         server.createContext("/admin/history", exchange -> {
             try (exchange) {
                 Instant until =
                         Instant.parse(exchange.getRequestURI().getQuery().replaceFirst(".*until=", ""));
-                List<Event> events = event.time().isBefore(until) ? List.of(event) : List.of();
+                List<HistoryEvent> events = event.time().isBefore(until) ? List.of(event) : List.of();
                 byte[] answer = Json.mapper()
-                        .writeValueAsBytes(
-                                HistoryResponse.of(Instant.now().plus(AHEAD), null, Step.MINUTE, List.of(), events, 0));
+                        .writeValueAsBytes(HistoryResponse.of(
+                                Instant.now().plus(AHEAD), null, HistoryResolution.MINUTE, List.of(), events, 0));
                 exchange.sendResponseHeaders(200, answer.length);
                 exchange.getResponseBody().write(answer);
             }
@@ -48,7 +47,7 @@ final class RecallTest {
     @Test
     void shouldAskANodeByItsOwnClock(@TempDir Path home) throws IOException {
         Instant now = Instant.now();
-        Event recent = Event.of(now.minusSeconds(300).plus(AHEAD), Event.FILES_GONE);
+        HistoryEvent recent = HistoryEvent.of(now.minusSeconds(300).plus(AHEAD), HistoryEvent.FILES_GONE);
         HttpServer server = agent(recent);
         String url = "http://127.0.0.1:" + server.getAddress().getPort();
         NodeStatus node = Json.mapper()
@@ -69,10 +68,11 @@ final class RecallTest {
                         NodeStatus.class);
         Map<String, String> environment = Map.of("HOME", home.toString(), "RAFTKVCTL_ENDPOINTS", url);
         try (Invocation invocation = new Invocation(null, new GlobalOptions(), environment, null)) {
-            NodePast past = invocation.history(
+            NodePast past = invocation
+                    .history(
                             new ClusterStatus("test", null, null, null, null, null, 1, 0, List.of(node), List.of()),
                             false)
-                    .of(node, new Question(Step.MINUTE, now.minusSeconds(600), now));
+                    .of(node, new NodeHistoryQuery(HistoryResolution.MINUTE, now.minusSeconds(600), now));
 
             assertThat(past.events()).containsExactly(recent);
             assertThat(past.clockAhead()).isCloseTo(AHEAD, Duration.ofSeconds(10));

@@ -3,7 +3,6 @@ package io.raftkv.ctl.playground;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.playground.PlaygroundPlan.PlaygroundNode;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.SilentPlaygroundAgents;
 import io.raftkv.released.ReleasedAgent;

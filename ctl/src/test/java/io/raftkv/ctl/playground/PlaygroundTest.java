@@ -5,10 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.ctl.hosts.ProcessIdentity;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.playground.Playground.NodeState;
-import io.raftkv.ctl.playground.Playground.NodeView;
-import io.raftkv.ctl.playground.Playground.PlaygroundException;
-import io.raftkv.ctl.playground.PlaygroundPlan.PlaygroundNode;
 import io.raftkv.ctl.testing.FakeCluster;
 import java.io.IOException;
 import java.net.URI;
@@ -48,9 +44,9 @@ final class PlaygroundTest {
     void shouldRunOneProcessPerNode() throws Exception {
         startAll();
 
-        assertThat(playground.view()).extracting(NodeView::state).containsOnly(NodeState.RUNNING);
+        assertThat(playground.view()).extracting(PlaygroundNodeStatus::state).containsOnly(PlaygroundNodeState.RUNNING);
         assertThat(playground.view())
-                .extracting(NodeView::pid)
+                .extracting(PlaygroundNodeStatus::pid)
                 .doesNotContainNull()
                 .doesNotHaveDuplicates();
     }
@@ -70,9 +66,9 @@ final class PlaygroundTest {
 
         Playground found = Playground.owning(data).orElseThrow();
         found.start(found.node("node2"));
-        assertThat(playground.view().get(1).state()).isEqualTo(NodeState.RUNNING);
+        assertThat(playground.view().get(1).state()).isEqualTo(PlaygroundNodeState.RUNNING);
         found.stop(List.of(found.node("node2")));
-        assertThat(playground.view().get(1).state()).isEqualTo(NodeState.DOWN);
+        assertThat(playground.view().get(1).state()).isEqualTo(PlaygroundNodeState.DOWN);
 
         assertThat(Playground.owning(temporary)).isEmpty();
     }
@@ -88,10 +84,11 @@ final class PlaygroundTest {
         long before = pid("node2");
 
         playground.kill(playground.node("node2"));
-        assertThat(states()).containsExactly(NodeState.RUNNING, NodeState.DOWN, NodeState.RUNNING);
+        assertThat(states())
+                .containsExactly(PlaygroundNodeState.RUNNING, PlaygroundNodeState.DOWN, PlaygroundNodeState.RUNNING);
 
         playground.start(playground.node("node2"));
-        assertThat(states()).containsOnly(NodeState.RUNNING);
+        assertThat(states()).containsOnly(PlaygroundNodeState.RUNNING);
         assertThat(pid("node2")).isNotEqualTo(before);
     }
 
@@ -110,10 +107,10 @@ final class PlaygroundTest {
         startAll();
 
         playground.pause(playground.node("node3"));
-        awaitState("node3", NodeState.PAUSED);
+        awaitState("node3", PlaygroundNodeState.PAUSED);
 
         playground.resume(playground.node("node3"));
-        awaitState("node3", NodeState.RUNNING);
+        awaitState("node3", PlaygroundNodeState.RUNNING);
     }
 
     @Test
@@ -123,13 +120,14 @@ final class PlaygroundTest {
 
         playground.stop(playground.nodes());
 
-        assertThat(states()).containsOnly(NodeState.DOWN);
+        assertThat(states()).containsOnly(PlaygroundNodeState.DOWN);
     }
 
     @Test
     void shouldLeaveNothingBehind() throws Exception {
         startAll();
-        List<Long> pids = playground.view().stream().map(NodeView::pid).toList();
+        List<Long> pids =
+                playground.view().stream().map(PlaygroundNodeStatus::pid).toList();
 
         playground.remove();
 
@@ -222,8 +220,8 @@ final class PlaygroundTest {
         }
     }
 
-    private List<NodeState> states() throws IOException {
-        return playground.view().stream().map(NodeView::state).toList();
+    private List<PlaygroundNodeState> states() throws IOException {
+        return playground.view().stream().map(PlaygroundNodeStatus::state).toList();
     }
 
     private long pid(String id) throws IOException {
@@ -234,7 +232,7 @@ final class PlaygroundTest {
                 .pid();
     }
 
-    private void awaitState(String id, NodeState expected) throws Exception {
+    private void awaitState(String id, PlaygroundNodeState expected) throws Exception {
         long deadline = System.nanoTime() + Duration.ofSeconds(10).toNanos();
         while (playground.stateOf(playground.node(id)) != expected) {
             assertThat(System.nanoTime()).as("%s becomes %s", id, expected).isLessThan(deadline);

@@ -7,10 +7,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.backup.RestoreTarget;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.repository.BackupChains.PointNotCoveredException;
-import io.raftkv.ctl.repository.BackupChains.ReachablePoint;
 import io.raftkv.ctl.repository.Prune.KeepDecisions;
-import io.raftkv.ctl.repository.Prune.KeepPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -140,7 +137,7 @@ final class BackupChainsTest {
     }
 
     private void requireRight(
-            List<CatalogueEntry> among, RestoreTarget target, java.util.function.Supplier<BackupChains.Choice> asked) {
+            List<CatalogueEntry> among, RestoreTarget target, java.util.function.Supplier<ChainSelection> asked) {
         List<CatalogueEntry> holding =
                 among.stream().filter(each -> reached(each, target).isPresent()).toList();
         if (holding.isEmpty()) {
@@ -150,7 +147,7 @@ final class BackupChainsTest {
             });
             return;
         }
-        BackupChains.Choice choice = asked.get();
+        ChainSelection choice = asked.get();
         CatalogueEntry end = choice.chain().end();
         assertThat(choice.chain().archives()).isEqualTo(ancestry(end));
         GeneratedHistory newest = newestFirst(among).stream()
@@ -182,7 +179,7 @@ final class BackupChainsTest {
         long wanted = time
                 ? ((RestoreTarget.AtTime) target).wanted().toEpochMilli()
                 : ((RestoreTarget.AtIndex) target).wanted();
-        ToLongFunction<ReachablePoint> measure = time ? ReachablePoint::stampMillis : ReachablePoint::index;
+        ToLongFunction<RecoveryPoint> measure = time ? RecoveryPoint::stampMillis : RecoveryPoint::index;
         OptionalLong before = OptionalLong.empty();
         OptionalLong after = OptionalLong.empty();
         for (GeneratedHistory history : newestFirst(among)) {
@@ -272,9 +269,9 @@ final class BackupChainsTest {
         List<CatalogueEntry> both = List.of(newest, ahead);
 
         assertThat(BackupChains.of(both).newest().map(BackupChain::end)).contains(newest);
-        assertThat(KeepDecisions.of(both, both, new KeepPolicy(1, 0, 0, 0, 0), Map.of()))
-                .filteredOn(KeepDecisions.Decision::kept)
-                .extracting(KeepDecisions.Decision::entry)
+        assertThat(KeepDecisions.of(both, both, new BackupRetentionPolicy(1, 0, 0, 0, 0), Map.of()))
+                .filteredOn(RetentionDecision::kept)
+                .extracting(RetentionDecision::entry)
                 .containsExactly(newest);
     }
 

@@ -1,20 +1,19 @@
 package io.raftkv.ctl.repository;
 
 import io.raftkv.command.LogPosition;
-import io.raftkv.ctl.repository.CatalogueEntry.Outcome;
-import io.raftkv.ctl.repository.CatalogueEntry.Proof;
 import java.time.Instant;
 
 /** Catalogue entries of archives that need not exist. */
 final class Entries {
     private Entries() {}
 
-    static CatalogueEntry of(BackupId id, Instant created, String cluster, String parent, Outcome verification) {
+    static CatalogueEntry of(
+            BackupId id, Instant created, String cluster, String parent, BackupCheckResult verification) {
         return of(id, created, cluster, parent, verification, 20);
     }
 
     private static CatalogueEntry of(
-            BackupId id, Instant created, String cluster, String parent, Outcome verification, long last) {
+            BackupId id, Instant created, String cluster, String parent, BackupCheckResult verification, long last) {
         return new CatalogueEntry(
                 id.value(),
                 id.archive(false),
@@ -41,12 +40,16 @@ final class Entries {
 
     /** @param last index of its last entry */
     static CatalogueEntry reaching(long last, Instant created) {
-        Outcome good = Outcome.good(created.toEpochMilli(), Proof.CONTENTS);
+        BackupCheckResult good = BackupCheckResult.good(created.toEpochMilli(), VerificationLevel.CONTENTS);
         return of(BackupId.of(created, 1), created, "one", null, good, last);
     }
 
     static CatalogueEntry verified(Instant created, String parent) {
         return of(
-                BackupId.of(created, 1), created, "one", parent, Outcome.good(created.toEpochMilli(), Proof.CONTENTS));
+                BackupId.of(created, 1),
+                created,
+                "one",
+                parent,
+                BackupCheckResult.good(created.toEpochMilli(), VerificationLevel.CONTENTS));
     }
 }

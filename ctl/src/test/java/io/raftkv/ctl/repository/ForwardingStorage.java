@@ -24,12 +24,12 @@ abstract class ForwardingStorage implements RepositoryStorage {
     }
 
     @Override
-    public List<Item> list(String directory) throws IOException {
+    public List<StorageItem> list(String directory) throws IOException {
         return storage.list(directory);
     }
 
     @Override
-    public Optional<Retention> retention() {
+    public Optional<ObjectRetention> retention() {
         return storage.retention();
     }
 

@@ -3,9 +3,6 @@ package io.raftkv.ctl.repository;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.ctl.context.RepositoryAddress;
-import io.raftkv.ctl.repository.CatalogueEntry.Outcome;
-import io.raftkv.ctl.repository.CatalogueEntry.Proof;
-import io.raftkv.ctl.repository.FreshnessFile.Kind;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,10 +41,10 @@ final class FreshnessFileTest {
     void shouldSetStampsOfSuccessBySuccessOnly() throws IOException {
         FreshnessFile file = metrics(MAIN);
 
-        file.failed(Kind.FULL, 9);
+        file.failed(BackupMetricKind.FULL, 9);
         assertThat(samples()).containsExactly("last_exit_code 9", "failures_total 1");
 
-        file.succeeded(Kind.FULL, List.of(Entries.verified(MADE, null)), 2500);
+        file.succeeded(BackupMetricKind.FULL, List.of(Entries.verified(MADE, null)), 2500);
         List<String> stamps = List.of(
                 "last_success_timestamp_seconds 1767225600.000", "last_verified_timestamp_seconds 1767225600.000");
         assertThat(samples())
@@ -55,7 +52,7 @@ final class FreshnessFileTest {
                 .contains("size_bytes 4", "duration_seconds 2.500", "last_exit_code 0", "failures_total 1")
                 .noneMatch(line -> line.contains("drill"));
 
-        file.failed(Kind.FULL, 11);
+        file.failed(BackupMetricKind.FULL, 11);
         assertThat(samples()).containsAll(stamps).contains("last_exit_code 11", "failures_total 2");
     }
 
@@ -64,12 +61,12 @@ final class FreshnessFileTest {
     void shouldRingForARepositoryThatNeverGotACopy() throws IOException {
         FreshnessFile file = metrics(MAIN);
 
-        file.failed(Kind.COPY, 14);
+        file.failed(BackupMetricKind.COPY, 14);
 
         assertThat(samples()).containsExactly("last_verified_timestamp_seconds 0");
         assertThat(samples("copy")).containsExactly("last_exit_code 14", "failures_total 1");
-        file.succeeded(Kind.COPY, List.of(Entries.verified(MADE, null)), 2500);
-        file.failed(Kind.COPY, 14);
+        file.succeeded(BackupMetricKind.COPY, List.of(Entries.verified(MADE, null)), 2500);
+        file.failed(BackupMetricKind.COPY, 14);
         assertThat(samples()).contains("last_verified_timestamp_seconds 1767225600.000");
     }
 
@@ -79,10 +76,10 @@ final class FreshnessFileTest {
         FreshnessFile file = metrics(MAIN);
         CatalogueEntry full = Entries.verified(MADE, null);
         CatalogueEntry incremental = Entries.verified(MADE.plusSeconds(60), full.id())
-                .withDrill(Outcome.good(MADE.toEpochMilli(), Proof.RESTORED));
+                .withDrill(BackupCheckResult.good(MADE.toEpochMilli(), VerificationLevel.RESTORED));
 
-        file.succeeded(Kind.INCREMENTAL, List.of(full, incremental), 2500);
-        file.failed(Kind.INCREMENTAL, 9);
+        file.succeeded(BackupMetricKind.INCREMENTAL, List.of(full, incremental), 2500);
+        file.failed(BackupMetricKind.INCREMENTAL, 9);
 
         assertThat(samples("full"))
                 .containsExactly(
@@ -106,7 +103,7 @@ final class FreshnessFileTest {
 
     @Test
     void shouldBeReadableByTheCollectorAndLeaveNothingElse() throws IOException {
-        metrics(MAIN).failed(Kind.FULL, 1);
+        metrics(MAIN).failed(BackupMetricKind.FULL, 1);
 
         assertThat(directory.toFile().list()).containsExactly("raftkv_backup_prod_main.prom");
         assertThat(PosixFilePermissions.toString(
@@ -119,11 +116,11 @@ final class FreshnessFileTest {
     void shouldKeepRepositoriesApartWhoseDirectoriesHaveTheSameName() throws IOException {
         FileOwner first = new FileOwner("backups", new RepositoryAddress("/mnt/a/backups"), false);
         FileOwner second = new FileOwner("backups", new RepositoryAddress("/mnt/b/backups"), false);
-        metrics(first).failed(Kind.FULL, 9);
+        metrics(first).failed(BackupMetricKind.FULL, 9);
 
-        metrics(second).succeeded(Kind.FULL, List.of(Entries.verified(MADE, null)), 2500);
-        FreshnessFile.ofDrills(new LocalDisk(), directory, "prod", second).failed(Kind.DRILL, 11);
-        metrics(first).failed(Kind.FULL, 9);
+        metrics(second).succeeded(BackupMetricKind.FULL, List.of(Entries.verified(MADE, null)), 2500);
+        FreshnessFile.ofDrills(new LocalDisk(), directory, "prod", second).failed(BackupMetricKind.DRILL, 11);
+        metrics(first).failed(BackupMetricKind.FULL, 9);
 
         Path plain = directory.resolve("raftkv_backup_prod_backups.prom");
         String other = "raftkv_backup_prod_" + second.longerName();
@@ -136,9 +133,9 @@ final class FreshnessFileTest {
     /** Its figures go on where they were: under another label, the old ones would grow older for ever. */
     @Test
     void shouldKnowANamedRepositoryAgainThatHasMoved() throws IOException {
-        metrics(MAIN).failed(Kind.FULL, 9);
+        metrics(MAIN).failed(BackupMetricKind.FULL, 9);
 
-        metrics(new FileOwner("main", new RepositoryAddress("/mnt/new"), true)).failed(Kind.FULL, 9);
+        metrics(new FileOwner("main", new RepositoryAddress("/mnt/new"), true)).failed(BackupMetricKind.FULL, 9);
 
         assertThat(samples()).contains("failures_total 2");
         assertThat(directory.toFile().list()).hasSize(1);

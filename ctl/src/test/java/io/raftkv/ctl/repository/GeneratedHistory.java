@@ -1,8 +1,6 @@
 package io.raftkv.ctl.repository;
 
 import io.raftkv.command.LogPosition;
-import io.raftkv.ctl.repository.CatalogueEntry.Outcome;
-import io.raftkv.ctl.repository.CatalogueEntry.Proof;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,7 +74,8 @@ final class GeneratedHistory {
 
     private CatalogueEntry entry(
             BackupId id, String parent, LogPosition follows, Long followsStamp, long last, long lastStamp, long now) {
-        Outcome outcome = random.nextInt(15) == 0 ? Outcome.bad(now, Proof.BYTES, "flipped") : null;
+        BackupCheckResult outcome =
+                random.nextInt(15) == 0 ? BackupCheckResult.bad(now, VerificationLevel.BYTES, "flipped") : null;
         return new CatalogueEntry(
                 id.value(),
                 id.archive(false),

@@ -54,7 +54,7 @@ final class IncomingBackupTest {
             assertThat(repository.sweep(lock)).containsExactly(dead);
 
             assertThat(storage.list("incoming"))
-                    .extracting(RepositoryStorage.Item::name)
+                    .extracting(StorageItem::name)
                     .containsExactlyInAnyOrder(alive.id() + ".json", alive.id() + ".tar.gz");
             assertThat(cut).doesNotExist();
             assertThat(place.resolve(".last-run.json.y.new")).exists();

@@ -4,11 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.campaign.Campaign;
-import io.raftkv.ctl.repository.CatalogueEntry.Outcome;
-import io.raftkv.ctl.repository.CatalogueEntry.Proof;
 import io.raftkv.ctl.repository.Prune.KeepDecisions;
-import io.raftkv.ctl.repository.Prune.KeepDecisions.Decision;
-import io.raftkv.ctl.repository.Prune.KeepPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -35,7 +31,7 @@ final class KeepDecisionsTest {
         Campaign.of("retention", 300, 20_000).forEachSeed(seed -> {
             Random random = new Random(seed);
             List<CatalogueEntry> entries = catalogue(random);
-            KeepPolicy policy = policy(random);
+            BackupRetentionPolicy policy = policy(random);
             Set<String> continued = entries.isEmpty() || random.nextBoolean()
                     ? Set.of("b-20200101T000000Z")
                     : Set.of(entries.get(random.nextInt(entries.size())).id());
@@ -48,10 +44,10 @@ final class KeepDecisionsTest {
                     .filter(entry -> missingShare == 0 || random.nextInt(missingShare) > 0)
                     .toList();
 
-            List<Decision> decisions = KeepDecisions.of(shuffled, present, policy, held);
+            List<RetentionDecision> decisions = KeepDecisions.of(shuffled, present, policy, held);
 
             Set<String> kept = decisions.stream()
-                    .filter(Decision::kept)
+                    .filter(RetentionDecision::kept)
                     .map(decision -> decision.entry().id())
                     .collect(Collectors.toSet());
             assertThat(decisions).hasSameSizeAs(entries);
@@ -80,24 +76,27 @@ final class KeepDecisionsTest {
         return entries;
     }
 
-    private static Outcome outcome(Random random, int badShare, Instant at) {
+    private static BackupCheckResult outcome(Random random, int badShare, Instant at) {
         int drawn = random.nextInt(4);
         if (drawn >= badShare) {
-            return Outcome.good(at.toEpochMilli(), Proof.CONTENTS);
+            return BackupCheckResult.good(at.toEpochMilli(), VerificationLevel.CONTENTS);
         }
-        return drawn == 0 ? null : Outcome.bad(at.toEpochMilli(), Proof.BYTES, "flipped");
+        return drawn == 0 ? null : BackupCheckResult.bad(at.toEpochMilli(), VerificationLevel.BYTES, "flipped");
     }
 
-    private static KeepPolicy policy(Random random) {
+    private static BackupRetentionPolicy policy(Random random) {
         int[] counts = random.ints(5, 0, 6)
                 .map(count -> random.nextBoolean() ? 0 : count)
                 .toArray();
         boolean none = java.util.Arrays.stream(counts).sum() == 0;
-        return new KeepPolicy(none ? 1 : counts[0], counts[1], counts[2], counts[3], counts[4]);
+        return new BackupRetentionPolicy(none ? 1 : counts[0], counts[1], counts[2], counts[3], counts[4]);
     }
 
     private static Set<String> expected(
-            List<CatalogueEntry> entries, List<CatalogueEntry> present, KeepPolicy policy, Set<String> continued) {
+            List<CatalogueEntry> entries,
+            List<CatalogueEntry> present,
+            BackupRetentionPolicy policy,
+            Set<String> continued) {
         Set<String> kept = new HashSet<>();
         for (String cluster : List.of("one", "two")) {
             List<CatalogueEntry> own = present.stream()
@@ -184,21 +183,23 @@ final class KeepDecisionsTest {
     void shouldKeepAnOlderBackupWhenTheDrillOfAParentFailed() {
         CatalogueEntry older = Entries.verified(START, null);
         CatalogueEntry failed = Entries.verified(START.plusSeconds(60), null)
-                .withDrill(Outcome.bad(START.toEpochMilli(), Proof.RESTORED, "it has another hash"));
+                .withDrill(
+                        BackupCheckResult.bad(START.toEpochMilli(), VerificationLevel.RESTORED, "it has another hash"));
         CatalogueEntry child = Entries.verified(START.plusSeconds(120), failed.id());
         List<CatalogueEntry> entries = List.of(older, failed, child);
 
-        List<Decision> decisions = KeepDecisions.of(entries, entries, new KeepPolicy(1, 0, 0, 0, 0), Map.of());
+        List<RetentionDecision> decisions =
+                KeepDecisions.of(entries, entries, new BackupRetentionPolicy(1, 0, 0, 0, 0), Map.of());
 
         assertThat(decisions)
-                .filteredOn(Decision::kept)
-                .extracting(Decision::entry)
+                .filteredOn(RetentionDecision::kept)
+                .extracting(RetentionDecision::entry)
                 .contains(older);
     }
 
     @Test
     void shouldRefuseAPolicyThatKeepsNothing() {
-        assertThatThrownBy(() -> new KeepPolicy(0, 0, 0, 0, 0)).hasMessageContaining("delete everything");
-        assertThatThrownBy(() -> new KeepPolicy(-1, 0, 5, 0, 0)).hasMessageContaining("negative");
+        assertThatThrownBy(() -> new BackupRetentionPolicy(0, 0, 0, 0, 0)).hasMessageContaining("delete everything");
+        assertThatThrownBy(() -> new BackupRetentionPolicy(-1, 0, 5, 0, 0)).hasMessageContaining("negative");
     }
 }

@@ -1,7 +1,6 @@
 package io.raftkv.ctl.repository;
 
 import io.raftkv.ctl.hosts.ProcessIdentity;
-import io.raftkv.ctl.repository.RepositoryLock.LockHolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -38,13 +37,13 @@ final class MortalStorage extends ForwardingStorage {
     }
 
     private static byte[] ofTheDead(byte[] content) throws IOException {
-        Optional<LockHolder> holder = LockHolder.decode(content);
+        Optional<RepositoryLockHolder> holder = RepositoryLockHolder.decode(content);
         if (holder.isEmpty() || holder.get().process() == null) {
             return content;
         }
-        LockHolder known = holder.get();
+        RepositoryLockHolder known = holder.get();
         ProcessIdentity self = known.process();
-        return new LockHolder(
+        return new RepositoryLockHolder(
                         known.operation(),
                         known.exclusive(),
                         known.user(),
@@ -59,7 +58,7 @@ final class MortalStorage extends ForwardingStorage {
     }
 
     @Override
-    public List<Item> list(String directory) throws IOException {
+    public List<StorageItem> list(String directory) throws IOException {
         requireAlive();
         return super.list(directory);
     }

@@ -3,8 +3,6 @@ package io.raftkv.ctl.repository;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.ctl.repository.BackupChain.ChainLimit;
-import io.raftkv.ctl.repository.BackupChains.ParentChoice;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -17,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** What the next backup continues; {@code IncrementalBackupTest} has the reasons that come from damage. */
 final class ParentChoiceTest {
     private static final Instant START = Instant.parse("2026-01-01T02:30:00Z");
-    private static final ChainLimit DAILY = new ChainLimit(Duration.ofDays(1));
+    private static final BackupChainLimit DAILY = new BackupChainLimit(Duration.ofDays(1));
 
     /** One full backup, and one every minute after it. */
     private static List<CatalogueEntry> chain(int length) {
@@ -29,8 +27,8 @@ final class ParentChoiceTest {
         return chain;
     }
 
-    private static ParentChoice choose(List<CatalogueEntry> entries, long epoch, Duration later) {
-        return ParentChoice.of(entries, "one", epoch, DAILY, START.plus(later));
+    private static ParentBackupSelection choose(List<CatalogueEntry> entries, long epoch, Duration later) {
+        return ParentBackupSelection.of(entries, "one", epoch, DAILY, START.plus(later));
     }
 
     @Test
@@ -44,7 +42,8 @@ final class ParentChoiceTest {
     void shouldBeginAnewWithAnotherHistory() {
         assertThat(choose(List.of(), 1, Duration.ZERO).reason()).isEqualTo("there is no backup of this cluster yet");
         assertThat(choose(chain(2), 2, Duration.ofHours(1)).reason()).contains("started a new epoch");
-        assertThat(ParentChoice.of(chain(2), "two", 1, DAILY, START).parent()).isEmpty();
+        assertThat(ParentBackupSelection.of(chain(2), "two", 1, DAILY, START).parent())
+                .isEmpty();
     }
 
     /** Otherwise there would be no full backup until that date. */
@@ -57,18 +56,18 @@ final class ParentChoiceTest {
     @Test
     void shouldBeginAnewAfterATimeOfTheDayAlsoWhenItWasMissed() {
         ZoneId berlin = ZoneId.of("Europe/Berlin");
-        ChainLimit at = ChainLimit.fullAt(LocalTime.of(2, 30), berlin);
+        BackupChainLimit at = BackupChainLimit.fullAt(LocalTime.of(2, 30), berlin);
         List<CatalogueEntry> chain = chain(2);
 
         for (String still : List.of("2026-01-01T04:00", "2026-01-02T02:29")) {
             Instant now = LocalDateTime.parse(still).atZone(berlin).toInstant();
-            assertThat(ParentChoice.of(chain, "one", 1, at, now).parent())
+            assertThat(ParentBackupSelection.of(chain, "one", 1, at, now).parent())
                     .as(still)
                     .isPresent();
         }
         for (String due : List.of("2026-01-02T02:30", "2026-01-02T09:15", "2026-01-05T01:00")) {
             Instant now = LocalDateTime.parse(due).atZone(berlin).toInstant();
-            assertThat(ParentChoice.of(chain, "one", 1, at, now).reason())
+            assertThat(ParentBackupSelection.of(chain, "one", 1, at, now).reason())
                     .as(due)
                     .startsWith("a full backup is due each day at 02:30");
         }
@@ -79,11 +78,13 @@ final class ParentChoiceTest {
         assertThat(choose(chain(2), 1, Duration.ofDays(1).minusMinutes(9)).reason())
                 .as("a timer is not exact")
                 .startsWith("a full backup is due every 1d, and the last one was b-20260101T023000Z");
-        assertThat(choose(chain(ChainLimit.LENGTH_MAX - 1), 1, Duration.ofHours(4))
+        assertThat(choose(chain(BackupChainLimit.LENGTH_MAX - 1), 1, Duration.ofHours(4))
                         .parent())
                 .isPresent();
-        assertThat(choose(chain(ChainLimit.LENGTH_MAX), 1, Duration.ofHours(4)).reason())
+        assertThat(choose(chain(BackupChainLimit.LENGTH_MAX), 1, Duration.ofHours(4))
+                        .reason())
                 .contains("has 200 backups");
-        assertThatThrownBy(() -> new ChainLimit(Duration.ofSeconds(5))).hasMessageContaining("full backup interval");
+        assertThatThrownBy(() -> new BackupChainLimit(Duration.ofSeconds(5)))
+                .hasMessageContaining("full backup interval");
     }
 }

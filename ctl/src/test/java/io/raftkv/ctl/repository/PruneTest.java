@@ -3,7 +3,6 @@ package io.raftkv.ctl.repository;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.ctl.repository.Prune.KeepPolicy;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +44,7 @@ final class PruneTest {
         return repository.catalogue().entries().stream().map(CatalogueEntry::id).toList();
     }
 
-    private void prune(KeepPolicy policy) throws IOException {
+    private void prune(BackupRetentionPolicy policy) throws IOException {
         try (RepositoryLock lock = repository.lockAlone("backup prune", ignored -> {})) {
             Prune prune = new Prune(repository, lock, Clock.systemUTC());
             prune.carryOut(prune.decide(policy, Set.of()), ignored -> {});
@@ -58,7 +57,8 @@ final class PruneTest {
         add(1, null);
         Files.writeString(directory.resolve("b-20260105T000000Z.tar.gz"), "what is this");
 
-        assertThatThrownBy(() -> prune(new KeepPolicy(1, 0, 0, 0, 0))).hasMessageContaining("not in the catalog");
+        assertThatThrownBy(() -> prune(new BackupRetentionPolicy(1, 0, 0, 0, 0)))
+                .hasMessageContaining("not in the catalog");
         assertThat(remaining()).hasSize(2);
     }
 
@@ -70,7 +70,7 @@ final class PruneTest {
         String gone = add(2, null);
         Files.delete(directory.resolve(repository.require(gone).archive()));
 
-        prune(new KeepPolicy(1, 0, 0, 0, 0));
+        prune(new BackupRetentionPolicy(1, 0, 0, 0, 0));
 
         assertThat(remaining()).containsExactly(newest, gone);
         assertThat(storage.list("").stream().filter(item -> item.name().startsWith("b-")))
@@ -82,10 +82,10 @@ final class PruneTest {
         String drilled = add(0, null);
         add(1, null);
         try (RepositoryLock lock = repository.lockShared("backup drill", ignored -> {})) {
-            repository.record(lock, drilled, CatalogueEntry.Outcome.good(7, CatalogueEntry.Proof.RESTORED));
+            repository.record(lock, drilled, BackupCheckResult.good(7, VerificationLevel.RESTORED));
         }
 
-        prune(new KeepPolicy(1, 0, 0, 0, 0));
+        prune(new BackupRetentionPolicy(1, 0, 0, 0, 0));
 
         assertThat(remaining()).doesNotContain(drilled);
         assertThat(repository.lastDrills().of(Optional.of("one")).good().backup())
@@ -99,7 +99,7 @@ final class PruneTest {
         add(1, null);
         Files.writeString(directory.resolve("b-2026.tar.gz"), "somebody's");
 
-        prune(new KeepPolicy(1, 0, 0, 0, 0));
+        prune(new BackupRetentionPolicy(1, 0, 0, 0, 0));
 
         assertThat(remaining()).hasSize(1);
         assertThat(directory.resolve("b-2026.tar.gz")).hasContent("somebody's");
@@ -113,11 +113,11 @@ final class PruneTest {
         String damaged = add(2, null);
         String newest = add(3, null);
         try (RepositoryLock lock = repository.lockShared("repo check", ignored -> {})) {
-            repository.record(lock, unread, CatalogueEntry.Outcome.bad(7, CatalogueEntry.Proof.UNREAD, "I/O error"));
-            repository.record(lock, damaged, CatalogueEntry.Outcome.bad(7, CatalogueEntry.Proof.BYTES, "changed"));
+            repository.record(lock, unread, BackupCheckResult.bad(7, VerificationLevel.UNREAD, "I/O error"));
+            repository.record(lock, damaged, BackupCheckResult.bad(7, VerificationLevel.BYTES, "changed"));
         }
 
-        prune(new KeepPolicy(1, 0, 0, 0, 0));
+        prune(new BackupRetentionPolicy(1, 0, 0, 0, 0));
 
         assertThat(remaining()).containsExactly(unread, continuing, newest);
     }

@@ -8,11 +8,9 @@ import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.backup.BackupProgress;
 import io.raftkv.backup.BackupVerifier;
 import io.raftkv.backup.BackupWriter;
-import io.raftkv.backup.BackupWriter.WrittenArchive;
+import io.raftkv.backup.WrittenArchive;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.repository.Prune.KeepPolicy;
-import io.raftkv.ctl.repository.RepositoryCheck.ArchiveProof;
 import io.raftkv.ctl.testing.DataDirectoryFixture;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
@@ -47,7 +45,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
     private static final int ROUNDS = 3;
     private static final int PAIRS = 3;
     private static final int TORTURE_PAIRS = 50;
-    private static final KeepPolicy ONE = new KeepPolicy(1, 0, 0, 0, 0);
+    private static final BackupRetentionPolicy ONE = new BackupRetentionPolicy(1, 0, 0, 0, 0);
 
     @TempDir
     private Path data;
@@ -167,7 +165,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
         Repository repository = init();
         Repository other = another();
         try (RepositoryLock lock = sharedLock(repository)) {
-            RepositoryLock.Held held = other.holders().get(0);
+            RepositoryLockFile held = other.holders().get(0);
             assertThat(held.stale()).isFalse();
             assertThat(other.removeLock(held)).isTrue();
 
@@ -254,7 +252,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
                     .noneMatch(each -> each.kind().isProblem());
             try (RepositoryLock lock = sharedLock(next)) {
                 next.sweep(lock);
-                ArchiveProof proof = new ArchiveProof(next, lock, new LocalDisk(), Clock.systemUTC());
+                RepositoryVerifier proof = new RepositoryVerifier(next, lock, new LocalDisk(), Clock.systemUTC());
                 for (CatalogueEntry entry : next.catalogue().entries()) {
                     proof.proveBytes(entry, BackupProgress.NONE);
                 }
@@ -294,7 +292,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
         assertThat(next.storage().list("incoming")).isEmpty();
         assertThat(ids(next)).isNotEmpty();
         try (RepositoryLock lock = sharedLock(next)) {
-            ArchiveProof proof = new ArchiveProof(next, lock, new LocalDisk(), Clock.systemUTC());
+            RepositoryVerifier proof = new RepositoryVerifier(next, lock, new LocalDisk(), Clock.systemUTC());
             for (CatalogueEntry entry : next.catalogue().entries()) {
                 proof.proveBytes(entry, BackupProgress.NONE);
             }
@@ -326,7 +324,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
         repository.storage().delete(id + ".tar.gz");
         Repository other = another();
         try (RepositoryLock lock = sharedLock(other)) {
-            ArchiveProof proof = new ArchiveProof(other, lock, new LocalDisk(), Clock.systemUTC());
+            RepositoryVerifier proof = new RepositoryVerifier(other, lock, new LocalDisk(), Clock.systemUTC());
 
             assertThatThrownBy(() -> proof.proveBytes(other.require(id), BackupProgress.NONE))
                     .isInstanceOf(BackupInvalidException.class)

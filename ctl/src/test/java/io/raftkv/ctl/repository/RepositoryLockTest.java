@@ -6,8 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.hosts.ProcessIdentity;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.repository.RepositoryLock.LockHolder;
-import io.raftkv.ctl.repository.RepositoryLock.LockTimes;
+import io.raftkv.ctl.testing.Await;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,7 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class RepositoryLockTest {
-    private static final LockTimes NEVER_SIGNS = new LockTimes(Duration.ofHours(8), Duration.ofHours(1));
+    private static final RepositoryLockTiming NEVER_SIGNS =
+            new RepositoryLockTiming(Duration.ofHours(8), Duration.ofHours(1));
 
     @TempDir
     private Path directory;
@@ -41,21 +41,21 @@ final class RepositoryLockTest {
     }
 
     private Path onlyLock() throws IOException {
-        List<RepositoryStorage.Item> locks = storage.list(RepositoryLock.DIRECTORY);
+        List<StorageItem> locks = storage.list(RepositoryLock.DIRECTORY);
         assertThat(locks).hasSize(1);
         return directory.resolve("repo/locks").resolve(locks.get(0).name());
     }
 
-    private void foreignLock(LockHolder holder, Duration age) throws IOException {
+    private void foreignLock(RepositoryLockHolder holder, Duration age) throws IOException {
         storage.create("locks/foreign.json", holder.encode());
         Files.setLastModifiedTime(
                 directory.resolve("repo/locks/foreign.json"),
                 FileTime.from(Instant.now().minus(age)));
     }
 
-    private LockHolder holder(ProcessIdentity process, String namespace) throws IOException {
-        LockHolder own = LockHolder.ofThisProcess("backup prune", true, Instant.now());
-        return new LockHolder(
+    private RepositoryLockHolder holder(ProcessIdentity process, String namespace) throws IOException {
+        RepositoryLockHolder own = RepositoryLockHolder.ofThisProcess("backup prune", true, Instant.now());
+        return new RepositoryLockHolder(
                 own.operation(), true, "eva", "ops7", process, namespace, own.sinceMillis(), null, null, null);
     }
 
@@ -85,7 +85,7 @@ final class RepositoryLockTest {
     @Test
     void shouldTakeOverFromAProcessThatIsKnownToBeGone() throws IOException {
         ProcessIdentity self = ProcessIdentity.ofThisProcess();
-        LockHolder own = LockHolder.ofThisProcess("x", true, Instant.now());
+        RepositoryLockHolder own = RepositoryLockHolder.ofThisProcess("x", true, Instant.now());
         ProcessIdentity gone = new ProcessIdentity(self.pid(), self.startTicks() - 1, self.bootId());
         foreignLock(holder(gone, own.pidNamespace()), Duration.ZERO);
 
@@ -99,8 +99,8 @@ final class RepositoryLockTest {
     @Test
     void shouldNotJudgeAProcessOfAnotherBootOrContainer() throws IOException {
         ProcessIdentity self = ProcessIdentity.ofThisProcess();
-        LockHolder own = LockHolder.ofThisProcess("x", true, Instant.now());
-        for (LockHolder other : List.of(
+        RepositoryLockHolder own = RepositoryLockHolder.ofThisProcess("x", true, Instant.now());
+        for (RepositoryLockHolder other : List.of(
                 holder(new ProcessIdentity(1, 1, "another-boot"), own.pidNamespace()),
                 holder(new ProcessIdentity(self.pid(), 1, self.bootId()), "pid:[1]"))) {
             foreignLock(other, Duration.ofHours(7));
@@ -131,12 +131,12 @@ final class RepositoryLockTest {
 
     @Test
     void shouldSignThatItLives() throws Exception {
-        LockTimes quick = new LockTimes(Duration.ofMinutes(5), Duration.ofMillis(20));
+        RepositoryLockTiming quick = new RepositoryLockTiming(Duration.ofMinutes(5), Duration.ofMillis(20));
         try (RepositoryLock lock = Repository.open(storage, quick).lockShared("backup create", takenOver::add)) {
             Path file = onlyLock();
             FileTime longAgo = FileTime.from(Instant.now().minus(Duration.ofHours(1)));
             Files.setLastModifiedTime(file, longAgo);
-            io.raftkv.ctl.testing.Await.that(
+            Await.that(
                     "a sign of life",
                     Duration.ofSeconds(30),
                     () -> Files.getLastModifiedTime(file).compareTo(longAgo) > 0);
@@ -147,12 +147,12 @@ final class RepositoryLockTest {
     /** Everything that could sign was stopped with the process: the file is there, and nobody may rely on it. */
     @Test
     void shouldGiveUpBeforeOthersMayTakeOver() throws Exception {
-        LockTimes times = new LockTimes(Duration.ofMillis(400), Duration.ofMillis(100));
+        RepositoryLockTiming times = new RepositoryLockTiming(Duration.ofMillis(400), Duration.ofMillis(100));
         StoppedStorage stopped = new StoppedStorage(storage);
         try (RepositoryLock lock = Repository.open(stopped, times).lockShared("backup create", takenOver::add)) {
             lock.requireHeld();
             stopped.stop();
-            io.raftkv.ctl.testing.Await.that("trust to end", Duration.ofSeconds(30), () -> {
+            Await.that("trust to end", Duration.ofSeconds(30), () -> {
                 try {
                     lock.requireHeld();
                     return false;

@@ -50,9 +50,7 @@ public abstract class RepositoryStorageContract {
     }
 
     static List<String> names(RepositoryStorage storage, String directory) throws IOException {
-        return storage.list(directory).stream()
-                .map(RepositoryStorage.Item::name)
-                .toList();
+        return storage.list(directory).stream().map(StorageItem::name).toList();
     }
 
     private static Instant modified(RepositoryStorage storage) throws IOException {
@@ -88,12 +86,12 @@ public abstract class RepositoryStorageContract {
         assertThat(other.read("catalogue/b.json")).contains(bytes("short"));
         assertThat(other.read("catalogue/a.json")).contains(new byte[0]);
         assertThat(other.list("catalogue"))
-                .extracting(RepositoryStorage.Item::name, RepositoryStorage.Item::sizeBytes)
+                .extracting(StorageItem::name, StorageItem::sizeBytes)
                 .containsExactly(
                         org.assertj.core.groups.Tuple.tuple("a.json", 0L),
                         org.assertj.core.groups.Tuple.tuple("b.json", 5L));
         assertThat(other.list(""))
-                .extracting(RepositoryStorage.Item::name, RepositoryStorage.Item::directory)
+                .extracting(StorageItem::name, StorageItem::directory)
                 .containsExactly(
                         org.assertj.core.groups.Tuple.tuple("catalogue", true),
                         org.assertj.core.groups.Tuple.tuple("mark.json", false));

@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.restore.JoinOrder.FounderChoice;
-import io.raftkv.ctl.restore.JoinOrder.FounderChoice.Candidate;
-import io.raftkv.ctl.restore.JoinOrder.Joiner;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -17,27 +14,27 @@ import org.junit.jupiter.api.Test;
  * A restored cluster begins with the one node whose own configuration makes it found: any other would wait for ever.
  */
 final class FounderChoiceTest {
-    private static Joiner joiner(String node, String... asks) {
-        return new Joiner(node, url(node), List.of(asks), "/etc/raftkv/config.yaml");
+    private static NodeJoinSettings joiner(String node, String... asks) {
+        return new NodeJoinSettings(node, url(node), List.of(asks), "/etc/raftkv/config.yaml");
     }
 
     private static String url(String node) {
         return "http://" + node + ":8080";
     }
 
-    private static Candidate founder(String node, String... asks) {
-        return new Candidate(joiner(node, asks), Optional.of(true), Optional.of(true));
+    private static BootstrapCandidate founder(String node, String... asks) {
+        return new BootstrapCandidate(joiner(node, asks), Optional.of(true), Optional.of(true));
     }
 
-    private static Candidate other(String node, String... asks) {
-        return new Candidate(joiner(node, asks), Optional.of(true), Optional.of(false));
+    private static BootstrapCandidate other(String node, String... asks) {
+        return new BootstrapCandidate(joiner(node, asks), Optional.of(true), Optional.of(false));
     }
 
-    private static List<String> order(Candidate... nodes) {
-        return FounderChoice.order(List.of(nodes), Set.of(url("left-out")));
+    private static List<String> order(BootstrapCandidate... nodes) {
+        return BootstrapNodeSelector.order(List.of(nodes), Set.of(url("left-out")));
     }
 
-    private static void assertRefused(String reason, String remedy, Candidate... nodes) {
+    private static void assertRefused(String reason, String remedy, BootstrapCandidate... nodes) {
         assertThatThrownBy(() -> order(nodes))
                 .hasMessageContaining(reason)
                 .isInstanceOfSatisfying(CtlException.class, refusal -> {
@@ -54,7 +51,7 @@ final class FounderChoiceTest {
 
     @Test
     void shouldTakeANodeWithoutRaftForAFounderThatStaysAlone() {
-        Candidate alone = new Candidate(joiner("a"), Optional.of(false), Optional.of(false));
+        BootstrapCandidate alone = new BootstrapCandidate(joiner("a"), Optional.of(false), Optional.of(false));
 
         assertThat(order(alone)).containsExactly("a");
         assertRefused(
@@ -73,8 +70,8 @@ final class FounderChoiceTest {
     /** What it lacks it will say itself when it starts; what is known of the others still counts. */
     @Test
     void shouldHopeForANodeWhoseConfigurationCannotBeRead() {
-        Candidate unread =
-                new Candidate(new Joiner("b", url("b"), null, "its configuration"), Optional.empty(), Optional.empty());
+        BootstrapCandidate unread = new BootstrapCandidate(
+                new NodeJoinSettings("b", url("b"), null, "its configuration"), Optional.empty(), Optional.empty());
 
         assertThat(order(other("a", url("b")), unread)).containsExactly("b", "a");
         assertThat(order(unread, founder("a"))).containsExactly("a", "b");

@@ -11,9 +11,7 @@ import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.Host;
 import io.raftkv.ctl.hosts.Hosts;
 import io.raftkv.ctl.hosts.OfflineAgent;
-import io.raftkv.ctl.journal.Step.ProgressListener;
-import io.raftkv.ctl.restore.RestoreParameters.Point;
-import io.raftkv.ctl.restore.Unpacker.HostUnpacker;
+import io.raftkv.ctl.journal.ProgressListener;
 import io.raftkv.ctl.testing.DataDirectoryFixture;
 import io.raftkv.disk.LocalDisk;
 import java.nio.file.Files;
@@ -48,7 +46,7 @@ final class HostUnpackerTest {
         RestorePoint point = new RestorePointSearch(new LocalDisk(), Optional.empty())
                 .find(List.of(archive), RestoreTarget.LATEST, BackupProgress.NONE);
         RestoreParameters parameters = new RestoreParameters(
-                archive.toString(), List.of(), null, Point.of(point), null, "prod", List.of(), 0, null);
+                archive.toString(), List.of(), null, RestorePointSummary.of(point), null, "prod", List.of(), 0, null);
         Path program = Files.writeString(home.resolve("agent"), AGENT.formatted(home));
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
         Path staging = Files.createDirectory(home.resolve("staging"));

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.restore.JoinOrder.Joiner;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -13,8 +12,8 @@ import org.junit.jupiter.api.Test;
 final class JoinOrderTest {
     private static final Set<String> LOST = Set.of("http://lost:8080");
 
-    private static Joiner joiner(String node, String... asks) {
-        return new Joiner(node, url(node), List.of(asks), "/etc/raftkv/config.yaml");
+    private static NodeJoinSettings joiner(String node, String... asks) {
+        return new NodeJoinSettings(node, url(node), List.of(asks), "/etc/raftkv/config.yaml");
     }
 
     private static String url(String node) {
@@ -23,7 +22,7 @@ final class JoinOrderTest {
 
     @Test
     void shouldLetEachAskWhoIsThereAlready() {
-        List<Joiner> joiners = List.of(
+        List<NodeJoinSettings> joiners = List.of(
                 joiner("c", url("b")), joiner("b", url("lost"), url("a")), joiner("a", url("lost"), url("first")));
 
         assertThat(JoinOrder.of(url("first"), joiners, LOST)).containsExactly("a", "b", "c");
@@ -49,7 +48,7 @@ final class JoinOrderTest {
     void shouldTrustAddressesThatTheInventoryDoesNotKnow() {
         assertThat(JoinOrder.of(url("first"), List.of(joiner("a", "http://balancer:80")), LOST))
                 .containsExactly("a");
-        assertThat(JoinOrder.of(url("first"), List.of(new Joiner("a", url("a"), null, "its file")), LOST))
+        assertThat(JoinOrder.of(url("first"), List.of(new NodeJoinSettings("a", url("a"), null, "its file")), LOST))
                 .as("a configuration that could not be read")
                 .containsExactly("a");
     }

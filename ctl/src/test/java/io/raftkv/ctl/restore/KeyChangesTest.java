@@ -7,10 +7,8 @@ import io.raftkv.command.Bytes;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.client.AgentException;
 import io.raftkv.ctl.client.KeyLife;
-import io.raftkv.ctl.client.KeyQuery.WriteCondition;
+import io.raftkv.ctl.client.WriteCondition;
 import io.raftkv.ctl.context.Context;
-import io.raftkv.ctl.restore.KeyChanges.Kind;
-import io.raftkv.ctl.restore.KeyChanges.Written;
 import io.raftkv.ctl.testing.FakeCluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -66,7 +64,7 @@ final class KeyChangesTest {
             KeyChanges changes = KeyChanges.compare(
                     then, now, List.of("app/n", "nowhere/"), List.of("app/a", key), directory.resolve("changes"));
 
-            assertThat(changes.found(Kind.DELETED).shown()).containsExactly("app/a");
+            assertThat(changes.found(KeyDiffKind.DELETED).shown()).containsExactly("app/a");
             assertThat(changes.absent())
                     .containsExactly(
                             new AbsentKey("nowhere/", null),
@@ -92,7 +90,7 @@ final class KeyChangesTest {
 
             KeyChanges changes =
                     KeyChanges.compare(then, now, List.of("l/"), List.of("named"), directory.resolve("changes"));
-            Written written = changes.write(now, kind -> true, () -> {});
+            KeyRestoreResult written = changes.write(now, kind -> true, () -> {});
 
             assertThat(written.count()).isEqualTo(1);
             assertThat(present.value("l/plain")).isEqualTo("then");
@@ -146,8 +144,8 @@ final class KeyChangesTest {
                 put(now, key(i), random.nextBoolean() ? before : random.nextInt(3));
             }
             put(now, "other", 1);
-            Set<Kind> wanted = EnumSet.of(Kind.DELETED);
-            for (Kind kind : List.of(Kind.CHANGED, Kind.CREATED)) {
+            Set<KeyDiffKind> wanted = EnumSet.of(KeyDiffKind.DELETED);
+            for (KeyDiffKind kind : List.of(KeyDiffKind.CHANGED, KeyDiffKind.CREATED)) {
                 if (random.nextBoolean()) {
                     wanted.add(kind);
                 }
@@ -160,7 +158,7 @@ final class KeyChangesTest {
                 meanwhile.add(key(random.nextInt(KEYS)));
             }
             meanwhile.forEach(key -> put(now, key, 9));
-            Written written = changes.write(now, wanted::contains, () -> {});
+            KeyRestoreResult written = changes.write(now, wanted::contains, () -> {});
 
             assertThat(meanwhile).containsAll(written.leftAlone().shown());
             for (int i = 0; i < KEYS; i++) {
@@ -169,7 +167,8 @@ final class KeyChangesTest {
                 if (meanwhile.contains(key(i))) {
                     assertThat(after).as(key(i)).isEqualTo(9);
                 } else if (before != after) {
-                    Kind left = before == 0 ? Kind.CREATED : after == 0 ? Kind.DELETED : Kind.CHANGED;
+                    KeyDiffKind left =
+                            before == 0 ? KeyDiffKind.CREATED : after == 0 ? KeyDiffKind.DELETED : KeyDiffKind.CHANGED;
                     assertThat(wanted).as(key(i)).doesNotContain(left);
                 }
             }

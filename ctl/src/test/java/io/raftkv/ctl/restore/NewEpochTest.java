@@ -3,18 +3,19 @@ package io.raftkv.ctl.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkv.api.DrainResponse;
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.NodeApi.DrainResponse;
 import io.raftkv.ctl.cluster.Node;
+import io.raftkv.ctl.cluster.NodeProgress;
 import io.raftkv.ctl.cluster.Patience;
+import io.raftkv.ctl.hosts.LogQuery;
 import io.raftkv.ctl.hosts.NodeFiles;
 import io.raftkv.ctl.hosts.Service;
-import io.raftkv.ctl.hosts.Service.LogQuery;
-import io.raftkv.ctl.hosts.Service.ServiceStatus;
+import io.raftkv.ctl.hosts.ServiceState;
+import io.raftkv.ctl.hosts.ServiceStatus;
 import io.raftkv.ctl.hosts.Software;
-import io.raftkv.ctl.journal.Step.ProgressListener;
+import io.raftkv.ctl.journal.ProgressListener;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.restore.NewEpoch.StartStep;
 import io.raftkv.ctl.testing.SimulatedCluster;
 import io.raftkv.move.DataPlace;
 import java.io.IOException;
@@ -87,9 +88,9 @@ final class NewEpochTest {
         }
 
         @Override
-        public Optional<Progress> progress() {
+        public Optional<NodeProgress> progress() {
             long applied = replays ? LOOKS - looksUntilReady : 1;
-            return Optional.of(new Progress(Optional.of(1L), applied, LOOKS));
+            return Optional.of(new NodeProgress(Optional.of(1L), applied, LOOKS));
         }
 
         @Override
@@ -110,7 +111,7 @@ final class NewEpochTest {
 
         @Override
         public ServiceStatus status() {
-            return new ServiceStatus(ServiceStatus.State.RUNNING, Optional.empty(), "running");
+            return new ServiceStatus(ServiceState.RUNNING, Optional.empty(), "running");
         }
 
         @Override
@@ -132,7 +133,7 @@ final class NewEpochTest {
     }
 
     private static void start(NewEpoch epoch, int node, ProgressListener listener) throws IOException {
-        new StartStep("start", epoch, node).act(listener);
+        new StartInNewEpochStep("start", epoch, node).act(listener);
     }
 
     @Test

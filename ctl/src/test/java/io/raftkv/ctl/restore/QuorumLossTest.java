@@ -6,10 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.restore.SurvivorChoice.Survivor;
-import io.raftkv.ctl.restore.SurvivorChoice.Survivor.Extent;
-import io.raftkv.ctl.restore.SurvivorChoice.Survivor.Health;
-import io.raftkv.ctl.restore.SurvivorChoice.Survivor.Member;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -26,7 +22,7 @@ final class QuorumLossTest {
                 clusters++;
                 QuorumLoss loss = cluster(voters, states);
                 long whole = loss.survivors().stream()
-                        .filter(each -> each.health() == Health.WHOLE)
+                        .filter(each -> each.health() == SurvivorHealth.WHOLE)
                         .count();
                 if (!loss.survivors().isEmpty() && 2 * whole <= voters) {
                     assertThatCode(loss::require)
@@ -43,12 +39,12 @@ final class QuorumLossTest {
 
     private static QuorumLoss cluster(int voters, int states) {
         List<Survivor> survivors = new ArrayList<>();
-        List<Member> members = new ArrayList<>();
+        List<KnownMember> members = new ArrayList<>();
         int rest = states;
         for (int number = 1; number <= voters; number++, rest /= 3) {
-            members.add(new Member("node" + number, true));
+            members.add(new KnownMember("node" + number, true));
             if (rest % 3 > 0) {
-                Health health = rest % 3 == 1 ? Health.WHOLE : Health.UNUSABLE;
+                SurvivorHealth health = rest % 3 == 1 ? SurvivorHealth.WHOLE : SurvivorHealth.UNUSABLE;
                 survivors.add(SurvivorChoiceTest.survivor("node" + number, 1, 1, health));
             }
         }
@@ -66,10 +62,10 @@ final class QuorumLossTest {
 
     @Test
     void shouldNotCountTheVoteOfWhoHasNone() {
-        List<Member> members =
-                List.of(new Member("node1", true), new Member("node2", true), new Member("node3", false));
-        Survivor voter = SurvivorChoiceTest.survivor("node1", 1, 1, Health.WHOLE);
-        Survivor learner = SurvivorChoiceTest.survivor("node3", 1, 1, Health.WHOLE);
+        List<KnownMember> members = List.of(
+                new KnownMember("node1", true), new KnownMember("node2", true), new KnownMember("node3", false));
+        Survivor voter = SurvivorChoiceTest.survivor("node1", 1, 1, SurvivorHealth.WHOLE);
+        Survivor learner = SurvivorChoiceTest.survivor("node3", 1, 1, SurvivorHealth.WHOLE);
 
         assertThatCode(new QuorumLoss(List.of(voter, learner), Set.of(), members)::require)
                 .doesNotThrowAnyException();
@@ -77,10 +73,11 @@ final class QuorumLossTest {
 
     @Test
     void shouldSayWhatToStartInstead() {
-        List<Member> members = List.of(new Member("node1", true), new Member("node2", true), new Member("node3", true));
+        List<KnownMember> members =
+                List.of(new KnownMember("node1", true), new KnownMember("node2", true), new KnownMember("node3", true));
         List<Survivor> survivors = List.of(
-                SurvivorChoiceTest.survivor("node1", 1, 1, Health.WHOLE),
-                SurvivorChoiceTest.survivor("node2", 1, 1, Health.WHOLE));
+                SurvivorChoiceTest.survivor("node1", 1, 1, SurvivorHealth.WHOLE),
+                SurvivorChoiceTest.survivor("node2", 1, 1, SurvivorHealth.WHOLE));
 
         assertThat(refusal(new QuorumLoss(survivors, Set.of("node2"), members)).remedy())
                 .hasValue("start the stopped nodes to regain quorum without data loss: raftkvctl node start node2");
@@ -88,8 +85,9 @@ final class QuorumLossTest {
 
     @Test
     void shouldRefuseSurvivorsOfTwoClusters() {
-        Survivor one = SurvivorChoiceTest.survivor("node1", 1, 1, Health.WHOLE);
-        Survivor other = new Survivor("node2", "d", 1, Extent.told(1, 1), Health.WHOLE, 0, null, List.of());
+        Survivor one = SurvivorChoiceTest.survivor("node1", 1, 1, SurvivorHealth.WHOLE);
+        Survivor other =
+                new Survivor("node2", "d", 1, SurvivorLogExtent.told(1, 1), SurvivorHealth.WHOLE, 0, null, List.of());
 
         assertThatThrownBy(new QuorumLoss(List.of(one, other), Set.of(), List.of())::require)
                 .hasMessageContaining("node1 belongs to cluster c, node2 belongs to cluster d");
@@ -98,9 +96,12 @@ final class QuorumLossTest {
     /** Its agent runs and answers, and the files of it would say no more than that it was left behind. */
     @Test
     void shouldNotCountWhatIsLeftOfAnEarlierEpoch() {
-        List<Member> members = List.of(new Member("node1", true), new Member("node2", true), new Member("node3", true));
-        Survivor member = new Survivor("node2", "c", 2, Extent.told(9, 9), Health.WHOLE, 0, null, members);
-        Survivor old = new Survivor("node3", "c", 1, Extent.told(9, 9), Health.WHOLE, 0, null, members);
+        List<KnownMember> members =
+                List.of(new KnownMember("node1", true), new KnownMember("node2", true), new KnownMember("node3", true));
+        Survivor member =
+                new Survivor("node2", "c", 2, SurvivorLogExtent.told(9, 9), SurvivorHealth.WHOLE, 0, null, members);
+        Survivor old =
+                new Survivor("node3", "c", 1, SurvivorLogExtent.told(9, 9), SurvivorHealth.WHOLE, 0, null, members);
 
         assertThatCode(new QuorumLoss(List.of(member, old), Set.of(), members)::require)
                 .doesNotThrowAnyException();
@@ -108,9 +109,11 @@ final class QuorumLossTest {
 
     @Test
     void shouldRefuseWhenSomebodyElseIsAhead() {
-        Survivor fenced = new Survivor("node2", "c", 1, Extent.told(1, 1), Health.UNUSABLE, 7, "superseded", List.of());
-        Survivor old = SurvivorChoiceTest.survivor("node1", 1, 1, Health.WHOLE);
-        Survivor ahead = new Survivor("node1", "c", 7, Extent.told(1, 1), Health.WHOLE, 0, null, List.of());
+        Survivor fenced = new Survivor(
+                "node2", "c", 1, SurvivorLogExtent.told(1, 1), SurvivorHealth.UNUSABLE, 7, "superseded", List.of());
+        Survivor old = SurvivorChoiceTest.survivor("node1", 1, 1, SurvivorHealth.WHOLE);
+        Survivor ahead =
+                new Survivor("node1", "c", 7, SurvivorLogExtent.told(1, 1), SurvivorHealth.WHOLE, 0, null, List.of());
 
         assertThatThrownBy(new QuorumLoss(List.of(old, fenced), Set.of(), List.of())::require)
                 .hasMessageContaining("node2 is outdated");

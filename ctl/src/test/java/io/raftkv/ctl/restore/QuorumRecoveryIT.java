@@ -7,7 +7,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.ctl.client.AgentClient;
-import io.raftkv.ctl.client.KeyQuery.WriteCondition;
+import io.raftkv.ctl.client.WriteCondition;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.output.CtlException;
 import io.raftkv.ctl.testing.Await;

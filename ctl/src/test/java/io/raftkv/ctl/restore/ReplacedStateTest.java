@@ -4,21 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
-import io.raftkv.command.Command.Mutation;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandGroup;
+import io.raftkv.command.Mutation;
 import io.raftkv.command.Space;
 import io.raftkv.ctl.cluster.ClusterStatus;
-import io.raftkv.ctl.cluster.ClusterStatus.Verdict;
+import io.raftkv.ctl.cluster.ClusterVerdict;
 import io.raftkv.ctl.restore.ReplacedCluster.ReplacedState;
-import io.raftkv.ctl.restore.RestoreParameters.Point;
-import io.raftkv.ctl.restore.RestoreSelection.RestoreSubject;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.wal.Wal;
-import io.raftkv.wal.Wal.WalListener;
-import io.raftkv.wal.Wal.WalOptions;
 import io.raftkv.wal.WalEntry;
-import io.raftkv.wal.WalEntry.EntryType;
+import io.raftkv.wal.WalEntryType;
+import io.raftkv.wal.WalListener;
+import io.raftkv.wal.WalOptions;
 import io.raftkv.wal.WalRecovery;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ReplacedStateTest {
     private static final UUID CLUSTER = UUID.fromString("7f3a0000-0000-4000-8000-000000000001");
     private static final ClusterStatus SILENT =
-            new ClusterStatus("prod", null, null, Verdict.UNREACHABLE, "", null, 0, 0, List.of(), List.of());
+            new ClusterStatus("prod", null, null, ClusterVerdict.UNREACHABLE, "", null, 0, 0, List.of(), List.of());
 
     @TempDir
     private Path home;
@@ -54,15 +52,15 @@ final class ReplacedStateTest {
                 .wal()) {
             for (long index = 1; index <= lastIndex; index++) {
                 byte[] payload = CommandCodec.encode(group);
-                wal.append(List.of(new WalEntry(1, index, EntryType.DATA, group.stampMillis(), payload)));
+                wal.append(List.of(new WalEntry(1, index, WalEntryType.DATA, group.stampMillis(), payload)));
             }
         }
         return directory;
     }
 
-    private static RestoreSubject backupUpTo(long index) {
-        Point point = new Point(CLUSTER.toString(), 1, index, 1000, "00", 7, 0, List.of());
-        return new RestoreSubject(List.of(), point, 1, 0, Optional.empty());
+    private static RestorePreview backupUpTo(long index) {
+        RestorePointSummary point = new RestorePointSummary(CLUSTER.toString(), 1, index, 1000, "00", 7, 0, List.of());
+        return new RestorePreview(List.of(), point, 1, 0, Optional.empty());
     }
 
     private static Optional<ReplacedState> of(Map<String, Path> local) {

@@ -4,15 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.Json;
 import io.raftkv.ctl.journal.JournalRecord;
+import io.raftkv.ctl.journal.JournalRetention;
+import io.raftkv.ctl.journal.LockedOperation;
 import io.raftkv.ctl.journal.Operation;
 import io.raftkv.ctl.journal.OperationStore;
-import io.raftkv.ctl.journal.OperationStore.OpenOperation;
-import io.raftkv.ctl.journal.OperationStore.Retention;
 import io.raftkv.ctl.journal.Operator;
 import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.journal.Step;
-import io.raftkv.ctl.restore.RestoreParameters.Place;
-import io.raftkv.ctl.restore.RestoreParameters.Point;
 import io.raftkv.ctl.testing.NamedStep;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
@@ -32,7 +30,7 @@ final class RestoreKindTest {
     @TempDir
     private Path directory;
 
-    private OpenOperation open;
+    private LockedOperation open;
     private final RestoreKind kind = new RestoreKind(null);
 
     @BeforeEach
@@ -41,10 +39,12 @@ final class RestoreKindTest {
                 "/backup/a.tar.gz",
                 List.of(),
                 null,
-                new Point("7f3a", 1, 100, 1000, "00", 7, 0, List.of()),
+                new RestorePointSummary("7f3a", 1, 100, 1000, "00", 7, 0, List.of()),
                 null,
                 "prod",
-                List.of(new Place("node1", "/data", "/data.backup.1", true), new Place("node2", "/data", null, true)),
+                List.of(
+                        new RestoreDestination("node1", "/data", "/data.backup.1", true),
+                        new RestoreDestination("node2", "/data", null, true)),
                 0,
                 null);
         assertThat(parameters.foundingStep()).isEqualTo(FOUNDS);
@@ -59,7 +59,7 @@ final class RestoreKindTest {
                 Json.mapper().valueToTree(parameters),
                 steps,
                 List.of());
-        open = new OperationStore(new LocalDisk(), directory, Clock.systemUTC(), Retention.DEFAULT)
+        open = new OperationStore(new LocalDisk(), directory, Clock.systemUTC(), JournalRetention.DEFAULT)
                 .begin(procedure, "9f2c", "prod", new Operator("eva", null, "ops1", null), "test");
     }
 

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.Json;
 import io.raftkv.ctl.journal.Procedure;
-import io.raftkv.ctl.restore.RestoreParameters.Place;
-import io.raftkv.ctl.restore.RestoreParameters.Point;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
@@ -14,8 +12,8 @@ import org.junit.jupiter.api.Test;
 /** What a journal keeps has to be understood by the next version of the program, too. */
 final class RestoreParametersTest {
     private static final String CLUSTER = "7f3a0000-0000-4000-8000-000000000001";
-    private static final Point POINT =
-            new Point(CLUSTER, 42, 100, 1100, "00112233445566778899aabbccddeeff", 7, 40, List.of());
+    private static final RestorePointSummary POINT =
+            new RestorePointSummary(CLUSTER, 42, 100, 1100, "00112233445566778899aabbccddeeff", 7, 40, List.of());
 
     @Test
     void shouldUnderstandAJournalThatKnowsOneArchiveOnly() throws Exception {
@@ -41,7 +39,7 @@ final class RestoreParametersTest {
                 POINT,
                 CLUSTER,
                 "prod",
-                List.of(new Place("node1", "/d", "/e", true)),
+                List.of(new RestoreDestination("node1", "/d", "/e", true)),
                 4096,
                 "sftp://host/srv");
 

@@ -6,9 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.api.ExitCode;
 import io.raftkv.command.LogPosition;
 import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.restore.SurvivorChoice.Survivor;
-import io.raftkv.ctl.restore.SurvivorChoice.Survivor.Extent;
-import io.raftkv.ctl.restore.SurvivorChoice.Survivor.Health;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -26,7 +23,7 @@ final class SurvivorChoiceTest {
         for (List<Survivor> survivors : everyCluster()) {
             clusters++;
             List<Survivor> usable = survivors.stream()
-                    .filter(each -> each.health() != Health.UNUSABLE)
+                    .filter(each -> each.health() != SurvivorHealth.UNUSABLE)
                     .toList();
             if (usable.isEmpty()) {
                 assertThatThrownBy(() -> SurvivorChoice.among(survivors, Optional.empty()))
@@ -57,7 +54,7 @@ final class SurvivorChoiceTest {
     /** A log that grew longer in an older term holds what the newer one has replaced. */
     @Test
     void shouldCompareABackupAsTwoLogsAreCompared() {
-        Survivor survivor = survivor("a", 4, 120, Health.WHOLE);
+        Survivor survivor = survivor("a", 4, 120, SurvivorHealth.WHOLE);
 
         assertThat(survivor.isBehind(1, new LogPosition(5, 100)))
                 .as("later term")
@@ -73,7 +70,8 @@ final class SurvivorChoiceTest {
         assertThat(survivor.isBehind(0, new LogPosition(9, 900)))
                 .as("older epoch")
                 .isFalse();
-        Survivor running = new Survivor("a", "c", 1, Extent.told(120, 110), Health.WHOLE, 0, null, List.of());
+        Survivor running =
+                new Survivor("a", "c", 1, SurvivorLogExtent.told(120, 110), SurvivorHealth.WHOLE, 0, null, List.of());
         assertThat(running.isBehind(1, new LogPosition(5, 100)))
                 .as("term not known")
                 .isFalse();
@@ -99,9 +97,9 @@ final class SurvivorChoiceTest {
     @Test
     void shouldTakeWhomTheOperatorNamesAndSayWhatThatCosts() {
         List<Survivor> survivors = List.of(
-                survivor("node1", 2, 3, Health.WHOLE),
-                survivor("node2", 1, 9, Health.WHOLE),
-                survivor("node3", 3, 1, Health.UNUSABLE));
+                survivor("node1", 2, 3, SurvivorHealth.WHOLE),
+                survivor("node2", 1, 9, SurvivorHealth.WHOLE),
+                survivor("node3", 3, 1, SurvivorHealth.UNUSABLE));
 
         SurvivorChoice choice = SurvivorChoice.among(survivors, Optional.of("node2"));
 
@@ -119,10 +117,10 @@ final class SurvivorChoiceTest {
         for (int number = 1; number <= SURVIVORS; number++) {
             List<List<Survivor>> larger = new ArrayList<>();
             for (List<Survivor> smaller : clusters) {
-                for (int state = 0; state < 2 * 3 * Health.values().length; state++) {
+                for (int state = 0; state < 2 * 3 * SurvivorHealth.values().length; state++) {
                     List<Survivor> cluster = new ArrayList<>(smaller);
-                    cluster.add(
-                            survivor("node" + number, 1 + state % 2, 1 + state / 2 % 3, Health.values()[state / 6]));
+                    cluster.add(survivor(
+                            "node" + number, 1 + state % 2, 1 + state / 2 % 3, SurvivorHealth.values()[state / 6]));
                     larger.add(cluster);
                 }
             }
@@ -131,8 +129,9 @@ final class SurvivorChoiceTest {
         return clusters;
     }
 
-    static Survivor survivor(String node, long term, long index, Health health) {
-        String problem = health == Health.WHOLE ? null : "broken";
-        return new Survivor(node, "c", 1, new Extent(term, index, null, 0, null), health, 0, problem, List.of());
+    static Survivor survivor(String node, long term, long index, SurvivorHealth health) {
+        String problem = health == SurvivorHealth.WHOLE ? null : "broken";
+        return new Survivor(
+                node, "c", 1, new SurvivorLogExtent(term, index, null, 0, null), health, 0, problem, List.of());
     }
 }

@@ -1,26 +1,19 @@
 package io.raftkv.ctl.review;
 
-import io.raftkv.api.HistoryApi.Event;
-import io.raftkv.api.HistoryApi.Measure;
-import io.raftkv.api.HistoryApi.Sample;
-import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.api.HistoryEvent;
+import io.raftkv.api.HistoryMetric;
+import io.raftkv.api.HistoryResolution;
+import io.raftkv.api.HistorySample;
 import io.raftkv.ctl.access.Protection;
 import io.raftkv.ctl.backup.ScheduledRuns;
 import io.raftkv.ctl.client.CertificateExpiry;
+import io.raftkv.ctl.cluster.ClusterFinding;
 import io.raftkv.ctl.cluster.ClusterStatus;
-import io.raftkv.ctl.cluster.ClusterStatus.Finding;
+import io.raftkv.ctl.cluster.ClusterVerdict;
 import io.raftkv.ctl.cluster.NodeStatus;
-import io.raftkv.ctl.monitor.FiredAlerts.Episode;
+import io.raftkv.ctl.monitor.FiredAlert;
 import io.raftkv.ctl.output.Stretch;
 import io.raftkv.ctl.past.NodePast;
-import io.raftkv.ctl.review.Facts.Backup;
-import io.raftkv.ctl.review.Facts.Credential;
-import io.raftkv.ctl.review.Facts.Guard;
-import io.raftkv.ctl.review.Facts.Request;
-import io.raftkv.ctl.review.Facts.Run;
-import io.raftkv.ctl.review.Facts.Shelf;
-import io.raftkv.ctl.review.Facts.SignOff;
-import io.raftkv.ctl.review.Facts.Snapshots;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,14 +40,14 @@ final class MadeUp {
     Spoiler spoiler = (node, time, figures) -> {};
 
     final Map<String, String> silent = new HashMap<>();
-    final Map<String, List<Event>> events = new HashMap<>();
-    final List<Finding> findings = new ArrayList<>();
-    final List<Request> requests = new ArrayList<>();
-    final List<Run> commands = new ArrayList<>();
+    final Map<String, List<HistoryEvent>> events = new HashMap<>();
+    final List<ClusterFinding> findings = new ArrayList<>();
+    final List<AuditLogRequest> requests = new ArrayList<>();
+    final List<CompletedCommand> commands = new ArrayList<>();
     final Map<Chore, SignOff> signOffs = new EnumMap<>(Chore.class);
-    Seen<Episode> alerts = Seen.of(List.of());
-    Seen<Credential> tokens = Seen.of(List.of(token("ada", 40, 325)));
-    Seen<Shelf> shelves = shelf(ago(5), Optional.of(daysAgo(9)), Optional.empty());
+    Seen<FiredAlert> alerts = Seen.of(List.of());
+    Seen<TokenUsageSummary> tokens = Seen.of(List.of(token("ada", 40, 325)));
+    Seen<ClusterBackupSummary> shelves = shelf(ago(5), Optional.of(daysAgo(9)), Optional.empty());
     Protection protection = Protection.CLOSED;
     Instant certificateEnd = daysAgo(-300);
     /** A fresh 24-hour certificate, which is never due and must not hide the other certificate. */
@@ -63,7 +56,7 @@ final class MadeUp {
     Instant snapshot = ago(2);
 
     interface Spoiler {
-        void spoil(String node, Instant time, Map<Measure, Long> figures);
+        void spoil(String node, Instant time, Map<HistoryMetric, Long> figures);
     }
 
     static Instant ago(long hours) {
@@ -74,13 +67,15 @@ final class MadeUp {
         return ago(24 * days);
     }
 
-    static Credential token(String name, int daysOld, int daysLeft) {
-        return new Credential(name, daysAgo(daysOld), Optional.of(daysAgo(-daysLeft)), true, true, false);
+    static TokenUsageSummary token(String name, int daysOld, int daysLeft) {
+        return new TokenUsageSummary(name, daysAgo(daysOld), Optional.of(daysAgo(-daysLeft)), true, true, false);
     }
 
-    static Seen<Shelf> shelf(Instant newest, Optional<Instant> goodDrill, Optional<Instant> failedDrill) {
-        List<Backup> backups = List.of(new Backup(daysAgo(28), 400 << 20, true), new Backup(newest, 440 << 20, true));
-        return Seen.of(List.of(new Shelf(
+    static Seen<ClusterBackupSummary> shelf(
+            Instant newest, Optional<Instant> goodDrill, Optional<Instant> failedDrill) {
+        List<ReportedBackup> backups =
+                List.of(new ReportedBackup(daysAgo(28), 400 << 20, true), new ReportedBackup(newest, 440 << 20, true));
+        return Seen.of(List.of(new ClusterBackupSummary(
                 "main",
                 "",
                 false,
@@ -95,7 +90,7 @@ final class MadeUp {
 
     void event(String node, Instant time, String code, String... detail) {
         events.computeIfAbsent(node, first -> new ArrayList<>())
-                .add(new Event(
+                .add(new HistoryEvent(
                         time.toEpochMilli(), code, detail.length == 0 ? Map.of() : Map.of(detail[0], detail[1])));
     }
 
@@ -128,7 +123,7 @@ final class MadeUp {
                         "prod",
                         "c0ffee",
                         1L,
-                        ClusterStatus.Verdict.HEALTHY,
+                        ClusterVerdict.HEALTHY,
                         "node1",
                         3L,
                         3,
@@ -136,15 +131,15 @@ final class MadeUp {
                         NODES.stream().map(MadeUp::status).toList(),
                         findings),
                 pasts,
-                History.of(Step.HOUR, pasts.found()),
+                History.of(HistoryResolution.HOUR, pasts.found()),
                 alerts,
                 Seen.of(requests),
                 Seen.of(commands),
                 Seen.of(NODES.stream()
-                        .map(id -> new Snapshots(id, Optional.of(snapshot), 4120))
+                        .map(id -> new NodeSnapshotSummary(id, Optional.of(snapshot), 4120))
                         .toList()),
                 Seen.of(NODES.stream()
-                        .map(id -> new Guard(
+                        .map(id -> new NodeSecuritySummary(
                                 id,
                                 protection,
                                 List.of(shortLived, new CertificateExpiry("node.pem", daysAgo(400), certificateEnd))))
@@ -183,29 +178,31 @@ final class MadeUp {
     }
 
     private NodePast past(String id) {
-        List<Sample> hours = new ArrayList<>();
-        for (Instant time = Step.HOUR.startOf(NOW.minus(age)); time.isBefore(NOW); time = time.plusSeconds(3600)) {
-            Map<Measure, Long> figures = new EnumMap<>(Measure.class);
+        List<HistorySample> hours = new ArrayList<>();
+        for (Instant time = HistoryResolution.HOUR.startOf(NOW.minus(age));
+                time.isBefore(NOW);
+                time = time.plusSeconds(3600)) {
+            Map<HistoryMetric, Long> figures = new EnumMap<>(HistoryMetric.class);
             figures.putAll(Map.of(
-                    Measure.SECONDS,
+                    HistoryMetric.SECONDS,
                     3600L,
-                    Measure.GETS,
+                    HistoryMetric.GETS,
                     1000L,
-                    Measure.PUT_P99_MICROS,
+                    HistoryMetric.PUT_P99_MICROS,
                     3000L,
-                    Measure.KEYS,
+                    HistoryMetric.KEYS,
                     1000L,
-                    Measure.FREE_BYTES,
+                    HistoryMetric.FREE_BYTES,
                     40 * GIB,
-                    Measure.DISK_BYTES,
+                    HistoryMetric.DISK_BYTES,
                     100 * GIB,
-                    Measure.HEAP_BYTES,
+                    HistoryMetric.HEAP_BYTES,
                     GIB / 4,
-                    Measure.HEAP_MAX_BYTES,
+                    HistoryMetric.HEAP_MAX_BYTES,
                     2 * GIB));
             spoiler.spoil(id, time, figures);
             if (!figures.isEmpty()) {
-                hours.add(Sample.of(time, figures));
+                hours.add(HistorySample.of(time, figures));
             }
         }
         return NodePast.of(id, hours, events.getOrDefault(id, List.of()));

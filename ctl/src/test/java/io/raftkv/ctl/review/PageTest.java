@@ -4,11 +4,10 @@ import static io.raftkv.ctl.review.MadeUp.NOW;
 import static io.raftkv.ctl.review.MadeUp.daysAgo;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.api.HistoryApi.Event;
-import io.raftkv.api.HistoryApi.Measure;
-import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.api.HistoryEvent;
+import io.raftkv.api.HistoryMetric;
+import io.raftkv.api.HistoryResolution;
 import io.raftkv.ctl.past.NodePast;
-import io.raftkv.ctl.review.Facts.Request;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,9 +32,9 @@ final class PageTest {
     void shouldKeepTwoYearsSmallWithTheirPeaksAndGaps() throws IOException {
         cluster.age = Duration.ofDays(730);
         cluster.period = cluster.age;
-        Instant hour = Step.HOUR.startOf(daysAgo(400));
+        Instant hour = HistoryResolution.HOUR.startOf(daysAgo(400));
         cluster.spoiler = (node, time, figures) -> {
-            figures.put(Measure.CPU_PERCENT, time.equals(hour) && node.equals("node1") ? 200L : 10L);
+            figures.put(HistoryMetric.CPU_PERCENT, time.equals(hour) && node.equals("node1") ? 200L : 10L);
             if (time.equals(hour) && node.equals("node2")) {
                 figures.clear();
             }
@@ -52,9 +51,9 @@ final class PageTest {
     @Test
     void shouldLoadNothingAndKeepNamesAsText() throws IOException {
         cluster.tokens = Seen.of(List.of(MadeUp.token("<script>\"%s&", 360, 5)));
-        cluster.requests.add(new Request(daysAgo(1), "<img src=x>", "<u>", "POST /admin/snapshot", true, 0));
-        cluster.event("node1", daysAgo(3), Event.STARTED, "version", "1");
-        cluster.event("node1", daysAgo(1), Event.STARTED, "version", "</title><script>");
+        cluster.requests.add(new AuditLogRequest(daysAgo(1), "<img src=x>", "<u>", "POST /admin/snapshot", true, 0));
+        cluster.event("node1", daysAgo(3), HistoryEvent.STARTED, "version", "1");
+        cluster.event("node1", daysAgo(1), HistoryEvent.STARTED, "version", "</title><script>");
 
         assertThat(cluster.html())
                 .contains("&lt;script&gt;&quot;%s&amp;", "&lt;img src=x&gt;", "&lt;/title&gt;")

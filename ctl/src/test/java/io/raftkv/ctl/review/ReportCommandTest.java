@@ -2,7 +2,7 @@ package io.raftkv.ctl.review;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.api.AuditResponse.AuditEntry;
+import io.raftkv.api.AuditEntry;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeCluster;

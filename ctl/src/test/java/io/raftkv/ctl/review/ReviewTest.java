@@ -7,20 +7,15 @@ import static io.raftkv.ctl.review.MadeUp.daysAgo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.HistoryApi.Event;
-import io.raftkv.api.HistoryApi.Measure;
-import io.raftkv.api.HistoryApi.Step;
+import io.raftkv.api.HistoryEvent;
+import io.raftkv.api.HistoryMetric;
+import io.raftkv.api.HistoryResolution;
 import io.raftkv.api.Problem;
 import io.raftkv.ctl.access.Protection;
-import io.raftkv.ctl.cluster.ClusterStatus.Finding;
-import io.raftkv.ctl.cluster.ClusterStatus.Finding.Severity;
-import io.raftkv.ctl.monitor.FiredAlerts.Episode;
+import io.raftkv.ctl.cluster.ClusterFinding;
+import io.raftkv.ctl.cluster.FindingSeverity;
+import io.raftkv.ctl.monitor.FiredAlert;
 import io.raftkv.ctl.past.NodePast;
-import io.raftkv.ctl.review.Chore.Cadence;
-import io.raftkv.ctl.review.Facts.Credential;
-import io.raftkv.ctl.review.Facts.Request;
-import io.raftkv.ctl.review.Facts.Run;
-import io.raftkv.ctl.review.Item.Verdict;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,12 +29,14 @@ import org.junit.jupiter.api.Test;
 final class ReviewTest {
     private final MadeUp cluster = new MadeUp();
 
-    private Verdict verdict(Chore chore) {
+    private ChecklistVerdict verdict(Chore chore) {
         return cluster.item(chore).verdict();
     }
 
     private List<Chore> due() {
-        return cluster.review().with(Verdict.DUE).stream().map(Item::id).toList();
+        return cluster.review().with(ChecklistVerdict.DUE).stream()
+                .map(Item::id)
+                .toList();
     }
 
     @Test
@@ -50,7 +47,9 @@ final class ReviewTest {
         assertThat(Stream.of(Cadence.values()).map(list -> review.of(list).size()))
                 .containsExactly(3, 3, 5, 4);
         assertThat(review.items()).allMatch(item -> item.figure() != null);
-        assertThat(review.items()).extracting(Item::verdict).containsOnly(Verdict.GOOD, Verdict.LATER);
+        assertThat(review.items())
+                .extracting(Item::verdict)
+                .containsOnly(ChecklistVerdict.GOOD, ChecklistVerdict.LATER);
         assertThat(review.exitCode()).isEqualTo(ExitCode.OK);
     }
 
@@ -68,7 +67,7 @@ final class ReviewTest {
 
         assertThat(due()).isEmpty();
         assertThat(cluster.item(Chore.SPEED).trend()).isNull();
-        assertThat(verdict(Chore.RESTORE)).isEqualTo(Verdict.LATER);
+        assertThat(verdict(Chore.RESTORE)).isEqualTo(ChecklistVerdict.LATER);
         assertThat(cluster.item(Chore.CAPACITY).notSeen())
                 .containsExactly("node1, node2, node3: a forecast requires 8 days of history");
     }
@@ -79,7 +78,7 @@ final class ReviewTest {
         cluster.shelves = Seen.absent("no repository was given");
         cluster.alerts = Seen.absent("no Prometheus");
 
-        assertThat(cluster.review().with(Verdict.UNKNOWN))
+        assertThat(cluster.review().with(ChecklistVerdict.UNKNOWN))
                 .extracting(Item::id)
                 .contains(Chore.ALERTS, Chore.ERRORS, Chore.SPEED, Chore.BACKUPS, Chore.RESTORE, Chore.CAPACITY);
         assertThat(cluster.item(Chore.ERRORS).notSeen())
@@ -92,10 +91,10 @@ final class ReviewTest {
 
     @Test
     void shouldKeepACrashDueForADayOrUntilItIsSignedOff() {
-        cluster.event("node2", ago(25), Event.VANISHED);
-        assertThat(verdict(Chore.ERRORS)).isEqualTo(Verdict.NOTE);
+        cluster.event("node2", ago(25), HistoryEvent.VANISHED);
+        assertThat(verdict(Chore.ERRORS)).isEqualTo(ChecklistVerdict.NOTE);
 
-        cluster.event("node2", ago(5), Event.VANISHED);
+        cluster.event("node2", ago(5), HistoryEvent.VANISHED);
         cluster.signOff(Chore.ERRORS, ago(6));
         assertThat(cluster.item(Chore.ERRORS).reasons())
                 .containsExactly("node2 terminated unexpectedly 2 times, most recently on 2026-04-10 04:20");
@@ -107,12 +106,13 @@ final class ReviewTest {
 
     @Test
     void shouldLetNobodySignOffWhatIsStillWrong() {
-        cluster.alerts = Seen.of(List.of(new Episode("FollowerLag", "warning", "node3", daysAgo(3), null)));
+        cluster.alerts = Seen.of(List.of(new FiredAlert("FollowerLag", "warning", "node3", daysAgo(3), null)));
         cluster.shelves = MadeUp.shelf(ago(27), Optional.of(daysAgo(9)), Optional.of(daysAgo(2)));
         cluster.certificateEnd = daysAgo(-13);
         cluster.tokens = Seen.of(List.of(MadeUp.token("billing", 352, 13)));
-        cluster.findings.add(new Finding(Severity.FAILURE, "node1", new Problem("DISK_RESERVE", "no room")));
-        cluster.event("node3", ago(1), Event.SNAPSHOT_FAILED);
+        cluster.findings.add(
+                new ClusterFinding(FindingSeverity.FAILURE, "node1", new Problem("DISK_RESERVE", "no room")));
+        cluster.event("node3", ago(1), HistoryEvent.SNAPSHOT_FAILED);
         Stream.of(Chore.values()).forEach(chore -> cluster.signOff(chore, NOW));
 
         assertThat(due())
@@ -126,24 +126,24 @@ final class ReviewTest {
                         Chore.SECURITY);
 
         cluster.snapshot = NOW;
-        assertThat(verdict(Chore.SNAPSHOTS)).isEqualTo(Verdict.NOTE);
+        assertThat(verdict(Chore.SNAPSHOTS)).isEqualTo(ChecklistVerdict.NOTE);
     }
 
     @Test
     void shouldEndAPersonsTaskWithASignOffOrWithTheCommandThatDoesIt() {
         cluster.age = Duration.ofDays(100);
-        cluster.event("node1", daysAgo(99), Event.STARTED, "version", "1.2.0");
-        cluster.event("node1", daysAgo(93), Event.FAILED);
-        cluster.event("node1", daysAgo(40), Event.STARTED, "version", "1.3.0");
-        cluster.commands.add(new Run(daysAgo(2), "bench run", false));
+        cluster.event("node1", daysAgo(99), HistoryEvent.STARTED, "version", "1.2.0");
+        cluster.event("node1", daysAgo(93), HistoryEvent.FAILED);
+        cluster.event("node1", daysAgo(40), HistoryEvent.STARTED, "version", "1.3.0");
+        cluster.commands.add(new CompletedCommand(daysAgo(2), "bench run", false));
         assertThat(due())
                 .containsExactly(Chore.DOCS, Chore.SECURITY, Chore.PERFORMANCE, Chore.RECOVERY, Chore.RUNBOOKS);
 
         cluster.signOff(Chore.DOCS, daysAgo(39));
         cluster.signOff(Chore.RUNBOOKS, daysAgo(39));
         cluster.signOff(Chore.SECURITY, daysAgo(91));
-        cluster.commands.add(new Run(daysAgo(2), "bench run", true));
-        cluster.commands.add(new Run(daysAgo(2), "restore run", false));
+        cluster.commands.add(new CompletedCommand(daysAgo(2), "bench run", true));
+        cluster.commands.add(new CompletedCommand(daysAgo(2), "restore run", false));
         assertThat(due()).isEmpty();
 
         cluster.signOff(Chore.SECURITY, daysAgo(93));
@@ -154,7 +154,7 @@ final class ReviewTest {
     void shouldCompareWithTheEquallyLongTimeBefore() {
         cluster.spoiler = (node, time, figures) -> {
             if (time.isAfter(ago(30 * 24 + 1))) {
-                figures.putAll(Map.of(Measure.GETS, 1500L, Measure.PUT_P99_MICROS, 150_000L));
+                figures.putAll(Map.of(HistoryMetric.GETS, 1500L, HistoryMetric.PUT_P99_MICROS, 150_000L));
             }
         };
 
@@ -164,11 +164,11 @@ final class ReviewTest {
 
     @Test
     void shouldTellAnOutageFromAChangeOfLeader() {
-        Instant hour = Step.HOUR.startOf(ago(3));
-        cluster.spoiler = (node, time, figures) -> figures.put(Measure.REFUSALS, time.equals(hour) ? 10L : 0);
-        assertThat(verdict(Chore.ERRORS)).isEqualTo(Verdict.GOOD);
+        Instant hour = HistoryResolution.HOUR.startOf(ago(3));
+        cluster.spoiler = (node, time, figures) -> figures.put(HistoryMetric.REFUSALS, time.equals(hour) ? 10L : 0);
+        assertThat(verdict(Chore.ERRORS)).isEqualTo(ChecklistVerdict.GOOD);
 
-        cluster.spoiler = (node, time, figures) -> figures.put(Measure.REFUSALS, time.equals(hour) ? 400L : 0);
+        cluster.spoiler = (node, time, figures) -> figures.put(HistoryMetric.REFUSALS, time.equals(hour) ? 400L : 0);
         assertThat(cluster.item(Chore.ERRORS).reasons())
                 .containsExactly("1,200 requests failed or were rejected in the hour starting 2026-04-10 06:00");
     }
@@ -178,7 +178,7 @@ final class ReviewTest {
         cluster.spoiler = (node, time, figures) -> {
             if (node.equals("node2")) {
                 figures.put(
-                        Measure.FREE_BYTES,
+                        HistoryMetric.FREE_BYTES,
                         20 * GIB + Duration.between(time, NOW).toHours() * GIB / 24);
             }
         };
@@ -190,20 +190,20 @@ final class ReviewTest {
 
     @Test
     void shouldPointOutGuessingAndNewAdministrators() {
-        cluster.requests.add(new Request(daysAgo(40), "ada", "10.0.0.1", "POST /admin/snapshot", true, 0));
-        cluster.requests.add(new Request(daysAgo(4), "ada", "10.0.0.1", "POST /admin/snapshot", true, 0));
-        cluster.requests.add(new Request(daysAgo(3), "eve", "10.0.0.9", "POST /admin/tokens", true, 0));
+        cluster.requests.add(new AuditLogRequest(daysAgo(40), "ada", "10.0.0.1", "POST /admin/snapshot", true, 0));
+        cluster.requests.add(new AuditLogRequest(daysAgo(4), "ada", "10.0.0.1", "POST /admin/snapshot", true, 0));
+        cluster.requests.add(new AuditLogRequest(daysAgo(3), "eve", "10.0.0.9", "POST /admin/tokens", true, 0));
         assertThat(cluster.item(Chore.AUDIT).reasons()).containsExactly("new identities in this period: eve");
         assertThat(due()).isEmpty();
 
-        cluster.requests.add(new Request(daysAgo(3), "anonymous", "10.0.0.9", "GET /keys", false, 700));
+        cluster.requests.add(new AuditLogRequest(daysAgo(3), "anonymous", "10.0.0.9", "GET /keys", false, 700));
         assertThat(due()).containsExactly(Chore.AUDIT);
     }
 
     @Test
     void shouldLeaveOutThePrefixesThatARefusalNames() {
         String refusal = "this request needs the role monitor, but the token's role is write planted/";
-        cluster.findings.add(new Finding(Severity.FAILURE, "node1", new Problem("REFUSED", refusal)));
+        cluster.findings.add(new ClusterFinding(FindingSeverity.FAILURE, "node1", new Problem("REFUSED", refusal)));
 
         assertThat(cluster.item(Chore.ALERTS).reasons()).containsExactly("node1: this request needs the role monitor");
     }
@@ -213,9 +213,9 @@ final class ReviewTest {
         cluster.protection = Protection.OPEN;
         cluster.tokens = Seen.of(List.of(
                 MadeUp.token("for-a-week", 2, 5),
-                new Credential("backup-main", daysAgo(500), Optional.empty(), true, false, true)));
+                new TokenUsageSummary("backup-main", daysAgo(500), Optional.empty(), true, false, true)));
 
         assertThat(due()).isEmpty();
-        assertThat(verdict(Chore.SECURITY)).isEqualTo(Verdict.NOTE);
+        assertThat(verdict(Chore.SECURITY)).isEqualTo(ChecklistVerdict.NOTE);
     }
 }

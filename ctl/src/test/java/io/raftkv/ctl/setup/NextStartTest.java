@@ -2,8 +2,8 @@ package io.raftkv.ctl.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.api.NodeApi.ConfigResponse;
-import io.raftkv.api.NodeApi.ConfigResponse.Setting;
+import io.raftkv.api.ConfigResponse;
+import io.raftkv.api.ReportedSetting;
 import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.restore.StartInstructions.NextStart;
 import java.io.StringReader;
@@ -16,7 +16,7 @@ final class NextStartTest {
     private static final String KEY = "raft.bootstrap";
 
     private static Optional<ConfigResponse> running(String value, String source) {
-        Setting setting = new Setting(KEY, value, source, "somewhere", false);
+        ReportedSetting setting = new ReportedSetting(KEY, value, source, "somewhere", false);
         return Optional.of(new ConfigResponse("node1", "/etc/raftkv/config.yaml", List.of(setting), List.of()));
     }
 

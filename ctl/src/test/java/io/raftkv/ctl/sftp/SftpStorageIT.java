@@ -5,6 +5,8 @@ import io.raftkv.ctl.hosts.Hosts;
 import io.raftkv.ctl.hosts.SshServer;
 import io.raftkv.ctl.output.Console;
 import io.raftkv.ctl.output.Output;
+import io.raftkv.ctl.output.OutputFormat;
+import io.raftkv.ctl.output.Verbosity;
 import io.raftkv.ctl.repository.LocalCopies;
 import io.raftkv.ctl.repository.RepositoryContract;
 import io.raftkv.ctl.repository.RepositoryStorage;
@@ -58,7 +60,7 @@ final class SftpStorageIT extends RepositoryContract {
     protected RepositoryStorage user() {
         PrintStream all = new PrintStream(said, true, StandardCharsets.UTF_8);
         Console console = new Console(new ByteArrayInputStream(new byte[0]), all, all, false, false, false);
-        Output output = new Output(console, Output.OutputFormat.TABLE, Output.Verbosity.NORMAL, false);
+        Output output = new Output(console, OutputFormat.TABLE, Verbosity.NORMAL, false);
         SftpPlace place = SftpPlace.of(
                 new RepositoryAddress("sftp://node1" + directory.resolve("srv/repo") + "?ssh_config=" + configuration),
                 Map.of());

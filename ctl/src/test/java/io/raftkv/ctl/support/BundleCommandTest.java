@@ -8,7 +8,7 @@ import io.raftkv.api.Json;
 import io.raftkv.ctl.cli.Operations;
 import io.raftkv.ctl.hosts.Hosts;
 import io.raftkv.ctl.journal.JournalRecord;
-import io.raftkv.ctl.journal.OperationStore.OpenOperation;
+import io.raftkv.ctl.journal.LockedOperation;
 import io.raftkv.ctl.journal.Operator;
 import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.output.CtlException;
@@ -95,7 +95,7 @@ final class BundleCommandTest {
                 Json.mapper().createObjectNode().put("archive", "payroll-of-eva"),
                 List.of(new NamedStep("node1: unpack payroll-of-eva")),
                 List.of());
-        try (OpenOperation open = Operations.store(Map.of("HOME", home.toString()))
+        try (LockedOperation open = Operations.store(Map.of("HOME", home.toString()))
                 .begin(procedure, id, context, Operator.of(Map.of()), "1.1.0")) {
             open.append(new JournalRecord.Intended(1, 1));
             open.append(new JournalRecord.Failed(1, "no payroll-of-eva", 1, 2));

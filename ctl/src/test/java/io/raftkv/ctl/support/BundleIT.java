@@ -3,7 +3,7 @@ package io.raftkv.ctl.support;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.LeaseApi.LeaseRequest;
+import io.raftkv.api.LeaseRequest;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.client.AgentClient;
 import io.raftkv.ctl.context.Context;

@@ -1,17 +1,19 @@
 package io.raftkv.ctl.testing;
 
-import io.raftkv.backup.BackupManifest.ArchivedState;
+import io.raftkv.backup.ArchivedState;
+import io.raftkv.backup.BackupSource;
 import io.raftkv.backup.BackupStart;
-import io.raftkv.backup.PreparedBackup.BackupSource;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.snapshot.FileDigest;
 import io.raftkv.snapshot.ManifestFile;
+import io.raftkv.snapshot.SnapshotFileEntry;
 import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.snapshot.SnapshotMember;
 import io.raftkv.wal.Wal;
-import io.raftkv.wal.Wal.WalListener;
-import io.raftkv.wal.Wal.WalOptions;
 import io.raftkv.wal.WalEntry;
-import io.raftkv.wal.WalEntry.EntryType;
+import io.raftkv.wal.WalEntryType;
+import io.raftkv.wal.WalListener;
+import io.raftkv.wal.WalOptions;
 import io.raftkv.wal.WalRecovery;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -46,7 +48,7 @@ public final class DataDirectoryFixture {
         try (Wal wal = WalRecovery.open(new LocalDisk(), directory, options, WalListener.NONE)
                 .wal()) {
             for (long index = wal.lastIndex() + 1; index <= lastIndex; index++) {
-                wal.append(List.of(new WalEntry(TERM, index, EntryType.DATA, 1000 + index, new byte[100])));
+                wal.append(List.of(new WalEntry(TERM, index, WalEntryType.DATA, 1000 + index, new byte[100])));
             }
         }
         snapshot(directory.resolve("snapshots").resolve("snapshot-" + snapshotIndex), cluster, snapshotIndex, state);
@@ -79,8 +81,8 @@ public final class DataDirectoryFixture {
                 7,
                 70,
                 "00112233445566778899aabbccddeeff",
-                List.of(new SnapshotManifest.Member("node1", "node1:7000", "http://node1:8080", "Voter")),
-                List.of(new SnapshotManifest.FileEntry("000012.sst", content.length, FileDigest.sha256(content))),
+                List.of(new SnapshotMember("node1", "node1:7000", "http://node1:8080", "Voter")),
+                List.of(new SnapshotFileEntry("000012.sst", content.length, FileDigest.sha256(content))),
                 1_700_000_000_000L,
                 "node1 test");
         Files.write(snapshot.resolve(SnapshotManifest.FILE_NAME), ManifestFile.encode(manifest));

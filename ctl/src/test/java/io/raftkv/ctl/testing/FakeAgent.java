@@ -2,30 +2,38 @@ package io.raftkv.ctl.testing;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.raftkv.api.ApiException.ApiError;
+import io.raftkv.api.ApiError;
+import io.raftkv.api.AuditEntry;
 import io.raftkv.api.AuditResponse;
-import io.raftkv.api.AuditResponse.AuditEntry;
-import io.raftkv.api.ClusterApi.JoinRequest;
-import io.raftkv.api.ClusterApi.JoinResponse;
-import io.raftkv.api.ClusterApi.LeaderResponse;
-import io.raftkv.api.ClusterApi.NodesResponse;
-import io.raftkv.api.ClusterApi.NodesResponse.NodeView;
-import io.raftkv.api.ClusterApi.PromoteRequest;
-import io.raftkv.api.ClusterApi.PromoteResponse;
-import io.raftkv.api.ClusterApi.RemoveRequest;
-import io.raftkv.api.ClusterApi.RemoveResponse;
-import io.raftkv.api.ClusterApi.TransferRequest;
-import io.raftkv.api.ClusterApi.TransferResponse;
+import io.raftkv.api.CacheStats;
+import io.raftkv.api.ConfigResponse;
+import io.raftkv.api.DiskStats;
+import io.raftkv.api.DrainResponse;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.api.HashResponse;
+import io.raftkv.api.HealthResponse;
+import io.raftkv.api.JoinRequest;
+import io.raftkv.api.JoinResponse;
 import io.raftkv.api.Json;
-import io.raftkv.api.NodeApi.ConfigResponse;
-import io.raftkv.api.NodeApi.DrainResponse;
-import io.raftkv.api.NodeApi.HashResponse;
-import io.raftkv.api.NodeApi.HealthResponse;
-import io.raftkv.api.NodeApi.SnapshotResponse;
-import io.raftkv.api.NodeApi.StatsResponse;
-import io.raftkv.api.NodeApi.VersionResponse;
+import io.raftkv.api.LeaderResponse;
+import io.raftkv.api.NodeStats;
+import io.raftkv.api.NodeView;
+import io.raftkv.api.NodesResponse;
+import io.raftkv.api.PromoteRequest;
+import io.raftkv.api.PromoteResponse;
 import io.raftkv.api.Quorum;
+import io.raftkv.api.RaftStats;
+import io.raftkv.api.RemoveRequest;
+import io.raftkv.api.RemoveResponse;
+import io.raftkv.api.ReportedSetting;
+import io.raftkv.api.SnapshotResponse;
+import io.raftkv.api.SnapshotStats;
+import io.raftkv.api.StatsResponse;
+import io.raftkv.api.StoreStats;
+import io.raftkv.api.TransferRequest;
+import io.raftkv.api.TransferResponse;
+import io.raftkv.api.VersionResponse;
+import io.raftkv.api.WalStats;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -48,7 +56,7 @@ public final class FakeAgent {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Queue<ErrorCode> failures = new ArrayDeque<>();
     private final Queue<String> requests = new ConcurrentLinkedQueue<>();
-    private final Map<String, ConfigResponse.Setting> settings = new ConcurrentSkipListMap<>();
+    private final Map<String, ReportedSetting> settings = new ConcurrentSkipListMap<>();
     private volatile String configFile;
     private volatile String advertised;
     private volatile List<String> reasons = List.of();
@@ -295,7 +303,7 @@ public final class FakeAgent {
 
     /** Sets a key, as if it came from {@code source}. */
     public void configure(String key, String value, String source, boolean perNode) {
-        settings.put(key, new ConfigResponse.Setting(key, value, source, source + " of " + id, perNode));
+        settings.put(key, new ReportedSetting(key, value, source, source + " of " + id, perNode));
     }
 
     public void configFile(String path) {
@@ -380,11 +388,11 @@ public final class FakeAgent {
             throw new FakeFailure(ErrorCode.UNAUTHENTICATED, "the token has expired", null);
         }
         return new StatsResponse(
-                new StatsResponse.NodeStats(id, "1.0.0", cluster.clusterId, epoch, uptimeSeconds, bootId, draining),
-                new StatsResponse.StoreStats(cluster.data.size(), 0, cluster.revision, "00"),
-                new StatsResponse.CacheStats(true, 0, 10_000, 0, 0, 0, 0, 0),
-                new StatsResponse.WalStats(1_288_490_189L, 20, 1, applied, 5, 5, 500),
-                new StatsResponse.RaftStats(
+                new NodeStats(id, "1.0.0", cluster.clusterId, epoch, uptimeSeconds, bootId, draining),
+                new StoreStats(cluster.data.size(), 0, cluster.revision, "00"),
+                new CacheStats(true, 0, 10_000, 0, 0, 0, 0, 0),
+                new WalStats(1_288_490_189L, 20, 1, applied, 5, 5, 500),
+                new RaftStats(
                         state(),
                         cluster.leader,
                         cluster.term,
@@ -395,8 +403,8 @@ public final class FakeAgent {
                         3,
                         0,
                         1),
-                new StatsResponse.SnapshotStats(1, 900, 4096, 1_700_000_000_000L),
-                new StatsResponse.DiskStats(59_000_000_000L, 100_000_000_000L, 536_870_912L));
+                new SnapshotStats(1, 900, 4096, 1_700_000_000_000L),
+                new DiskStats(59_000_000_000L, 100_000_000_000L, 536_870_912L));
     }
 
     static void answer(HttpExchange exchange, int status, Object value) throws IOException {

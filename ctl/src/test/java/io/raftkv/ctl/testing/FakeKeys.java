@@ -4,16 +4,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.sun.net.httpserver.HttpExchange;
+import io.raftkv.api.BatchCondition;
+import io.raftkv.api.BatchOperation;
+import io.raftkv.api.BatchOperationResult;
+import io.raftkv.api.BatchRequest;
+import io.raftkv.api.BatchResponse;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
-import io.raftkv.api.KeysApi.BatchRequest;
-import io.raftkv.api.KeysApi.BatchResponse;
-import io.raftkv.api.KeysApi.KeysResponse;
+import io.raftkv.api.KeysResponse;
 import io.raftkv.api.SessionApi;
 import io.raftkv.command.Bytes;
 import io.raftkv.config.Values;
 import io.raftkv.ctl.client.KeyLife;
-import io.raftkv.ctl.client.KeyQuery.StoredEntry;
+import io.raftkv.ctl.client.StoredEntry;
 import io.raftkv.ctl.kv.KeyRecord;
 import io.raftkv.ctl.testing.FakeAgent.FakeFailure;
 import java.io.ByteArrayOutputStream;
@@ -107,8 +110,7 @@ final class FakeKeys {
     }
 
     private BatchResponse batch(BatchRequest request) {
-        for (BatchRequest.Condition each :
-                request.conditions() == null ? List.<BatchRequest.Condition>of() : request.conditions()) {
+        for (BatchCondition each : request.conditions() == null ? List.<BatchCondition>of() : request.conditions()) {
             StoredEntry entry = cluster.data.get(Bytes.wrap(decode(each.key(), each.keyEncoding())));
             long revision = entry == null ? 0 : entry.revision();
             if (revision != each.revision()) {
@@ -120,17 +122,17 @@ final class FakeKeys {
                         Bytes.wrap(decode(each.key(), each.keyEncoding())).equals(Bytes.utf8(LOST)))) {
             throw new FakeFailure(ErrorCode.OUTCOME_UNKNOWN, "no result came", null);
         }
-        List<BatchResponse.Result> results = new ArrayList<>();
-        for (BatchRequest.Operation operation : request.operations()) {
+        List<BatchOperationResult> results = new ArrayList<>();
+        for (BatchOperation operation : request.operations()) {
             byte[] key = decode(operation.key(), operation.keyEncoding());
             if (operation.op().equals("delete")) {
                 boolean existed = cluster.data.remove(Bytes.wrap(key)) != null;
-                results.add(new BatchResponse.Result("delete", 0, existed));
+                results.add(new BatchOperationResult("delete", 0, existed));
                 continue;
             }
             long revision = cluster.put(
                     Bytes.wrap(key), decode(operation.value(), operation.encoding()), life(operation.ttl(), "field"));
-            results.add(new BatchResponse.Result("put", revision, false));
+            results.add(new BatchOperationResult("put", revision, false));
         }
         return new BatchResponse(cluster.revision, results);
     }

@@ -2,9 +2,9 @@ package io.raftkv.ctl.testing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftkv.api.NodeApi.HashResponse;
+import io.raftkv.api.HashResponse;
 import io.raftkv.ctl.client.AgentClient;
-import io.raftkv.ctl.client.KeyQuery.WriteCondition;
+import io.raftkv.ctl.client.WriteCondition;
 import io.raftkv.ctl.context.Context;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.raftkv.ctl.testing;
 
+import io.raftkv.ctl.journal.ProgressListener;
 import io.raftkv.ctl.journal.Step;
-import io.raftkv.ctl.journal.Step.ProgressListener;
-import io.raftkv.ctl.journal.Step.UndoResult;
+import io.raftkv.ctl.journal.UndoResult;
 
 /** A step for journals that are only read: it does nothing. */
 public record NamedStep(String name) implements Step {

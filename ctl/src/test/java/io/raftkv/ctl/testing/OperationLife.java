@@ -3,8 +3,8 @@ package io.raftkv.ctl.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.NullNode;
-import io.raftkv.ctl.journal.Operation.Ending;
-import io.raftkv.ctl.journal.OperationStore.OpenOperation;
+import io.raftkv.ctl.journal.LockedOperation;
+import io.raftkv.ctl.journal.OperationOutcome;
 import io.raftkv.ctl.journal.Procedure;
 import io.raftkv.ctl.journal.SimulatedJournal;
 import io.raftkv.ctl.journal.Step;
@@ -38,7 +38,7 @@ public final class OperationLife {
     public void endAfterInterruptions() throws IOException {
         interruptSometimes(false);
         run(false);
-        assertThat(journal.ending()).contains(Ending.DONE);
+        assertThat(journal.ending()).contains(OperationOutcome.DONE);
         assertThat(cluster.violations).isEmpty();
     }
 
@@ -50,7 +50,7 @@ public final class OperationLife {
         }
         interruptSometimes(true);
         run(true);
-        assertThat(journal.ending()).contains(Ending.ABORTED);
+        assertThat(journal.ending()).contains(OperationOutcome.ABORTED);
         assertThat(cluster.violations).isEmpty();
         return true;
     }
@@ -87,7 +87,7 @@ public final class OperationLife {
     }
 
     private void run(boolean back) throws IOException {
-        try (OpenOperation open = journal.open(procedure)) {
+        try (LockedOperation open = journal.open(procedure)) {
             if (open.operation().ended().isPresent()) {
                 return;
             }

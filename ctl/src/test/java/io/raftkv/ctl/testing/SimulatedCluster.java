@@ -1,11 +1,11 @@
 package io.raftkv.ctl.testing;
 
-import io.raftkv.api.ClusterApi.JoinRequest;
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.JoinRequest;
 import io.raftkv.api.Quorum;
 import io.raftkv.ctl.cluster.Cluster;
 import io.raftkv.ctl.cluster.ClusterStatus;
-import io.raftkv.ctl.cluster.ClusterStatus.Verdict;
+import io.raftkv.ctl.cluster.ClusterVerdict;
 import io.raftkv.ctl.cluster.NodeStatus;
 import io.raftkv.ctl.cluster.Patience;
 import io.raftkv.ctl.context.NodeEntry;
@@ -196,7 +196,7 @@ public final class SimulatedCluster implements Cluster {
                 "prod",
                 ID,
                 1L,
-                Verdict.HEALTHY,
+                ClusterVerdict.HEALTHY,
                 leader,
                 7L,
                 voters(),

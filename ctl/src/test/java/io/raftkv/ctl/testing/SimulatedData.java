@@ -1,15 +1,15 @@
 package io.raftkv.ctl.testing;
 
+import io.raftkv.move.DataMove;
+import io.raftkv.move.DataMover;
 import io.raftkv.move.DataPlace;
 import io.raftkv.move.FileView;
-import io.raftkv.move.MovedData.Move;
-import io.raftkv.move.MovedData.Mover;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 
 /** The data directory of a {@link SimulatedNode}, and how it is moved. */
-public final class SimulatedData implements FileView, Mover {
+public final class SimulatedData implements FileView, DataMover {
     /** What is in a data directory. */
     public enum Content {
         NONE,
@@ -102,7 +102,7 @@ public final class SimulatedData implements FileView, Mover {
     }
 
     @Override
-    public Optional<Path> move(Move move, DataPlace place) {
+    public Optional<Path> move(DataMove move, DataPlace place) {
         cluster.call(() -> {
             node.requireDown("its data is moved");
             switch (move) {

@@ -1,19 +1,21 @@
 package io.raftkv.ctl.testing;
 
-import io.raftkv.api.ClusterApi.JoinRequest;
+import io.raftkv.api.DrainResponse;
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.NodeApi.DrainResponse;
+import io.raftkv.api.JoinRequest;
 import io.raftkv.ctl.cluster.Node;
+import io.raftkv.ctl.cluster.NodeProgress;
 import io.raftkv.ctl.cluster.NodeStatus;
+import io.raftkv.ctl.hosts.AgentBinaryReport;
 import io.raftkv.ctl.hosts.AgentPackage;
 import io.raftkv.ctl.hosts.HostException;
-import io.raftkv.ctl.hosts.HostException.HostProblem;
+import io.raftkv.ctl.hosts.HostProblem;
+import io.raftkv.ctl.hosts.LogQuery;
 import io.raftkv.ctl.hosts.NodeFiles;
 import io.raftkv.ctl.hosts.Service;
-import io.raftkv.ctl.hosts.Service.LogQuery;
-import io.raftkv.ctl.hosts.Service.ServiceStatus;
+import io.raftkv.ctl.hosts.ServiceState;
+import io.raftkv.ctl.hosts.ServiceStatus;
 import io.raftkv.ctl.hosts.Software;
-import io.raftkv.ctl.hosts.Software.ProgramReport;
 import io.raftkv.ctl.output.CtlException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,7 +45,7 @@ public final class SimulatedNode implements Node, Service, Software {
     private String program;
     private boolean startsAtBoot;
 
-    private ServiceStatus.State state = ServiceStatus.State.STOPPED;
+    private ServiceState state = ServiceState.STOPPED;
     private int stepsLeft;
     private boolean hung;
     private boolean vanished;
@@ -63,7 +65,7 @@ public final class SimulatedNode implements Node, Service, Software {
         boots = 1;
         program = "1";
         startsAtBoot = true;
-        state = ServiceStatus.State.RUNNING;
+        state = ServiceState.RUNNING;
         data.content = SimulatedData.Content.OLD;
     }
 
@@ -100,12 +102,12 @@ public final class SimulatedNode implements Node, Service, Software {
     }
 
     public void down() {
-        state = ServiceStatus.State.STOPPED;
+        state = ServiceState.STOPPED;
     }
 
     /** Somebody has stopped it a moment ago. */
     public void stops() {
-        state = ServiceStatus.State.STOPPING;
+        state = ServiceState.STOPPING;
         stepsLeft = STOP_CALLS;
     }
 
@@ -126,7 +128,7 @@ public final class SimulatedNode implements Node, Service, Software {
     }
 
     public boolean isUp() {
-        return state == ServiceStatus.State.RUNNING && !hung;
+        return state == ServiceState.RUNNING && !hung;
     }
 
     public boolean isDraining() {
@@ -143,11 +145,11 @@ public final class SimulatedNode implements Node, Service, Software {
 
     /** A process that stops or starts goes on with it, whoever watches. */
     void live(boolean calm) {
-        if (state == ServiceStatus.State.STOPPING && --stepsLeft <= 0) {
-            state = ServiceStatus.State.STOPPED;
-        } else if (state == ServiceStatus.State.STARTING && --stepsLeft <= 0) {
+        if (state == ServiceState.STOPPING && --stepsLeft <= 0) {
+            state = ServiceState.STOPPED;
+        } else if (state == ServiceState.STARTING && --stepsLeft <= 0) {
             boolean runs = mayRun() && !broken.getAsBoolean();
-            state = runs ? ServiceStatus.State.RUNNING : ServiceStatus.State.STOPPED;
+            state = runs ? ServiceState.RUNNING : ServiceState.STOPPED;
             lag = calm ? 0 : cluster.random.nextInt(2) * 500;
             if (runs && data.content == SimulatedData.Content.PROVIDED) {
                 data.content = SimulatedData.Content.JOINED;
@@ -232,9 +234,9 @@ public final class SimulatedNode implements Node, Service, Software {
     }
 
     @Override
-    public Optional<Progress> progress() {
+    public Optional<NodeProgress> progress() {
         return cluster.ask(this::isUp)
-                ? Optional.of(new Progress(Optional.of(1L), 1000 - lag, 1000))
+                ? Optional.of(new NodeProgress(Optional.of(1L), 1000 - lag, 1000))
                 : Optional.empty();
     }
 
@@ -268,14 +270,14 @@ public final class SimulatedNode implements Node, Service, Software {
     @Override
     public void start(Duration timeout) {
         cluster.call(() -> {
-            if (state == ServiceStatus.State.STOPPED) {
-                state = ServiceStatus.State.STARTING;
+            if (state == ServiceState.STOPPED) {
+                state = ServiceState.STARTING;
                 stepsLeft = 4;
                 draining = false;
                 boots++;
             }
         });
-        while (state == ServiceStatus.State.STARTING) {
+        while (state == ServiceState.STARTING) {
             cluster.call(() -> {});
         }
     }
@@ -286,12 +288,12 @@ public final class SimulatedNode implements Node, Service, Software {
             if (isUp() && isMember()) {
                 cluster.stopping(this);
             }
-            if (state == ServiceStatus.State.RUNNING || state == ServiceStatus.State.STARTING) {
+            if (state == ServiceState.RUNNING || state == ServiceState.STARTING) {
                 hung = false;
                 stops();
             }
         });
-        while (state == ServiceStatus.State.STOPPING) {
+        while (state == ServiceState.STOPPING) {
             cluster.call(() -> {});
         }
     }
@@ -303,7 +305,7 @@ public final class SimulatedNode implements Node, Service, Software {
         }
         ServiceStatus[] seen = new ServiceStatus[1];
         cluster.call(() -> seen[0] = new ServiceStatus(
-                state, state == ServiceStatus.State.STOPPED ? Optional.empty() : Optional.of(1L), "simulated"));
+                state, state == ServiceState.STOPPED ? Optional.empty() : Optional.of(1L), "simulated"));
         return seen[0];
     }
 
@@ -343,7 +345,7 @@ public final class SimulatedNode implements Node, Service, Software {
     }
 
     void requireDown(String what) {
-        if (state == ServiceStatus.State.RUNNING) {
+        if (state == ServiceState.RUNNING) {
             cluster.violations.add(id + " runs while " + what);
         }
     }
@@ -375,7 +377,7 @@ public final class SimulatedNode implements Node, Service, Software {
     }
 
     @Override
-    public ProgramReport examine(String mark) {
+    public AgentBinaryReport examine(String mark) {
         throw new UnsupportedOperationException();
     }
 

@@ -2,7 +2,7 @@ package io.raftkv.ctl.testing;
 
 import io.raftkv.campaign.Campaign;
 import io.raftkv.ctl.client.AgentClient;
-import io.raftkv.ctl.client.KeyQuery.WriteCondition;
+import io.raftkv.ctl.client.WriteCondition;
 import io.raftkv.ctl.context.Context;
 import io.raftkv.ctl.output.CtlException;
 import java.nio.charset.StandardCharsets;

@@ -1,17 +1,16 @@
 package io.raftkv.ctl.timeline;
 
-import io.raftkv.api.AuditResponse.AuditEntry;
-import io.raftkv.api.HistoryApi.Event;
-import io.raftkv.api.HistoryApi.Measure;
-import io.raftkv.api.HistoryApi.Sample;
-import io.raftkv.api.HistoryApi.Step;
-import io.raftkv.ctl.cli.CommandAudit.CommandEntry;
-import io.raftkv.ctl.cli.CommandAudit.CommandEntry.Phase;
+import io.raftkv.api.AuditEntry;
+import io.raftkv.api.HistoryEvent;
+import io.raftkv.api.HistoryMetric;
+import io.raftkv.api.HistoryResolution;
+import io.raftkv.api.HistorySample;
+import io.raftkv.ctl.cli.CommandAuditEntry;
+import io.raftkv.ctl.cli.CommandAuditEntry.Phase;
 import io.raftkv.ctl.journal.Operator;
-import io.raftkv.ctl.monitor.FiredAlerts.Episode;
+import io.raftkv.ctl.monitor.FiredAlert;
 import io.raftkv.ctl.output.Stretch;
 import io.raftkv.ctl.past.NodePast;
-import io.raftkv.ctl.timeline.Sources.Request;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -31,24 +30,27 @@ import java.util.TreeMap;
 final class Night {
     static final Stretch STRETCH = new Stretch(at("00:00"), at("12:00"));
 
-    final List<Episode> alerts = new ArrayList<>();
+    final List<FiredAlert> alerts = new ArrayList<>();
     final Set<String> down = new HashSet<>();
     final Map<String, Duration> clockAhead = new HashMap<>();
 
-    private final Map<String, List<Event>> events = new TreeMap<>();
-    private final Map<String, Map<Instant, Sample>> minutes = new HashMap<>();
-    private final List<Request> requests = new ArrayList<>();
-    private final List<CommandEntry> commands = new ArrayList<>();
+    private final Map<String, List<HistoryEvent>> events = new TreeMap<>();
+    private final Map<String, Map<Instant, HistorySample>> minutes = new HashMap<>();
+    private final List<TimelineRequest> requests = new ArrayList<>();
+    private final List<CommandAuditEntry> commands = new ArrayList<>();
 
     Night() {
         for (String node : List.of("node1", "node2", "node3")) {
-            Event started = new Event(
-                    at("00:00").minus(Duration.ofDays(2)).toEpochMilli(), Event.STARTED, Map.of("version", "1.2.0"));
+            HistoryEvent started = new HistoryEvent(
+                    at("00:00").minus(Duration.ofDays(2)).toEpochMilli(),
+                    HistoryEvent.STARTED,
+                    Map.of("version", "1.2.0"));
             events.put(node, new ArrayList<>(List.of(started)));
             minutes.put(node, new TreeMap<>());
         }
         events.get("node1")
-                .add(new Event(at("00:00").minus(Duration.ofDays(1)).toEpochMilli(), Event.LEADER_WON, Map.of()));
+                .add(new HistoryEvent(
+                        at("00:00").minus(Duration.ofDays(1)).toEpochMilli(), HistoryEvent.LEADER_WON, Map.of()));
     }
 
     static Instant at(String time) {
@@ -58,7 +60,7 @@ final class Night {
     /** @param details names and values in turn */
     Night event(String time, String node, String code, String... details) {
         Instant there = at(time).plus(clockAhead.getOrDefault(node, Duration.ZERO));
-        events.get(node).add(new Event(there.toEpochMilli(), code, map(details)));
+        events.get(node).add(new HistoryEvent(there.toEpochMilli(), code, map(details)));
         return this;
     }
 
@@ -71,13 +73,13 @@ final class Night {
     }
 
     /** In each minute from one time to the other: counts are added, states replaced. */
-    Night count(String since, String until, String node, Measure measure, long figure) {
+    Night count(String since, String until, String node, HistoryMetric measure, long figure) {
         for (Instant time = at(since); time.isBefore(at(until)); time = time.plusSeconds(60)) {
-            Sample before = minutes.get(node).getOrDefault(time, Sample.of(time, Map.of()));
+            HistorySample before = minutes.get(node).getOrDefault(time, HistorySample.of(time, Map.of()));
             minutes.get(node)
                     .put(
                             time,
-                            Sample.of(
+                            HistorySample.of(
                                     time,
                                     each -> each == measure
                                             ? each.kind().of(before.get(each), figure)
@@ -87,16 +89,16 @@ final class Night {
     }
 
     Night ordinaryLoad() {
-        return count("00:00", "12:00", "node1", Measure.GETS, 5000)
-                .count("00:00", "12:00", "node1", Measure.PUTS, 600)
-                .count("00:00", "12:00", "node1", Measure.DELETES, 4)
-                .count("00:00", "12:00", "node1", Measure.ROLE, Measure.LEADS)
-                .count("00:00", "12:00", "node1", Measure.KEYS, 5000);
+        return count("00:00", "12:00", "node1", HistoryMetric.GETS, 5000)
+                .count("00:00", "12:00", "node1", HistoryMetric.PUTS, 600)
+                .count("00:00", "12:00", "node1", HistoryMetric.DELETES, 4)
+                .count("00:00", "12:00", "node1", HistoryMetric.ROLE, HistoryMetric.LEADS)
+                .count("00:00", "12:00", "node1", HistoryMetric.KEYS, 5000);
     }
 
     /** @param operation {@code null} for a request that belongs to none */
     Night request(String time, String operator, String operation, String action, int status, String... target) {
-        requests.add(new Request(
+        requests.add(new TimelineRequest(
                 at(time),
                 new AuditEntry(
                         1,
@@ -121,7 +123,7 @@ final class Night {
     }
 
     Night command(String since, String until, String operation, int exitCode, String words) {
-        commands.add(new CommandEntry(
+        commands.add(new CommandAuditEntry(
                 1,
                 at(until).toString(),
                 Phase.ENDED,
@@ -143,15 +145,17 @@ final class Night {
         List<NodePast> byMinute = new ArrayList<>();
         events.forEach((node, told) -> {
             Duration ahead = clockAhead.getOrDefault(node, Duration.ZERO);
-            Map<Instant, Sample> sums = new TreeMap<>();
+            Map<Instant, HistorySample> sums = new TreeMap<>();
             minutes.get(node)
-                    .forEach((time, sample) ->
-                            sums.merge(Step.HOUR.startOf(time), sample.at(Step.HOUR.startOf(time)), Sample::and));
+                    .forEach((time, sample) -> sums.merge(
+                            HistoryResolution.HOUR.startOf(time),
+                            sample.at(HistoryResolution.HOUR.startOf(time)),
+                            HistorySample::and));
             hours.add(new NodePast(node, List.copyOf(sums.values()), told, Optional.empty(), ahead, Optional.empty()));
             byMinute.add(new NodePast(
                     node, List.copyOf(minutes.get(node).values()), told, Optional.empty(), ahead, Optional.empty()));
         });
-        requests.sort(Comparator.comparing(Request::time));
+        requests.sort(Comparator.comparing(TimelineRequest::time));
         return new Sources(at("12:00"), hours, byMinute, down, requests, commands, List.of(), alerts);
     }
 

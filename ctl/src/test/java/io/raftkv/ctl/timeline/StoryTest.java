@@ -3,9 +3,9 @@ package io.raftkv.ctl.timeline;
 import static io.raftkv.ctl.timeline.Night.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.api.HistoryApi.Event;
-import io.raftkv.api.HistoryApi.Measure;
-import io.raftkv.ctl.monitor.FiredAlerts.Episode;
+import io.raftkv.api.HistoryEvent;
+import io.raftkv.api.HistoryMetric;
+import io.raftkv.ctl.monitor.FiredAlert;
 import io.raftkv.ctl.output.Stretch;
 import java.time.Duration;
 import java.time.LocalTime;
@@ -22,11 +22,11 @@ final class StoryTest {
     }
 
     private void leaderDies() {
-        night.event("02:13:20", "node1", Event.VANISHED)
-                .event("02:14:02", "node2", Event.LEADER_WON, "term", "5")
-                .event("02:14:07", "node2", Event.MEMBER_SILENT, "member", "node1")
-                .event("02:40:00", "node2", Event.MEMBER_BACK, "member", "node1")
-                .event("02:40:01", "node1", Event.STARTED, "version", "1.2.0");
+        night.event("02:13:20", "node1", HistoryEvent.VANISHED)
+                .event("02:14:02", "node2", HistoryEvent.LEADER_WON, "term", "5")
+                .event("02:14:07", "node2", HistoryEvent.MEMBER_SILENT, "member", "node1")
+                .event("02:40:00", "node2", HistoryEvent.MEMBER_BACK, "member", "node1")
+                .event("02:40:01", "node1", HistoryEvent.STARTED, "version", "1.2.0");
     }
 
     /** By somebody else: only the nodes know of it. node3 leads before. */
@@ -42,14 +42,19 @@ final class StoryTest {
         for (int i = 1; i <= 3; i++) {
             String start = "05:0" + i;
             night.request(start, "bob@ops2", "9f2c", "POST /admin/drain", 200)
-                    .event(plus(start, 5), "node" + i, Event.STOPPED)
-                    .event(plus(start, 10), i == 3 ? "node1" : "node3", Event.MEMBER_SILENT, "member", "node" + i)
-                    .event(plus(start, 15), i == 3 ? "node1" : "node3", Event.MEMBER_BACK, "member", "node" + i)
-                    .event(plus(start, 16), "node" + i, Event.STARTED, "version", "1.2.1");
+                    .event(plus(start, 5), "node" + i, HistoryEvent.STOPPED)
+                    .event(
+                            plus(start, 10),
+                            i == 3 ? "node1" : "node3",
+                            HistoryEvent.MEMBER_SILENT,
+                            "member",
+                            "node" + i)
+                    .event(plus(start, 15), i == 3 ? "node1" : "node3", HistoryEvent.MEMBER_BACK, "member", "node" + i)
+                    .event(plus(start, 16), "node" + i, HistoryEvent.STARTED, "version", "1.2.1");
         }
         night.request("05:02:58", "bob@ops2", "9f2c", "POST /cluster/transfer", 200)
-                .event("05:02:57", "node3", Event.LEADER_LOST)
-                .event("05:02:58", "node1", Event.LEADER_WON)
+                .event("05:02:57", "node3", HistoryEvent.LEADER_LOST)
+                .event("05:02:58", "node1", HistoryEvent.LEADER_WON)
                 .request("05:04:00", "bob@ops2", "9f2c", "DELETE /admin/lease", 200);
     }
 
@@ -57,20 +62,20 @@ final class StoryTest {
     void shouldTellABadNightInAFewLines() {
         night.ordinaryLoad();
         leaderDies();
-        night.count("02:14", "02:15", "node2", Measure.REFUSALS, 140)
-                .count("02:14", "02:15", "node3", Measure.ERRORS, 3);
-        night.alerts.add(new Episode("ServiceDown", "critical", "node1", at("02:16"), at("02:41")));
-        night.event("03:10", "node2", Event.ROOM_LOW, "free_bytes", "1048576", "reserve_bytes", "1073741824")
-                .event("03:10:03", "node2", Event.LEADER_LOST)
-                .event("03:10:05", "node3", Event.LEADER_WON, "term", "6")
-                .event("03:55", "node2", Event.ROOM_BACK);
+        night.count("02:14", "02:15", "node2", HistoryMetric.REFUSALS, 140)
+                .count("02:14", "02:15", "node3", HistoryMetric.ERRORS, 3);
+        night.alerts.add(new FiredAlert("ServiceDown", "critical", "node1", at("02:16"), at("02:41")));
+        night.event("03:10", "node2", HistoryEvent.ROOM_LOW, "free_bytes", "1048576", "reserve_bytes", "1073741824")
+                .event("03:10:03", "node2", HistoryEvent.LEADER_LOST)
+                .event("03:10:05", "node3", HistoryEvent.LEADER_WON, "term", "6")
+                .event("03:55", "node2", HistoryEvent.ROOM_BACK);
         upgrade();
-        night.count("06:30", "06:32", "node1", Measure.DELETES, 100)
-                .count("06:30", "06:31", "node1", Measure.KEYS, 4900)
-                .count("06:31", "12:00", "node1", Measure.KEYS, 4800);
+        night.count("06:30", "06:32", "node1", HistoryMetric.DELETES, 100)
+                .count("06:30", "06:31", "node1", HistoryMetric.KEYS, 4900)
+                .count("06:31", "12:00", "node1", HistoryMetric.KEYS, 4800);
         for (int hour = 0; hour < 12; hour++) {
             night.request(plus("00:30", hour * 3600L), null, null, "GET /admin/backup", 200)
-                    .count(plus("00:45", hour * 3600L), plus("00:46", hour * 3600L), "node3", Measure.ERRORS, 1);
+                    .count(plus("00:45", hour * 3600L), plus("00:46", hour * 3600L), "node3", HistoryMetric.ERRORS, 1);
         }
 
         assertThat(night.told())
@@ -91,7 +96,7 @@ final class StoryTest {
     @Test
     void shouldTellNothingOfAnOrdinaryDay() {
         assertThat(night.ordinaryLoad()
-                        .count("00:00", "12:00", "node1", Measure.DELETES, 900)
+                        .count("00:00", "12:00", "node1", HistoryMetric.DELETES, 900)
                         .told())
                 .isEmpty();
     }
@@ -113,8 +118,8 @@ final class StoryTest {
         night.command("01:00", "01:00:02", null, 0, "leader transfer")
                 .request("01:00:01", "eva@ops1", null, "POST /admin/lease", 200)
                 .request("01:00:01", "eva@ops1", null, "POST /cluster/transfer", 200)
-                .event("01:00:01", "node1", Event.LEADER_LOST)
-                .event("01:00:01", "node2", Event.LEADER_WON);
+                .event("01:00:01", "node1", HistoryEvent.LEADER_LOST)
+                .event("01:00:01", "node2", HistoryEvent.LEADER_WON);
 
         assertThat(night.told()).containsExactly("01:00-01:00:02 eva@ops1: leader transfer; node2 became leader");
     }
@@ -122,7 +127,7 @@ final class StoryTest {
     @Test
     void shouldOrderEventsByCorrectedClocks() {
         night.clockAhead.put("node2", Duration.ofMinutes(-7));
-        night.event("00:01", "node1", Event.SNAPSHOT_FAILED).event("00:02", "node2", Event.FILES_GONE);
+        night.event("00:01", "node1", HistoryEvent.SNAPSHOT_FAILED).event("00:02", "node2", HistoryEvent.FILES_GONE);
 
         assertThat(night.told())
                 .containsExactly(
@@ -134,8 +139,8 @@ final class StoryTest {
     @Test
     void shouldTellOfANodeThatIsStillDeadAlsoInALaterStretch() {
         night.down.add("node3");
-        night.count("00:00", "01:00", "node3", Measure.SECONDS, 60)
-                .event("01:00:20", "node1", Event.MEMBER_SILENT, "member", "node3");
+        night.count("00:00", "01:00", "node3", HistoryMetric.SECONDS, 60)
+                .event("01:00:20", "node1", HistoryEvent.MEMBER_SILENT, "member", "node3");
 
         assertThat(Night.lines(Story.folded(night.sources(), new Stretch(at("02:00"), at("03:00")))))
                 .containsExactly("01:00:20- node3 died (killed or crashed); it has not recovered");
@@ -143,9 +148,9 @@ final class StoryTest {
 
     @Test
     void shouldEndASilenceThatTheNextLeaderDoesNotMeet() {
-        night.event("01:00", "node1", Event.MEMBER_SILENT, "member", "node3")
-                .event("01:00:05", "node1", Event.LEADER_LOST)
-                .event("01:10", "node2", Event.LEADER_WON);
+        night.event("01:00", "node1", HistoryEvent.MEMBER_SILENT, "member", "node3")
+                .event("01:00:05", "node1", HistoryEvent.LEADER_LOST)
+                .event("01:10", "node2", HistoryEvent.LEADER_WON);
 
         assertThat(night.told())
                 .containsExactly(
@@ -156,7 +161,8 @@ final class StoryTest {
 
     @Test
     void shouldNotMissARemovedMemberForEver() {
-        night.event("01:00", "node1", Event.MEMBER_SILENT, "member", "node4").event("03:00", "node2", Event.LEADER_WON);
+        night.event("01:00", "node1", HistoryEvent.MEMBER_SILENT, "member", "node4")
+                .event("03:00", "node2", HistoryEvent.LEADER_WON);
 
         assertThat(night.told()).startsWith("01:00 node4 stopped responding to the leader; no recovery was recorded");
     }
@@ -164,8 +170,8 @@ final class StoryTest {
     @Test
     void shouldFoldACrashLoopAndAFloodOfDenials() {
         for (int i = 0; i < 100; i++) {
-            night.event(plus("01:00", i * 20L), "node3", Event.FAILED, "reason", "out of memory")
-                    .event(plus("01:00:10", i * 20L), "node3", Event.STARTED, "version", "1.2.0")
+            night.event(plus("01:00", i * 20L), "node3", HistoryEvent.FAILED, "reason", "out of memory")
+                    .event(plus("01:00:10", i * 20L), "node3", HistoryEvent.STARTED, "version", "1.2.0")
                     .request(plus("03:00", i * 60L), null, null, "GET /keys", 401);
         }
 
@@ -180,7 +186,11 @@ final class StoryTest {
         night.ordinaryLoad();
         for (int i = 0; i < 70; i++) {
             night.count(
-                    plus("00:00", i * 600L), plus("00:01", i * 600L), "node1", Measure.DELETES, i == 30 ? 49_996 : 496);
+                    plus("00:00", i * 600L),
+                    plus("00:01", i * 600L),
+                    "node1",
+                    HistoryMetric.DELETES,
+                    i == 30 ? 49_996 : 496);
         }
 
         assertThat(night.told())
@@ -190,7 +200,7 @@ final class StoryTest {
 
     @Test
     void shouldTellOfKeysThatWentWithoutADelete() {
-        night.ordinaryLoad().count("04:00", "12:00", "node1", Measure.KEYS, 1000);
+        night.ordinaryLoad().count("04:00", "12:00", "node1", HistoryMetric.KEYS, 1000);
 
         assertThat(night.told())
                 .singleElement()
@@ -201,7 +211,7 @@ final class StoryTest {
     @Test
     void shouldGoByHoursWhereMinutesAreForgotten() {
         Sources then = night.ordinaryLoad()
-                .count("02:14", "02:30", "node2", Measure.REFUSALS, 1000)
+                .count("02:14", "02:30", "node2", HistoryMetric.REFUSALS, 1000)
                 .sources();
         Sources later = new Sources(
                 then.now().plus(Duration.ofDays(20)),

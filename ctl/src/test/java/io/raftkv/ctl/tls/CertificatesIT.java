@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.ExitCode;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.ctl.client.AgentClient;
-import io.raftkv.ctl.client.KeyQuery.WriteCondition;
+import io.raftkv.ctl.client.WriteCondition;
+import io.raftkv.ctl.context.ClientTlsFiles;
 import io.raftkv.ctl.context.Context;
-import io.raftkv.ctl.context.Context.TlsFiles;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.MortalProgram;
 import io.raftkv.pem.PemFiles;
@@ -203,7 +203,7 @@ final class CertificatesIT {
     /** Each write has a client and a connection of its own, because only a handshake looks at certificates. */
     private void keepWriting(String name, Path trusted) {
         Context context = Context.of(name, List.copyOf(urls.values()))
-                .withTls(new TlsFiles(Optional.of(trusted), Optional.of(client), Optional.of(client)));
+                .withTls(new ClientTlsFiles(Optional.of(trusted), Optional.of(client), Optional.of(client)));
         Runnable write = () -> {
             String key = name + "/" + acknowledged.size();
             try (AgentClient agents = AgentClient.of(context, Optional.empty(), SOON)) {

@@ -4,18 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.config.ConfigFile;
+import io.raftkv.ctl.cli.ExtensionRegistry;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.Plan;
-import io.raftkv.ctl.cli.RootCommand.Registry;
 import io.raftkv.ctl.context.NodeEntry;
 import io.raftkv.ctl.hosts.FreePorts;
 import io.raftkv.ctl.output.Console;
 import io.raftkv.ctl.output.Output;
+import io.raftkv.ctl.output.OutputFormat;
+import io.raftkv.ctl.output.Verbosity;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeHosts;
-import io.raftkv.pem.CertificateMaker.Issued;
 import io.raftkv.pem.CertificateNames;
+import io.raftkv.pem.IssuedCertificate;
 import io.raftkv.pem.PemFiles;
 import io.raftkv.pem.TestAuthority;
 import java.io.IOException;
@@ -181,7 +183,8 @@ final class TlsCommandTest {
             NodeEntry member = invocation.context().nodes().get(0);
             NodeEntry newcomer = invocation.context().nodes().get(1);
             ConfigFile ours = configuration(WITH_TLS);
-            assertThat(FirstCertificate.of(invocation.certificates(), member, ours, newcomer)).isEmpty();
+            assertThat(FirstCertificate.of(invocation.certificates(), member, ours, newcomer))
+                    .isEmpty();
             succeed("tls add node1");
             for (String other : List.of("", WITH_TLS.replace("ca.pem", "company.pem"))) {
                 assertThat(FirstCertificate.of(invocation.certificates(), member, configuration(other), newcomer))
@@ -235,8 +238,8 @@ final class TlsCommandTest {
 
     @Test
     void shouldShowTheWayToEarlierAuthoritiesThatHaveNotExpired() throws IOException {
-        Issued expired = TestAuthority.days(-9, -1).authority("CA of prod");
-        Issued first = authority().own();
+        IssuedCertificate expired = TestAuthority.days(-9, -1).authority("CA of prod");
+        IssuedCertificate first = authority().own();
         X509Certificate useless = TestAuthority.days(-9, -1).crossSigned(expired, first.certificate());
         Authority.publish(ca.resolve("cross.pem"), List.of(useless));
         for (int change = 0; change < 2; change++) {
@@ -255,9 +258,9 @@ final class TlsCommandTest {
 
     @Test
     void shouldKeepBothKeysWhenAChangeIsCutShortAndTakenBack() throws IOException {
-        Issued old = authority().own();
+        IssuedCertificate old = authority().own();
         beginChange();
-        Issued next = authority().own();
+        IssuedCertificate next = authority().own();
         Files.move(ca.resolve("ca.key"), ca.resolve("ca.key.next"));
         Authority.write(ca.resolve("ca.key"), PemFiles.text(old.key()));
         assertThat(authority().own()).isEqualTo(next);
@@ -276,10 +279,11 @@ final class TlsCommandTest {
         succeed("tls add node1");
         succeed("tls add node2");
         X509Certificate young = own("host2");
-        Issued old = TestAuthority.days(-70, 30).node(authority().own(), "node1", List.of("kv.example.com"));
+        IssuedCertificate old = TestAuthority.days(-70, 30).node(authority().own(), "node1", List.of("kv.example.com"));
         Files.writeString(home.resolve("host1/tls/node.pem"), old.pem());
         try (Invocation invocation = invocation()) {
-            DueCertificates due = DueCertificates.of(invocation::contextStore, invocation.hosts(), invocation.output(), invocation.context());
+            DueCertificates due = DueCertificates.of(
+                    invocation::contextStore, invocation.hosts(), invocation.output(), invocation.context());
             assertThat(due.addedTo(new Plan("", List.of(), List.of())).consequences())
                     .singleElement()
                     .asString()
@@ -300,7 +304,7 @@ final class TlsCommandTest {
     private void beginChange() throws IOException {
         Authority old = authority();
         List<X509Certificate> former = List.of(old.own().certificate());
-        Issued next = Authority.successor("prod", former);
+        IssuedCertificate next = Authority.successor("prod", former);
         new Succession(ca).begin(next, former, Optional.of(old.crossSigned(next.certificate())));
     }
 
@@ -315,10 +319,10 @@ final class TlsCommandTest {
     }
 
     private Invocation invocation() {
-        Registry nothing = Registry.EMPTY;
+        ExtensionRegistry nothing = ExtensionRegistry.EMPTY;
         PrintStream unread = new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8);
         Console console = new Console(InputStream.nullInputStream(), unread, unread, false, false, false);
-        Output output = new Output(console, Output.OutputFormat.TABLE, Output.Verbosity.NORMAL, false);
+        Output output = new Output(console, OutputFormat.TABLE, Verbosity.NORMAL, false);
         return new Invocation(nothing, new GlobalOptions(), environment(), output);
     }
 

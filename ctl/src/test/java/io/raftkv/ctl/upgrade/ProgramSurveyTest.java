@@ -3,9 +3,9 @@ package io.raftkv.ctl.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.raftkv.api.BinaryFormats;
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.NodeApi.ProgramFormats;
-import io.raftkv.api.NodeApi.VersionResponse;
+import io.raftkv.api.VersionResponse;
 import io.raftkv.ctl.output.CtlException;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 final class ProgramSurveyTest {
     private static final Map<String, Integer> FIRST = Map.of("command", 1, "snapshot", 1);
     private static final Map<String, Integer> TIMED = Map.of("command", 2, "snapshot", 2);
-    private static final ProgramFormats EARLIER = new ProgramFormats("1.1.0", "a", FIRST, FIRST, null);
-    private static final ProgramFormats LATER = new ProgramFormats("1.2.0", "b", FIRST, FIRST, TIMED);
+    private static final BinaryFormats EARLIER = new BinaryFormats("1.1.0", "a", FIRST, FIRST, null);
+    private static final BinaryFormats LATER = new BinaryFormats("1.2.0", "b", FIRST, FIRST, TIMED);
     private static final VersionResponse UNUSED =
             new VersionResponse("1.2.0", "b", "", "17", "node1", "", 1, FIRST, FIRST);
 

@@ -1,0 +1,3 @@
+package io.raftkv.api;
+
+public record DiskStats(long freeBytes, long totalBytes, long reserveBytes) {}

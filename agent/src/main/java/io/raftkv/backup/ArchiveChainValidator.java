@@ -1,0 +1,59 @@
+package io.raftkv.backup;
+
+import io.raftkv.command.LogPosition;
+
+/** Compares verified archives: each one must continue exactly where the previous one ended. */
+final class ArchiveChainValidator {
+    private VerifiedBackup end;
+    private long stampMillis;
+
+    private ArchiveChainValidator(VerifiedBackup first) {
+        this.end = first;
+        this.stampMillis = first.lastStampMillis();
+    }
+
+    /** @throws BackupInvalidException if the archive has no snapshot */
+    static ArchiveChainValidator begin(VerifiedBackup first) throws BackupInvalidException {
+        if (!first.standsAlone()) {
+            throw new BackupInvalidException(
+                    first.archive(),
+                    "it is incremental and continues " + first.parent().orElse("another backup") + " after entry "
+                            + first.follows().index() + "; specify that backup first");
+        }
+        return new ArchiveChainValidator(first);
+    }
+
+    /** @throws BackupInvalidException if the archive does not follow the last one */
+    void add(VerifiedBackup next) throws BackupInvalidException {
+        if (next.standsAlone()) {
+            throw refused(next, "it is a full backup and does not continue another one");
+        }
+        if (!next.clusterId().equals(end.clusterId())) {
+            throw refused(next, "it is from cluster " + next.clusterId() + ", the other one from " + end.clusterId());
+        }
+        if (next.epoch() != end.epoch()) {
+            throw refused(next, "it is from epoch " + next.epoch() + ", the other one from " + end.epoch());
+        }
+        if (!next.follows().equals(end.last())) {
+            throw refused(
+                    next,
+                    "it continues after " + text(next.follows()) + ", but the other one ends with " + text(end.last()));
+        }
+        end = next;
+        stampMillis = Math.max(stampMillis, next.lastStampMillis());
+    }
+
+    /** Leader's time at the end. */
+    long stampMillis() {
+        return stampMillis;
+    }
+
+    private BackupInvalidException refused(VerifiedBackup next, String reason) {
+        return new BackupInvalidException(
+                next.archive(), "it does not continue " + end.archive().getFileName() + ": " + reason);
+    }
+
+    private static String text(LogPosition position) {
+        return "entry " + position.index() + " of term " + position.term();
+    }
+}

@@ -1,0 +1,50 @@
+package io.raftkv.backup;
+
+import io.raftkv.backup.BackupInvalidException.BackupUnreadableException;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.ClosedChannelException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The bytes of an archive, counted. */
+public final class ArchiveInputStream extends FilterInputStream {
+    private final Path archive;
+    private long count;
+
+    private ArchiveInputStream(Path archive, InputStream input) {
+        super(input);
+        this.archive = archive;
+    }
+
+    /** @throws java.nio.file.NoSuchFileException if there is none */
+    public static ArchiveInputStream open(Path archive) throws IOException {
+        return new ArchiveInputStream(archive, Files.newInputStream(archive));
+    }
+
+    long count() {
+        return count;
+    }
+
+    /** @throws BackupUnreadableException if the disk does not give it */
+    @Override
+    public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+    }
+
+    /** @throws BackupUnreadableException if the disk does not give it */
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+        try {
+            int read = super.read(target, offset, length);
+            count += Math.max(0, read);
+            return read;
+        } catch (ClosedChannelException closedByReader) {
+            throw closedByReader;
+        } catch (IOException e) {
+            throw new BackupUnreadableException(archive, count, e);
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package io.raftkv.backup;
+
+import io.raftkv.command.LogPosition;
+import io.raftkv.disk.Disk;
+import io.raftkv.snapshot.FileDigest;
+import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.snapshot.SnapshotMember;
+import io.raftkv.snapshot.SnapshotVerification;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * What a {@link BackupStart} adds to the manifest.
+ *
+ * @param state there, when it is known
+ * @param files of the snapshot
+ */
+public record BackupBase(
+        UUID clusterId,
+        long epoch,
+        LogPosition position,
+        long stampMillis,
+        List<SnapshotMember> members,
+        Optional<ArchivedState> state,
+        Optional<String> parent,
+        List<BackupFileEntry> files) {
+
+    static BackupBase of(Disk disk, BackupStart start) throws IOException {
+        if (start instanceof BackupStart.Snapshot snapshot) {
+            return of(disk, snapshot.directory());
+        }
+        BackupStart.Continuation other = (BackupStart.Continuation) start;
+        return new BackupBase(
+                other.clusterId(),
+                other.epoch(),
+                other.last(),
+                other.stampMillis(),
+                List.of(),
+                Optional.empty(),
+                Optional.of(other.parent()),
+                List.of());
+    }
+
+    private static BackupBase of(Disk disk, Path directory) throws IOException {
+        SnapshotManifest snapshot = SnapshotVerification.QUICK.verify(disk, directory);
+        return new BackupBase(
+                snapshot.clusterId(),
+                snapshot.epoch(),
+                snapshot.position(),
+                snapshot.stampMillis(),
+                snapshot.members(),
+                Optional.of(ArchivedState.of(snapshot)),
+                Optional.empty(),
+                files(disk, directory, snapshot));
+    }
+
+    /**
+     * Small, informative files first. The digests of data files come from the snapshot and are checked while
+     * copying.
+     */
+    private static List<BackupFileEntry> files(Disk disk, Path directory, SnapshotManifest snapshot)
+            throws IOException {
+        String prefix = "snapshots/snapshot-" + snapshot.index() + "/";
+        Path manifest = directory.resolve(SnapshotManifest.FILE_NAME);
+        List<BackupFileEntry> files = new ArrayList<>();
+        files.add(new BackupFileEntry(
+                prefix + SnapshotManifest.FILE_NAME, Files.size(manifest), FileDigest.sha256(disk, manifest)));
+        Stream.concat(
+                        snapshot.files().stream().filter(file -> !BackupWriter.isTable(file.name())),
+                        snapshot.files().stream().filter(file -> BackupWriter.isTable(file.name())))
+                .map(file -> new BackupFileEntry(prefix + file.name(), file.sizeBytes(), file.sha256()))
+                .forEach(files::add);
+        return files;
+    }
+}

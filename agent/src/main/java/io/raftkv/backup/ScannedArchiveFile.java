@@ -1,0 +1,3 @@
+package io.raftkv.backup;
+
+record ScannedArchiveFile(long sizeBytes, String sha256) {}

@@ -1,0 +1,16 @@
+package io.raftkv.config;
+
+import static io.raftkv.config.ConfigKeys.*;
+
+import java.time.Duration;
+
+/** @param access whether to write one line per request */
+public record LoggingConfig(String level, String format, Duration slowThreshold, boolean access) {
+    static LoggingConfig of(Settings settings) {
+        return new LoggingConfig(
+                settings.value(LOG_LEVEL),
+                settings.value(LOG_FORMAT),
+                settings.value(SLOW_THRESHOLD),
+                settings.value(LOG_ACCESS));
+    }
+}

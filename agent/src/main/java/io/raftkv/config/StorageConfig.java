@@ -1,0 +1,19 @@
+package io.raftkv.config;
+
+import static io.raftkv.config.ConfigKeys.*;
+
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** @param reserveBytes with less free space than this, writes are refused */
+public record StorageConfig(
+        Path dataDir, long snapshotEvery, Duration snapshotMinInterval, int snapshotsKeep, long reserveBytes) {
+    static StorageConfig of(Settings settings, Path dataDir) {
+        return new StorageConfig(
+                dataDir,
+                settings.value(SNAPSHOT_EVERY),
+                settings.value(SNAPSHOT_MIN_INTERVAL),
+                settings.value(SNAPSHOTS_KEEP),
+                settings.value(RESERVE));
+    }
+}

@@ -1,0 +1,31 @@
+package io.raftkv.http;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.eclipse.jetty.http.HttpFields;
+
+/**
+ * What a node says about itself and its caller when it forwards a request. Anybody can send this header. If the
+ * members share a cluster token, it is believed only from a proven member; without a token it is only a claim.
+ *
+ * @param node {@code null} when the request was not passed on, or by an agent that does not say
+ * @param address {@code null} in the same cases
+ */
+record ForwardedBy(String node, String address) {
+    static final String HEADER = "X-Raftkv-Forwarded-For";
+    private static final ForwardedBy NOBODY = new ForwardedBy(null, null);
+    private static final Pattern FORM = Pattern.compile("by=([A-Za-z0-9._-]{1,128});for=([0-9A-Fa-f.:%a-z]{1,64})");
+
+    static ForwardedBy of(HttpFields headers, ForwardingMark mark) {
+        String header = headers.get(HEADER);
+        if (header == null || mark.canProve() && !mark.isProvenIn(headers)) {
+            return NOBODY;
+        }
+        Matcher said = FORM.matcher(header);
+        return said.matches() ? new ForwardedBy(said.group(1), said.group(2)) : NOBODY;
+    }
+
+    static String header(Exchange exchange) {
+        return "by=" + exchange.context().nodeId() + ";for=" + AccessLog.remote(exchange);
+    }
+}

@@ -1,0 +1,18 @@
+package io.raftkv.http;
+
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.server.AbstractConnectionFactory;
+import org.eclipse.jetty.server.Connector;
+
+/** Makes such connections. */
+final class PlaintextRejectorFactory extends AbstractConnectionFactory {
+    PlaintextRejectorFactory() {
+        super("plain-refusal");
+    }
+
+    @Override
+    public Connection newConnection(Connector connector, EndPoint endPoint) {
+        return configure(new PlainRefusal(connector, endPoint), connector, endPoint);
+    }
+}

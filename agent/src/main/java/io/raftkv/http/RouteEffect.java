@@ -1,0 +1,7 @@
+package io.raftkv.http;
+
+/** Whether the request changes anything. */
+enum RouteEffect {
+    READS,
+    WRITES
+}

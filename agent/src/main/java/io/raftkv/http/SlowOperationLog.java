@@ -1,0 +1,108 @@
+package io.raftkv.http;
+
+import io.raftkv.node.write.RequestTrace;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets operations above {@code log.slow_threshold} explain themselves, in the log and to their client. On an
+ * overloaded node every operation is slow, and a line for each would make it slower still. So the log has the first
+ * one at once, and then one line a second with the worst of those that followed.
+ */
+final class SlowOperationLog {
+    private static final Logger LOG = LoggerFactory.getLogger(SlowOperationLog.class);
+    private static final double NANOS_PER_MILLI = 1e6;
+    private static final long SECONDS_BETWEEN_LINES = 1;
+
+    private final long thresholdNanos;
+    private final Executor later;
+
+    // All three under the lock of this object.
+    private boolean waiting;
+    private long unsaid;
+    private SlowOperation worst;
+
+    private record SlowOperation(long nanos, String text) {}
+
+    /** @param threshold zero for never */
+    SlowOperationLog(Duration threshold) {
+        this(threshold, CompletableFuture.delayedExecutor(SECONDS_BETWEEN_LINES, TimeUnit.SECONDS));
+    }
+
+    /** @param later runs a task when the next line may be written */
+    SlowOperationLog(Duration threshold, Executor later) {
+        this.thresholdNanos = threshold.isZero() ? Long.MAX_VALUE : threshold.toNanos();
+        this.later = later;
+    }
+
+    boolean isSlow(long nanos) {
+        return nanos > thresholdNanos;
+    }
+
+    /** {@code Server-Timing} (W3C): parts in milliseconds. */
+    String timing(RequestTrace trace, long totalNanos) {
+        StringBuilder text = new StringBuilder(96);
+        trace.forEach((part, nanos) ->
+                text.append(part.label()).append(";dur=").append(millis(nanos)).append(", "));
+        return text.append("total;dur=").append(millis(totalNanos)).toString();
+    }
+
+    void log(Exchange exchange, long totalNanos) {
+        log(totalNanos, () -> describe(exchange, totalNanos));
+    }
+
+    /** @param text called only if it is needed, and before this method returns */
+    void log(long totalNanos, Supplier<String> text) {
+        synchronized (this) {
+            if (waiting) {
+                unsaid++;
+                if (worst == null || totalNanos > worst.nanos()) {
+                    worst = new SlowOperation(totalNanos, text.get());
+                }
+                return;
+            }
+            waiting = true;
+        }
+        LOG.warn("slow operation {}", text.get());
+        later.execute(this::logWorst);
+    }
+
+    private void logWorst() {
+        SlowOperation said;
+        long count;
+        synchronized (this) {
+            said = worst;
+            count = unsaid;
+            worst = null;
+            unsaid = 0;
+            waiting = said != null;
+        }
+        if (said != null) {
+            LOG.warn("slow operations, showing the slowest of the last second count={} {}", count, said.text());
+            later.execute(this::logWorst);
+        }
+    }
+
+    private static String describe(Exchange exchange, long totalNanos) {
+        StringBuilder text = new StringBuilder(192);
+        text.append("method=").append(exchange.method());
+        text.append(" route=")
+                .append(exchange.route() == null ? "" : exchange.route().template());
+        text.append(" status=").append(exchange.status());
+        text.append(" duration_ms=").append(millis(totalNanos));
+        text.append(" request_id=").append(exchange.requestId());
+        exchange.trace()
+                .forEach((part, nanos) ->
+                        text.append(' ').append(part.label()).append("_ms=").append(millis(nanos)));
+        return text.toString();
+    }
+
+    private static String millis(long nanos) {
+        return Double.toString(Math.round(nanos / NANOS_PER_MILLI * 1000) / 1000.0);
+    }
+}

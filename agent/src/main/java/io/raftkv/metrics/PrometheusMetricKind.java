@@ -1,0 +1,8 @@
+package io.raftkv.metrics;
+
+/** Prometheus' types. */
+public enum PrometheusMetricKind {
+    COUNTER,
+    GAUGE,
+    HISTOGRAM
+}

@@ -1,0 +1,9 @@
+package io.raftkv.metrics;
+
+/** Why a proposal failed. */
+public enum ProposalFailure {
+    NOT_LEADER,
+    TIMEOUT,
+    QUEUE_FULL,
+    OTHER
+}

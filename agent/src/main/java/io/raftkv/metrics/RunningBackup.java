@@ -1,0 +1,7 @@
+package io.raftkv.metrics;
+
+/** Ends when closed. */
+public interface RunningBackup extends AutoCloseable {
+    @Override
+    void close();
+}

@@ -1,0 +1,20 @@
+package io.raftkv.metrics;
+
+import java.util.EnumSet;
+import java.util.Set;
+
+/** What is done to the key space. */
+public enum StorageOperation {
+    GET(StorageOutcome.CACHE_HIT, StorageOutcome.CACHE_MISS, StorageOutcome.NOT_FOUND, StorageOutcome.ERROR),
+    PUT(StorageOutcome.SUCCESS, StorageOutcome.ERROR),
+    DELETE(StorageOutcome.SUCCESS, StorageOutcome.NOT_FOUND, StorageOutcome.ERROR),
+    LIST(StorageOutcome.SUCCESS, StorageOutcome.ERROR),
+    CAS(StorageOutcome.SUCCESS, StorageOutcome.CONFLICT, StorageOutcome.ERROR),
+    BATCH(StorageOutcome.SUCCESS, StorageOutcome.CONFLICT, StorageOutcome.ERROR);
+
+    final Set<StorageOutcome> possible;
+
+    StorageOperation(StorageOutcome first, StorageOutcome... others) {
+        this.possible = EnumSet.of(first, others);
+    }
+}

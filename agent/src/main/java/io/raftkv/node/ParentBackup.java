@@ -1,0 +1,18 @@
+package io.raftkv.node;
+
+import io.raftkv.backup.BackupStart;
+import io.raftkv.check.Check;
+import io.raftkv.command.LogPosition;
+import java.util.UUID;
+
+/**
+ * The end of a backup that an incremental backup continues.
+ *
+ * @param name of that backup, for people and catalogues
+ * @param epoch of its last entry
+ */
+public record ParentBackup(String name, UUID clusterId, long epoch, LogPosition last) {
+    public ParentBackup {
+        Check.argument(BackupStart.Continuation.isName(name), "'%s' is not the name of a backup", name);
+    }
+}

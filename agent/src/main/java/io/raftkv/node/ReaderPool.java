@@ -1,0 +1,40 @@
+package io.raftkv.node;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.check.Daemon;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Threads for reads that may wait for the disk. A full queue rejects, so that the client learns about the overload.
+ */
+final class ReaderPool implements Executor, AutoCloseable {
+    private static final int QUEUE_CAPACITY = 16_384;
+    private static final int THREADS = Math.max(2, Runtime.getRuntime().availableProcessors());
+
+    private final ThreadPoolExecutor pool = new ThreadPoolExecutor(
+            THREADS,
+            THREADS,
+            0,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(QUEUE_CAPACITY),
+            Daemon.named("raftkv-reader"));
+
+    @Override
+    public void execute(Runnable task) {
+        try {
+            pool.execute(task);
+        } catch (RejectedExecutionException full) {
+            throw new ApiException(ErrorCode.OVERLOADED, "too many reads are waiting for the disk");
+        }
+    }
+
+    @Override
+    public void close() {
+        pool.shutdown();
+    }
+}

@@ -1,0 +1,4 @@
+package io.raftkv.node.expiry;
+
+/** @param by empty if it was opened without credentials */
+public record ActiveSession(long id, String name, String by, long ttlMillis, long expiresInMillis) {}

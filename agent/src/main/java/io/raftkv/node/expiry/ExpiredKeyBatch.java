@@ -1,0 +1,37 @@
+package io.raftkv.node.expiry;
+
+import io.raftkv.command.Bytes;
+import io.raftkv.command.Condition.RevisionIs;
+import io.raftkv.store.ExpiryKind;
+import io.raftkv.store.StoredValue;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Keys for one command. */
+final class ExpiredKeyBatch {
+    private final List<RevisionIs> keys = new ArrayList<>();
+    Bytes firstEntry;
+    private int bytes;
+
+    List<RevisionIs> keys() {
+        return keys;
+    }
+
+    boolean isFull() {
+        return keys.size() >= DueKeys.KEYS_MAX || bytes >= DueKeys.BYTES_MAX;
+    }
+
+    /** For how long the first of them has been due. */
+    long lateMillis(long nowMillis) {
+        return firstEntry == null
+                ? 0
+                : nowMillis - ExpiryKind.DEADLINE.endOf(firstEntry).number();
+    }
+
+    boolean add(Bytes entry, StoredValue value) {
+        firstEntry = firstEntry == null ? entry : firstEntry;
+        keys.add(new RevisionIs(ExpiryKind.DEADLINE.keyOf(entry), value.revision()));
+        bytes += entry.length();
+        return !isFull();
+    }
+}

@@ -1,0 +1,31 @@
+package io.raftkv.node.watch;
+
+import io.raftkv.command.Bytes;
+import io.raftkv.store.AppliedKeyChange;
+import io.raftkv.store.ExpiryCause;
+
+public enum KeyChangeKind {
+    PUT,
+    /** A put whose value is too large to be told. */
+    OMITTED,
+    DELETE,
+    /** Deleted because its time to live was over. */
+    EXPIRED,
+    /** Deleted because its session ended. */
+    SESSION_ENDED;
+
+    static KeyChangeKind of(AppliedKeyChange step) {
+        if (step.cause() != null) {
+            return step.cause() == ExpiryCause.EXPIRED ? EXPIRED : SESSION_ENDED;
+        }
+        return step.value() == null ? DELETE : of(step.value());
+    }
+
+    static KeyChangeKind of(Bytes value) {
+        return value.length() > Change.VALUE_BYTES_MAX ? OMITTED : PUT;
+    }
+
+    public boolean isPut() {
+        return this == PUT || this == OMITTED;
+    }
+}

@@ -1,0 +1,9 @@
+package io.raftkv.node.watch;
+
+import java.util.List;
+
+/**
+ * @param revision of the state that was read
+ * @param whole false if a limit was reached
+ */
+public record RangeContents(long revision, List<Change> keys, boolean whole) {}

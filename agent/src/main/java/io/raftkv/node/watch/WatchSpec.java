@@ -1,0 +1,10 @@
+package io.raftkv.node.watch;
+
+import io.raftkv.store.KeyRange;
+
+/** Watchers with equal subjects get the same bytes for the same changes, which are encoded once. */
+public record WatchSpec(KeyRange range, boolean values, WatchEncoder format) {
+    byte[] encode(WatchResponse news) {
+        return format.encode(news, values);
+    }
+}

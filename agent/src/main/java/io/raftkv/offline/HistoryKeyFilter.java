@@ -1,0 +1,38 @@
+package io.raftkv.offline;
+
+import io.raftkv.command.Bytes;
+import io.raftkv.store.KeyRange;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Which keys, as ranges without a key in common.
+ *
+ * @param single those that were named one by one
+ */
+record HistoryKeyFilter(SortedSet<Bytes> single, List<KeyRange> ranges) {
+    static HistoryKeyFilter of(List<Bytes> single, List<KeyRange> ranges) {
+        List<KeyRange> whole = ranges.stream()
+                .filter(range -> ranges.stream().noneMatch(other -> !other.equals(range) && covers(other, range)))
+                .distinct()
+                .sorted(Comparator.comparing(KeyRange::start))
+                .toList();
+        return new HistoryKeyFilter(
+                single.stream()
+                        .filter(key -> whole.stream().noneMatch(range -> range.contains(key)))
+                        .collect(Collectors.toCollection(TreeSet::new)),
+                whole);
+    }
+
+    /** Ranges of prefixes are never half in one another. */
+    private static boolean covers(KeyRange outer, KeyRange inner) {
+        return outer.intersect(inner).equals(inner);
+    }
+
+    boolean contains(Bytes key) {
+        return single.contains(key) || ranges.stream().anyMatch(range -> range.contains(key));
+    }
+}

@@ -1,0 +1,29 @@
+package io.raftkv.offline;
+
+import io.raftkv.api.AgentExitCode;
+import java.util.List;
+
+/** What {@code offline check} found: the most serious problem, and all of them. */
+record IntegrityReport(String dataDir, int snapshots, int segments, List<IntegrityFinding> findings) {
+    AgentExitCode exitCode() {
+        if (has(IntegritySeverity.DAMAGE)) {
+            return AgentExitCode.DAMAGED;
+        }
+        return has(IntegritySeverity.WARNING) ? AgentExitCode.DEGRADED : AgentExitCode.OK;
+    }
+
+    private boolean has(IntegritySeverity severity) {
+        return findings.stream().anyMatch(finding -> finding.severity() == severity);
+    }
+
+    TextOutputBuilder lines() {
+        TextOutputBuilder lines = new TextOutputBuilder();
+        findings.forEach(finding -> lines.line(finding.text()));
+        return lines.line(dataDir + " (segments: " + segments + ", snapshots: " + snapshots + "): "
+                + switch (exitCode()) {
+                    case OK -> "everything is intact";
+                    case DEGRADED -> "corrupt, but the node can start without the corrupt part";
+                    default -> "CORRUPT, the node cannot start with this data";
+                });
+    }
+}

@@ -1,0 +1,29 @@
+package io.raftkv.offline;
+
+import io.raftkv.command.Bytes;
+import io.raftkv.store.KeyChange;
+import io.raftkv.store.StateHeader;
+import io.raftkv.store.StoredValue;
+
+/** Hears everything in order. */
+interface KeyHistoryListener {
+    /**
+     * @param state from which the log leads on
+     * @param continues whether it is the earlier state
+     * @param complete whether no change of these keys can be missing between the earlier state and this one. Without
+     *     an earlier state: whether there was nothing before
+     */
+    void begins(StateHeader state, boolean continues, boolean complete);
+
+    /**
+     * After {@link #begins}, and before the first change: what is known of the time before.
+     *
+     * @param before in the earlier state, {@code null} when absent there
+     * @param after at the beginning of this log, {@code null} when absent there
+     */
+    void differs(Bytes key, StoredValue before, StoredValue after);
+
+    void changed(KeyChange change);
+
+    void ends(StateHeader state);
+}

@@ -1,0 +1,16 @@
+package io.raftkv.raft;
+
+/** The current role of this node's engine (Raft paper, section 5.1; learner: section 4.2.1 of the thesis). */
+public enum EngineRole {
+    LEADER,
+    FOLLOWER,
+    CANDIDATE,
+    LEARNER,
+    /** Not part of the configuration, or shut down. */
+    INACTIVE;
+
+    /** Whether a member in this role is asked for its vote, and counts where a majority is needed. */
+    public boolean votes() {
+        return this == LEADER || this == FOLLOWER || this == CANDIDATE;
+    }
+}

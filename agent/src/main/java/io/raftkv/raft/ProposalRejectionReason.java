@@ -1,0 +1,8 @@
+package io.raftkv.raft;
+
+/** Why. */
+public enum ProposalRejectionReason {
+    NOT_LEADER,
+    OVERLOADED,
+    STOPPED
+}

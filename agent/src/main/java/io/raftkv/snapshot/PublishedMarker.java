@@ -1,0 +1,24 @@
+package io.raftkv.snapshot;
+
+import io.raftkv.disk.Disk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * @param lines one per snapshot that was known
+ * @param damage why the file cannot be trusted; then no snapshot counts as known
+ */
+record PublishedMarker(Disk disk, FileTime time, Set<String> lines, Optional<String> damage) {
+    boolean isBroughtIn(PublishedSnapshot snapshot) throws IOException {
+        return !lines.contains(PublishedMark.line(snapshot).strip()) || isYounger(snapshot.directory());
+    }
+
+    boolean isYounger(Path directory) throws IOException {
+        Path manifest = directory.resolve(SnapshotManifest.FILE_NAME);
+        return disk.lastModified(directory).compareTo(time) > 0
+                || (disk.exists(manifest) && disk.lastModified(manifest).compareTo(time) > 0);
+    }
+}

@@ -1,0 +1,31 @@
+package io.raftkv.ctl.cli;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Properties;
+import picocli.CommandLine.IVersionProvider;
+
+/** The version of this program, written into it by the build. */
+public final class CtlVersion implements IVersionProvider {
+    public static String text() {
+        // The class archive has the jar's manifest at hand, whereas a resource is searched for in all modules and
+        // jars.
+        String ofJar = CtlVersion.class.getPackage().getImplementationVersion();
+        if (ofJar != null) {
+            return ofJar;
+        }
+        try (InputStream in = CtlVersion.class.getResourceAsStream("/io/raftkv/ctl/version.properties")) {
+            Properties properties = new Properties();
+            properties.load(in);
+            return properties.getProperty("version");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public String[] getVersion() {
+        return new String[] {"raftkvctl " + text()};
+    }
+}

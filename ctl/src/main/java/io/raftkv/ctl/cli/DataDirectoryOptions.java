@@ -1,0 +1,46 @@
+package io.raftkv.ctl.cli;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.context.Context;
+import io.raftkv.ctl.context.NodeEntry;
+import io.raftkv.ctl.hosts.Host;
+import io.raftkv.ctl.output.CtlException;
+import java.nio.file.Path;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The data that a command reads: a directory on this machine, or that of a node in the inventory, on its host. */
+public final class DataDirectoryOptions {
+    @Parameters(arity = "0..1", paramLabel = "DATA_DIR", description = "Data directory on this machine.")
+    private Path directory;
+
+    @Option(
+            names = "--node",
+            paramLabel = "ID",
+            description = "Use this node's data directory, on its host, instead of DATA_DIR. The node must be"
+                    + " listed in the context.")
+    private String id;
+
+    public DataDirectoryLocation place(Invocation invocation) {
+        if (directory == null && id == null || directory != null && id != null) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    directory == null ? "no data directory was given" : "both a data directory and a node were given",
+                    "specify a DATA_DIR on this machine, or --node ID for a node in the inventory");
+        }
+        return directory == null ? ofInventory(invocation, id) : onThisMachine(invocation, directory);
+    }
+
+    public static DataDirectoryLocation onThisMachine(Invocation invocation, Path directory) {
+        NodeEntry here = NodeEntry.local(Host.THIS_MACHINE, "http://127.0.0.1", directory.toAbsolutePath());
+        String path = directory.toAbsolutePath().normalize().toString();
+        return new DataDirectoryLocation(invocation.hosts().offlineAgent(here), path);
+    }
+
+    public static DataDirectoryLocation ofInventory(Invocation invocation, String id) {
+        Context context = invocation.context();
+        NodeEntry node = NodeArgument.entry(context, id);
+        return new DataDirectoryLocation(
+                invocation.hosts().offlineAgent(node), node.dataDirectory().toString());
+    }
+}

@@ -1,0 +1,13 @@
+package io.raftkv.ctl.cli;
+
+import java.util.Iterator;
+import java.util.List;
+
+/** The values that shell completion offers. */
+public final class InitialAccessCompletions implements Iterable<String> {
+    @Override
+    public Iterator<String> iterator() {
+        return List.of(InitialAccess.SECURED.toString(), InitialAccess.UNSECURED.toString())
+                .iterator();
+    }
+}

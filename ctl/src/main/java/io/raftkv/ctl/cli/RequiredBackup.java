@@ -1,0 +1,20 @@
+package io.raftkv.ctl.cli;
+
+import io.raftkv.ctl.context.NamedRepository;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A backup that has to be made first. */
+public record RequiredBackup(NamedRepository location, String why) {
+    /** The same plan with the backup in front. */
+    public Plan before(Plan plan) {
+        List<String> steps = new ArrayList<>(plan.steps());
+        steps.add(0, "back up the cluster to " + location.name() + ": " + why);
+        return new Plan(plan.title(), steps, plan.consequences());
+    }
+
+    public void make(Invocation invocation) throws IOException {
+        FreshBackup.make(invocation, location);
+    }
+}

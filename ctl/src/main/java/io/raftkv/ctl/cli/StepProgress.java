@@ -1,0 +1,34 @@
+package io.raftkv.ctl.cli;
+
+import io.raftkv.backup.BackupProgress;
+import io.raftkv.ctl.output.Output;
+import io.raftkv.ctl.output.Progress;
+
+/** The progress of a procedure with several long steps, one after the other. */
+public final class StepProgress implements AutoCloseable {
+    private final Output output;
+    private Progress current;
+
+    public StepProgress(Output output) {
+        this.output = output;
+    }
+
+    /** Ends the step before, and begins one of which the size becomes known on the way. */
+    public BackupProgress step(String name) {
+        close();
+        return (doneBytes, totalBytes) -> {
+            if (current == null) {
+                current = output.progress(name, totalBytes);
+            }
+            current.reach(doneBytes);
+        };
+    }
+
+    @Override
+    public void close() {
+        if (current != null) {
+            current.close();
+            current = null;
+        }
+    }
+}

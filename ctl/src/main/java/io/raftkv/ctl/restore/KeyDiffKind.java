@@ -1,0 +1,8 @@
+package io.raftkv.ctl.restore;
+
+/** What has happened to a key since. */
+enum KeyDiffKind {
+    DELETED,
+    CHANGED,
+    CREATED
+}

@@ -1,0 +1,10 @@
+package io.raftkv.ctl.review;
+
+enum ReportEventKind {
+    START,
+    UPGRADE,
+    LEADER,
+    FAULT,
+    ROOM,
+    SNAPSHOT
+}

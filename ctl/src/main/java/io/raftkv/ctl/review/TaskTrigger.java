@@ -1,0 +1,5 @@
+package io.raftkv.ctl.review;
+
+import java.time.Instant;
+
+record TaskTrigger(Instant time, String words) {}

@@ -1,0 +1,4 @@
+package io.raftkv.ctl.sftp;
+
+/** An open file. */
+record SftpHandle(byte[] bytes) {}
