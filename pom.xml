@@ -16,6 +16,7 @@
   </licenses>
 
   <modules>
+    <module>agent/core</module>
     <module>agent</module>
     <module>ctl</module>
     <module>packaging</module>
@@ -105,7 +106,7 @@
       </dependency>
       <dependency>
         <groupId>io.raftkv</groupId>
-        <artifactId>raftkv-agent</artifactId>
+        <artifactId>raftkv-core</artifactId>
         <version>${project.version}</version>
       </dependency>
       <!-- jraft pins versions with known defects; ADR 1 and ADR 6 say why these replace them. -->

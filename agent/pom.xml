@@ -17,6 +17,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.raftkv</groupId>
+      <artifactId>raftkv-core</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.alipay.sofa</groupId>
       <artifactId>jraft-core</artifactId>
     </dependency>
@@ -135,9 +139,9 @@
                 <include>io/raftkv/backup/TarBytes*</include>
                 <include>io/raftkv/campaign/**</include>
                 <include>io/raftkv/disk/Mount*</include>
-                <include>io/raftkv/pem/TestAuthority*</include>
+                <include>io/raftkv/tls/TestAuthority*</include>
                 <include>io/raftkv/disk/Simulated*</include>
-                <include>io/raftkv/history/**</include>
+                <include>io/raftkv/linearizability/**</include>
                 <include>io/raftkv/it/clients/**</include>
                 <include>io/raftkv/it/cluster/**</include>
                 <include>io/raftkv/released/**</include>

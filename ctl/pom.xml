@@ -16,16 +16,9 @@
   </properties>
 
   <dependencies>
-    <!-- The agent's records and file formats only: a format is read by one piece of code. Its server libraries stay out. -->
     <dependency>
       <groupId>io.raftkv</groupId>
-      <artifactId>raftkv-agent</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
+      <artifactId>raftkv-core</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -77,6 +70,7 @@
       <artifactId>ssooidc</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- Shared test fixtures, which start agents as separate processes and need no server libraries. -->
     <dependency>
       <groupId>io.raftkv</groupId>
       <artifactId>raftkv-agent</artifactId>
@@ -105,11 +99,11 @@
       </resource>
       <resource>
         <directory>../runbooks</directory>
-        <targetPath>io/raftkv/ctl/runbook/pages</targetPath>
+        <targetPath>io/raftkv/ctl/feature/runbook/pages</targetPath>
       </resource>
       <resource>
         <directory>../packaging/monitoring</directory>
-        <targetPath>io/raftkv/ctl/monitor/files</targetPath>
+        <targetPath>io/raftkv/ctl/feature/monitor/files</targetPath>
         <includes>
           <include>*.yml</include>
           <include>grafana/**</include>

@@ -2,11 +2,11 @@ package io.raftkv.auth;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.Grant;
 import io.raftkv.api.Role;
-import io.raftkv.api.SecretHash;
-import io.raftkv.api.StoredToken;
-import io.raftkv.api.TokenSecret;
+import io.raftkv.api.access.Grant;
+import io.raftkv.api.access.SecretHash;
+import io.raftkv.api.access.StoredToken;
+import io.raftkv.api.access.TokenSecret;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Clock;

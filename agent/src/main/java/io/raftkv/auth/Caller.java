@@ -1,7 +1,7 @@
 package io.raftkv.auth;
 
-import io.raftkv.api.Grant;
 import io.raftkv.api.Role;
+import io.raftkv.api.access.Grant;
 import java.util.List;
 
 /**

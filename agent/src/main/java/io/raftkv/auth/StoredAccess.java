@@ -1,6 +1,6 @@
 package io.raftkv.auth;
 
-import io.raftkv.api.StoredToken;
+import io.raftkv.api.access.StoredToken;
 import java.util.Optional;
 
 /** The tokens of the cluster, as far as this node has applied them. Asked for every request, so nothing here may wait. */

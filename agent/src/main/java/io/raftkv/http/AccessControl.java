@@ -7,6 +7,7 @@ import io.raftkv.auth.AuthException;
 import io.raftkv.auth.Authenticator;
 import io.raftkv.auth.Caller;
 import io.raftkv.auth.CallerKind;
+import io.raftkv.http.endpoint.KvAccess;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -15,9 +16,9 @@ import java.util.function.BooleanSupplier;
 import org.eclipse.jetty.http.HttpHeader;
 
 /** Who sends a request, and whether its route is for them. Which keys are theirs is for {@link KvAccess} to say. */
-final class AccessControl {
+public final class AccessControl {
     /** Of one address. Beyond them it may not try further JWTs, which are slow to check; nobody is locked out by that. */
-    static final int FAILURES_PER_SECOND = 100;
+    public static final int FAILURES_PER_SECOND = 100;
 
     private static final int NETWORK_BYTES_OF_IPV6 = 8;
 
@@ -26,7 +27,7 @@ final class AccessControl {
     private final BrowserGuard browsers;
     private final ClientRateLimiter failures;
 
-    AccessControl(
+    public AccessControl(
             Authenticator authenticator, boolean anonymousAdmin, BrowserGuard browsers, ClientRateLimiter failures) {
         this.authenticator = authenticator;
         this.anonymousAdmin = anonymousAdmin;

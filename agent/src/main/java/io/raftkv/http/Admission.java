@@ -9,11 +9,11 @@ import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.server.Request;
 
 /** Rejects requests early, before any work was done for them. */
-final class Admission {
+public final class Admission {
     /** Enough for four followers that each forward on all their connections. */
-    static final int RESERVED_FOR_MEMBERS = 1024;
+    public static final int RESERVED_FOR_MEMBERS = 1024;
 
-    static final int RESERVED_FOR_OPERATIONS = 256;
+    public static final int RESERVED_FOR_OPERATIONS = 256;
 
     private final InFlightRequests inFlight;
     private final ConnectionLimit connections;
@@ -21,7 +21,7 @@ final class Admission {
     private final ForwardingMark mark;
 
     /** @param mark by which a request is recognized that another member has already admitted */
-    Admission(
+    public Admission(
             InFlightRequests inFlight,
             ConnectionLimit connections,
             ClientRateLimiter rateLimiter,

@@ -4,13 +4,13 @@ import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpHeader;
 
 /** The HTTP headers that endpoints share with request forwarding, auditing and error responses. */
-final class ApiHeaders {
+public final class ApiHeaders {
     /** Carries the number of the operation lease under which a change is requested. */
-    static final String LEASE = "X-Raftkv-Lease";
+    public static final String LEASE = "X-Raftkv-Lease";
 
     private ApiHeaders() {}
 
-    static HttpField etag(long revision) {
+    public static HttpField etag(long revision) {
         return new HttpField(HttpHeader.ETAG, "\"" + revision + "\"");
     }
 }

@@ -1,6 +1,6 @@
 package io.raftkv.http;
 
-import io.raftkv.check.Daemon;
+import io.raftkv.util.Daemon;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;

@@ -1,17 +1,17 @@
 package io.raftkv.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.api.AuditEntry;
 import io.raftkv.api.Json;
 import io.raftkv.api.Problem;
 import io.raftkv.api.Role;
+import io.raftkv.api.access.AuditEntry;
 import io.raftkv.audit.AuditFiles;
-import io.raftkv.check.ProblemWords;
-import io.raftkv.check.ServiceSandbox;
 import io.raftkv.config.AuditConfig;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.metrics.MetricsCatalogue;
 import io.raftkv.node.write.RequestPhase;
+import io.raftkv.util.ProblemWords;
+import io.raftkv.util.ServiceSandbox;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * to fix exactly that. The line goes to the log instead, and metric and health report the problem until a line can be
  * written again.
  */
-final class AuditTrail {
+public final class AuditTrail {
     private static final Logger LOG = LoggerFactory.getLogger(AuditTrail.class);
     /** The operation that a request belongs to, with the id that the operator sees. */
     static final String OPERATION = "X-Raftkv-Operation";
@@ -58,7 +58,7 @@ final class AuditTrail {
     private volatile boolean unforced;
 
     /** @param mark by which members prove who they are */
-    AuditTrail(AuditConfig config, String nodeId, ForwardingMark mark, Metrics metrics, LongSupplier nanoTime) {
+    public AuditTrail(AuditConfig config, String nodeId, ForwardingMark mark, Metrics metrics, LongSupplier nanoTime) {
         this.files = new AuditFiles(config.dir(), config.maxSizeBytes(), config.keep());
         this.nodeId = nodeId;
         this.mark = mark;
@@ -68,7 +68,7 @@ final class AuditTrail {
         this.thread = new AuditThread(this::force);
     }
 
-    AuditFiles files() {
+    public AuditFiles files() {
         return files;
     }
 
@@ -175,7 +175,7 @@ final class AuditTrail {
         }
     }
 
-    void close() {
+    public void close() {
         thread.close();
     }
 
@@ -189,7 +189,7 @@ final class AuditTrail {
     }
 
     /** The problem that health reports, if there is one. */
-    Optional<Problem> problem() {
+    public Optional<Problem> problem() {
         if (thread.isStalled()) {
             return Optional.of(new Problem(
                     Problem.AUDIT,

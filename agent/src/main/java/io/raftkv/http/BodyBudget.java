@@ -6,11 +6,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * Limits the memory of all bodies of one direction together, so that many large ones at once cannot exhaust the
  * heap.
  */
-final class BodyBudget {
+public final class BodyBudget {
     private final long bytesMax;
     private final AtomicLong used = new AtomicLong();
 
-    BodyBudget(long bytesMax) {
+    public BodyBudget(long bytesMax) {
         this.bytesMax = bytesMax;
     }
 

@@ -18,7 +18,7 @@ import org.eclipse.jetty.http.HttpHeader;
  * 405. What is left is a {@code POST} as a form can send it, and a page whose name its owner points at the agent's address
  * (DNS rebinding).
  */
-final class BrowserGuard {
+public final class BrowserGuard {
     private static final String AUTO = "auto";
     private static final Pattern PORT = Pattern.compile(":\\d*$");
     /** None of them can be registered by a stranger: IP addresses, and names without a dot. */
@@ -34,7 +34,7 @@ final class BrowserGuard {
      * @param names {@code server.names}, in small letters; empty to take any
      * @param ownUrls of the nodes of this cluster
      */
-    BrowserGuard(List<String> names, Supplier<Stream<String>> ownUrls) {
+    public BrowserGuard(List<String> names, Supplier<Stream<String>> ownUrls) {
         this.names = List.copyOf(names);
         this.ownUrls = ownUrls;
     }

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /** {@code limits.rate_limit}: a token bucket per client address, one second deep. */
-final class ClientRateLimiter {
+public final class ClientRateLimiter {
     /**
      * Number of addresses remembered. The least used are forgotten: a flood of addresses escapes the limit, but
      * cannot fill our memory.
@@ -26,7 +26,7 @@ final class ClientRateLimiter {
             .build();
 
     /** @param perSecond 0 for no limit */
-    ClientRateLimiter(int perSecond, LongSupplier nanoClock) {
+    public ClientRateLimiter(int perSecond, LongSupplier nanoClock) {
         this.perSecond = perSecond;
         this.nanoClock = nanoClock;
     }

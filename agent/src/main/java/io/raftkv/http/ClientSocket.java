@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * <p>The selector's thread does all the work of its sockets: it reads requests, and {@link #execute} lets it write
  * answers.
  */
-final class ClientSocket extends SocketChannelEndPoint {
+public final class ClientSocket extends SocketChannelEndPoint {
     private static final Logger LOG = LoggerFactory.getLogger(ClientSocket.class);
 
     private final Invocable.Task wakeReader = new Invocable.Task() {
@@ -51,7 +51,7 @@ final class ClientSocket extends SocketChannelEndPoint {
     /** The thread that runs a task of this socket. Needs no lock: no other thread can find itself here. */
     private Thread working;
 
-    ClientSocket(SocketChannel channel, ManagedSelector selector, SelectionKey key, Scheduler scheduler) {
+    public ClientSocket(SocketChannel channel, ManagedSelector selector, SelectionKey key, Scheduler scheduler) {
         super(channel, selector, key, scheduler);
         this.selector = selector;
         this.key = key;
@@ -71,7 +71,7 @@ final class ClientSocket extends SocketChannelEndPoint {
      * woken once, then writes all these answers and reads the next requests. Waking more threads would cost more than
      * the requests themselves.
      */
-    void execute(Runnable task) {
+    public void execute(Runnable task) {
         if (selector.isRunning()) {
             selector.submit(unused -> run(task));
         } else {
@@ -98,7 +98,7 @@ final class ClientSocket extends SocketChannelEndPoint {
         return member;
     }
 
-    ManagedSelector selector() {
+    public ManagedSelector selector() {
         return selector;
     }
 
@@ -116,7 +116,7 @@ final class ClientSocket extends SocketChannelEndPoint {
     }
 
     /** On the selector's thread. If a task fails, the next ones still run. */
-    void run(Runnable task) {
+    public void run(Runnable task) {
         working = Thread.currentThread();
         try {
             task.run();

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Enforces {@code limits.max_connections} by closing idle connections, starting with the address that has the most. New
  * connections are accepted meanwhile, so a client that leaks connections cannot lock anybody out.
  */
-final class ConnectionLimit implements Connection.Listener {
+public final class ConnectionLimit implements Connection.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
 
     /** A connection that was used more recently is likely to send a request just as it is closed. */
@@ -40,7 +40,7 @@ final class ConnectionLimit implements Connection.Listener {
      * @param socketsMax the number of sockets at which the connector stops accepting
      * @param sockets a live view of all sockets, including those that have not completed a TLS handshake
      */
-    ConnectionLimit(int max, int socketsMax, InFlightRequests inFlight, Collection<EndPoint> sockets) {
+    public ConnectionLimit(int max, int socketsMax, InFlightRequests inFlight, Collection<EndPoint> sockets) {
         this.max = max;
         this.socketsMax = socketsMax;
         this.inFlight = inFlight;
@@ -65,7 +65,7 @@ final class ConnectionLimit implements Connection.Listener {
     }
 
     /** Members' connections stay open: a forwarded write on a closing connection would have an unknown outcome. */
-    void closeIdle() {
+    public void closeIdle() {
         int excess = Math.max(count() - max, socketsAboveReserve());
         if (excess <= 0) {
             return;
@@ -129,14 +129,14 @@ final class ConnectionLimit implements Connection.Listener {
                 : Map.of(top.address(), (double) top.connections());
     }
 
-    void register(Metrics metrics) {
+    public void register(Metrics metrics) {
         metrics.gauge(MetricsCatalogue.HTTP_CONNECTIONS, this::count);
         metrics.gauge(MetricsCatalogue.HTTP_CONNECTIONS_MAX, this::max);
         metrics.perPeer(MetricsCatalogue.HTTP_TOP_CLIENT, this::recentTopClient);
     }
 
     /** Closes connections that take too long to send their headers. A client that sends a byte at a time is never idle. */
-    void closeStuck(Duration limit) {
+    public void closeStuck(Duration limit) {
         long now = System.nanoTime();
         for (RawTargetConnection connection : open) {
             if (connection.isInHeadersLongerThan(limit, now)) {

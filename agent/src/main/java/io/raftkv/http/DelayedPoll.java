@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * Looks for a change that nobody reports, but only while somebody waits for it: an idle node has no reason to wake up
  * many times a second.
  */
-final class DelayedPoll {
+public final class DelayedPoll {
     private static final Logger LOG = LoggerFactory.getLogger(DelayedPoll.class);
     private static final long DELAY_MILLIS = 20;
 
@@ -20,13 +20,13 @@ final class DelayedPoll {
     private final AtomicBoolean asked = new AtomicBoolean();
 
     /** @param poll calls {@link #ask} if somebody still waits afterwards */
-    DelayedPoll(ScheduledExecutorService timer, Runnable poll) {
+    public DelayedPoll(ScheduledExecutorService timer, Runnable poll) {
         this.timer = timer;
         this.poll = poll;
     }
 
     /** Polls once in a moment, for all who ask until then. */
-    void ask() {
+    public void ask() {
         if (asked.compareAndSet(false, true)) {
             timer.schedule(this::run, DELAY_MILLIS, TimeUnit.MILLISECONDS);
         }

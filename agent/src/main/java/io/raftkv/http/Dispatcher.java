@@ -2,7 +2,7 @@ package io.raftkv.http;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.SessionApi;
+import io.raftkv.api.kv.SessionApi;
 import io.raftkv.auth.AuthException;
 import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
@@ -14,7 +14,7 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
 /** Takes a request to its endpoint: route, limits, access, body. Never waits. */
-final class Dispatcher extends Handler.Abstract.NonBlocking {
+public final class Dispatcher extends Handler.Abstract.NonBlocking {
     private final ServerContext context;
     private final RouteTable table;
     private final AccessControl access;
@@ -24,7 +24,7 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
     private final BodySizeLimit ofWaitingBody;
     private final RequestIdGenerator requestIds = new RequestIdGenerator();
 
-    Dispatcher(
+    public Dispatcher(
             ServerContext context,
             RouteTable table,
             AccessControl access,

@@ -1,7 +1,7 @@
 package io.raftkv.http;
 
 /** How an endpoint is run. */
-enum EndpointExecution {
+public enum EndpointExecution {
     /** On the thread that read the request: it only starts something. */
     IN_PLACE,
     /** On a thread of the pool: it may compute for a millisecond or look at the disk. */

@@ -6,7 +6,7 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
 import io.raftkv.auth.AuthException;
 import io.raftkv.auth.Caller;
-import io.raftkv.node.member.NotLeaderException;
+import io.raftkv.node.cluster.NotLeaderException;
 import io.raftkv.node.write.RequestTrace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,17 +31,17 @@ import org.slf4j.LoggerFactory;
  * One request and its one answer. Only the first answer is sent; a result that arrives after the time limit is dropped.
  * The thread that dispatches the request sets the fields before the endpoint runs.
  */
-final class Exchange implements Callback {
-    static final HttpField JSON = new PreEncodedHttpField(HttpHeader.CONTENT_TYPE, "application/json");
-    static final HttpField BINARY = new PreEncodedHttpField(HttpHeader.CONTENT_TYPE, "application/octet-stream");
+public final class Exchange implements Callback {
+    public static final HttpField JSON = new PreEncodedHttpField(HttpHeader.CONTENT_TYPE, "application/json");
+    public static final HttpField BINARY = new PreEncodedHttpField(HttpHeader.CONTENT_TYPE, "application/octet-stream");
     /** A proxy that answers from its memory would serve a stale value as a linearizable one. */
     private static final HttpField NOT_CACHED = new PreEncodedHttpField(HttpHeader.CACHE_CONTROL, "no-cache, no-store");
 
     /** No web page can load a value as a script or a style sheet. */
     private static final HttpField NOT_SNIFFED = new PreEncodedHttpField("X-Content-Type-Options", "nosniff");
 
-    static final String REQUEST_ID = "X-Request-ID";
-    static final byte[] EMPTY = new byte[0];
+    public static final String REQUEST_ID = "X-Request-ID";
+    public static final byte[] EMPTY = new byte[0];
 
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
 
@@ -79,36 +79,36 @@ final class Exchange implements Callback {
         this.requestId = requestId;
     }
 
-    ServerContext context() {
+    public ServerContext context() {
         return context;
     }
 
-    Request request() {
+    public Request request() {
         return request;
     }
 
-    RawTargetConnection connection() {
+    public RawTargetConnection connection() {
         return (RawTargetConnection) request.getConnectionMetaData().getConnection();
     }
 
-    String method() {
+    public String method() {
         return request.getMethod();
     }
 
-    String requestId() {
+    public String requestId() {
         return requestId;
     }
 
-    long startNanos() {
+    public long startNanos() {
         return startNanos;
     }
 
-    RequestTrace trace() {
+    public RequestTrace trace() {
         return trace;
     }
 
     /** {@code null} until it was parsed. */
-    RawRequestTarget target() {
+    public RawRequestTarget target() {
         return target;
     }
 
@@ -125,7 +125,7 @@ final class Exchange implements Callback {
         route = matched;
     }
 
-    Caller caller() {
+    public Caller caller() {
         return caller;
     }
 
@@ -134,7 +134,7 @@ final class Exchange implements Callback {
     }
 
     /** Whether the sender has the cluster token, or there is none; known only on routes that members use. */
-    boolean isFromMember() {
+    public boolean isFromMember() {
         return fromMember;
     }
 
@@ -148,7 +148,7 @@ final class Exchange implements Callback {
     }
 
     /** Whether the credentials still hold with which the request came. */
-    boolean isStillAllowed() {
+    public boolean isStillAllowed() {
         return stillAllowed == null || stillAllowed.getAsBoolean();
     }
 
@@ -162,21 +162,21 @@ final class Exchange implements Callback {
         return parked;
     }
 
-    void waitsAs(WaitingWrite write) {
+    public void waitsAs(WaitingWrite write) {
         waiting = write;
     }
 
-    boolean isWaiting() {
+    public boolean isWaiting() {
         return waiting != null;
     }
 
     /** See {@link WaitingWrite#goesOn}. */
-    boolean goesOnWaiting() {
+    public boolean goesOnWaiting() {
         return waiting != null && waiting.goesOn();
     }
 
     /** The time limits for finding the leader and for its answer count from now. */
-    void beginAttempt() {
+    public void beginAttempt() {
         attemptNanos = System.nanoTime();
     }
 
@@ -189,7 +189,7 @@ final class Exchange implements Callback {
     }
 
     /** Tells once that the client of a parked request has left, or has something else to say. */
-    void onImpatience(Runnable listener) {
+    public void onImpatience(Runnable listener) {
         // The rest of a body that nobody reads would look the same.
         if (!RequestBodyDrainer.isNeeded(request, bodyComplete)) {
             connection().socket().onInput(listener);
@@ -205,7 +205,7 @@ final class Exchange implements Callback {
         return revoked;
     }
 
-    QueryParameters parameters() {
+    public QueryParameters parameters() {
         return parameters;
     }
 
@@ -214,15 +214,15 @@ final class Exchange implements Callback {
     }
 
     /** The whole body; shared, not copied. */
-    byte[] body() {
+    public byte[] body() {
         return body;
     }
 
-    String header(HttpHeader header) {
+    public String header(HttpHeader header) {
         return request.getHeaders().get(header);
     }
 
-    int status() {
+    public int status() {
         return answer.status();
     }
 
@@ -234,17 +234,17 @@ final class Exchange implements Callback {
         return bodyReader == null ? 0 : body.length;
     }
 
-    boolean isAnswered() {
+    public boolean isAnswered() {
         return handover.isAnswered();
     }
 
     /** See {@link RequestProgress#handOver}. */
-    boolean handOver() {
+    public boolean handOver() {
         return handover.handOver();
     }
 
     /** Nothing was proposed after all. */
-    void takeBack() {
+    public void takeBack() {
         handover.takeBack();
     }
 
@@ -264,7 +264,7 @@ final class Exchange implements Callback {
     }
 
     /** Parses the body as JSON. @throws ApiException BAD_REQUEST saying what is wrong with it */
-    <T> T json(Class<T> type) {
+    public <T> T json(Class<T> type) {
         try {
             return JsonBody.read(body, type);
         } catch (IOException e) {
@@ -274,7 +274,7 @@ final class Exchange implements Callback {
     }
 
     /** Answers with {@code onValue} when the future completes, or with the error that it fails with. */
-    <T> void answerWhen(CompletableFuture<T> future, Consumer<T> onValue) {
+    public <T> void answerWhen(CompletableFuture<T> future, Consumer<T> onValue) {
         future.whenComplete((value, failure) -> {
             if (failure != null) {
                 fail(failure);
@@ -292,19 +292,19 @@ final class Exchange implements Callback {
     }
 
     /** A response header; only before the answer. */
-    void responseHeader(HttpField field) {
+    public void responseHeader(HttpField field) {
         if (!isAnswered()) {
             answer.header(field);
         }
     }
 
     /** Of the answer that was sent. */
-    String responseHeader(HttpHeader header) {
+    public String responseHeader(HttpHeader header) {
         return answer.header(header);
     }
 
     /** Ends with a line feed, so that after curl the next answer or the prompt starts on a new line. */
-    void answerJson(int status, Object value) {
+    public void answerJson(int status, Object value) {
         try {
             byte[] json = Json.mapper().writeValueAsBytes(value);
             byte[] line = Arrays.copyOf(json, json.length + 1);
@@ -316,12 +316,12 @@ final class Exchange implements Callback {
     }
 
     /** Sends the answer, unless one was sent. @param contentType {@code null} for none */
-    void answer(int status, HttpField contentType, byte[] content) {
+    public void answer(int status, HttpField contentType, byte[] content) {
         answer(status, contentType, content, null);
     }
 
     /** @param more a further header, {@code null} for none */
-    void answer(int status, HttpField contentType, byte[] content, HttpField more) {
+    public void answer(int status, HttpField contentType, byte[] content, HttpField more) {
         if (isAnswered()) {
             return;
         }
@@ -345,7 +345,7 @@ final class Exchange implements Callback {
      *
      * @return {@code null} if the request was already answered
      */
-    Response stream(HttpField contentType) {
+    public Response stream(HttpField contentType) {
         if (refuseIfRevoked() || !handover.claimAnswer()) {
             return null;
         }
@@ -356,7 +356,7 @@ final class Exchange implements Callback {
     }
 
     /** How many bytes of it were sent. */
-    void streamed(long bytes) {
+    public void streamed(long bytes) {
         answer.streamed(bytes);
     }
 
@@ -366,7 +366,7 @@ final class Exchange implements Callback {
      * @param millis 0 for no limit
      * @return the previous limit; restore it before the answer ends, because the connection may serve more requests
      */
-    long limitIdleness(long millis) {
+    public long limitIdleness(long millis) {
         EndPoint connection = request.getConnectionMetaData().getConnection().getEndPoint();
         long before = connection.getIdleTimeout();
         connection.setIdleTimeout(millis);
@@ -381,7 +381,7 @@ final class Exchange implements Callback {
     }
 
     /** Closes the connection, because its client does not read. */
-    void disconnect() {
+    public void disconnect() {
         request.getConnectionMetaData().getConnection().getEndPoint().close();
     }
 
@@ -429,7 +429,7 @@ final class Exchange implements Callback {
     }
 
     /** Answers with the error that fits {@code failure}. */
-    void fail(Throwable failure) {
+    public void fail(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         if (cause instanceof NotLeaderException elsewhere) {
@@ -449,12 +449,12 @@ final class Exchange implements Callback {
     }
 
     /** @param revision see {@link ApiError} */
-    void error(ErrorCode code, String message, Long revision) {
+    public void error(ErrorCode code, String message, Long revision) {
         error(code, message, revision, null);
     }
 
     /** @param current the key whose condition failed, as JSON; {@code null} for none */
-    void error(ErrorCode code, String message, Long revision, String current) {
+    public void error(ErrorCode code, String message, Long revision, String current) {
         byte[] content = ErrorBody.of(new ApiError(message, code.name(), requestId, revision), current);
         answer(code.httpStatus(), JSON, content, ErrorBody.hint(code, revision));
     }

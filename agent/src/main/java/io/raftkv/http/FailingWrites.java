@@ -12,8 +12,8 @@ import java.util.function.BooleanSupplier;
  * Reports that clients' writes keep failing on a node that is ready. It needs no knowledge of the cause, which may be a
  * firewall in front of the leader's HTTP port, for example.
  */
-final class FailingWrites {
-    static final Duration INTERVAL = Duration.ofSeconds(1);
+public final class FailingWrites {
+    public static final Duration INTERVAL = Duration.ofSeconds(1);
     static final int FAILING_CHECKS_MIN = 3;
 
     /** Longer than the default request timeout, so that the timeouts of a single client add up. */
@@ -24,7 +24,7 @@ final class FailingWrites {
     private final AtomicInteger failingChecks = new AtomicInteger();
     private int quietChecks;
 
-    FailingWrites(BooleanSupplier ready) {
+    public FailingWrites(BooleanSupplier ready) {
         this.ready = ready;
     }
 
@@ -38,7 +38,7 @@ final class FailingWrites {
         }
     }
 
-    void check() {
+    public void check() {
         if (failed.getAndSet(false) && ready.getAsBoolean()) {
             failingChecks.incrementAndGet();
             quietChecks = 0;
@@ -47,7 +47,7 @@ final class FailingWrites {
         }
     }
 
-    Optional<Problem> problem() {
+    public Optional<Problem> problem() {
         return failingChecks.get() < FAILING_CHECKS_MIN
                 ? Optional.empty()
                 : Optional.of(new Problem(

@@ -1,7 +1,7 @@
 package io.raftkv.http;
 
-import io.raftkv.check.InvariantViolation;
 import io.raftkv.config.Secret;
+import io.raftkv.util.InvariantViolation;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -16,7 +16,7 @@ import org.eclipse.jetty.http.HttpFields;
  * and then the request is not forwarded again. But only somebody who has the cluster token can send a value that
  * proves it. The token cannot be computed from that value. Immutable.
  */
-final class ForwardingMark {
+public final class ForwardingMark {
     static final String HEADER = "X-Raftkv-Forwarded";
 
     static final String UNPROVEN = "1";
@@ -30,7 +30,7 @@ final class ForwardingMark {
     }
 
     /** @param clusterTokens shared by the members, the one in use first; without any, no mark proves anything */
-    static ForwardingMark of(List<Secret> clusterTokens) {
+    public static ForwardingMark of(List<Secret> clusterTokens) {
         return new ForwardingMark(
                 clusterTokens.stream().map(ForwardingMark::proof).toList());
     }

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * The exchanges in progress. Limits their number, and ends those whose time is over. One pass over all of them is
  * cheaper than one timer for each. Those that wait for a change are parked: they have a limit of their own.
  */
-final class InFlightRequests {
+public final class InFlightRequests {
     /** Above this number, requests are refused as overload, whatever {@code limits.max_connections} allows. */
     static final int EXCHANGES_MAX = 4096;
 
@@ -24,7 +24,7 @@ final class InFlightRequests {
     private final int parkedMax;
 
     /** @param parkedMax {@code watch.max_streams} */
-    InFlightRequests(Duration timeout, int parkedMax) {
+    public InFlightRequests(Duration timeout, int parkedMax) {
         this.timeout = timeout;
         this.parkedMax = parkedMax;
     }
@@ -41,7 +41,7 @@ final class InFlightRequests {
         exchange.park();
     }
 
-    int parked() {
+    public int parked() {
         return parked.size();
     }
 
@@ -58,14 +58,14 @@ final class InFlightRequests {
         }
     }
 
-    int count() {
+    public int count() {
         return count.get();
     }
 
     /**
      * Requests for keys and values that came before a moment of {@link System#nanoTime} and are not answered yet.
      */
-    int dataRequestsBefore(long nanos) {
+    public int dataRequestsBefore(long nanos) {
         int data = 0;
         for (Exchange exchange : exchanges) {
             Route route = exchange.route();
@@ -80,7 +80,7 @@ final class InFlightRequests {
                 .collect(Collectors.toSet());
     }
 
-    void sweep() {
+    public void sweep() {
         long now = System.nanoTime();
         for (Exchange exchange : exchanges) {
             expireIfOver(exchange, now);

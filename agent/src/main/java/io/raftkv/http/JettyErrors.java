@@ -14,11 +14,11 @@ import org.eclipse.jetty.util.Callback;
  * Makes Jetty answer in JSON when it refuses a request by itself, for example because it is not HTTP or its headers are
  * too long.
  */
-final class JettyErrors implements Request.Handler {
+public final class JettyErrors implements Request.Handler {
     private final ServerContext context;
     private final RequestIdGenerator requestIds = new RequestIdGenerator();
 
-    JettyErrors(ServerContext context) {
+    public JettyErrors(ServerContext context) {
         this.context = context;
     }
 

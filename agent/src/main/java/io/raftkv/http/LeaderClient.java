@@ -3,7 +3,7 @@ package io.raftkv.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
-import io.raftkv.node.member.MemberCalls;
+import io.raftkv.node.cluster.MemberCalls;
 import io.raftkv.node.write.RequestPhase;
 import java.io.IOException;
 import java.net.URI;
@@ -33,7 +33,7 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.Invocable.InvocationType;
 
 /** Sends an exchange to the leader, with the caller's credentials, and returns its answer to the caller. */
-final class LeaderClient implements AutoCloseable {
+public final class LeaderClient implements AutoCloseable {
     private static final int CONNECTIONS_MAX = 256;
     private static final int QUEUED_MAX = 4096;
     private static final int ANSWER_BYTES_MAX = 16 << 20;
@@ -71,7 +71,7 @@ final class LeaderClient implements AutoCloseable {
      * @param mark by which the leader recognizes a forwarded request
      * @param headBytesMax the longest request line with headers that may have to be passed on
      */
-    static LeaderClient start(
+    public static LeaderClient start(
             Executor executor,
             SslContextFactory.Client tls,
             MemberCalls calls,

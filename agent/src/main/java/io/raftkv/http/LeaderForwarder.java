@@ -1,10 +1,10 @@
 package io.raftkv.http;
 
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.LeaderResponse;
-import io.raftkv.api.NodeView;
+import io.raftkv.api.cluster.LeaderResponse;
+import io.raftkv.api.cluster.NodeView;
+import io.raftkv.node.cluster.NotLeaderException;
 import io.raftkv.node.member.ClusterService;
-import io.raftkv.node.member.NotLeaderException;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * leader, it goes back. While there is no leader, requests wait a limited time for the election. Nothing was proposed
  * for them yet, so it is safe to send them later or to refuse them.
  */
-final class LeaderForwarder {
+public final class LeaderForwarder {
     /** Requests that may wait for a leader; one more is refused at once. */
     static final int WAITING_MAX = 2048;
 
@@ -40,7 +40,7 @@ final class LeaderForwarder {
     private final DelayedPoll nextPoll;
     private final AtomicLong nextGreetingNanos = new AtomicLong(System.nanoTime());
 
-    LeaderForwarder(
+    public LeaderForwarder(
             ClusterService cluster,
             LeaderClient client,
             Executor pool,
@@ -72,7 +72,7 @@ final class LeaderForwarder {
     }
 
     /** There is a new leader: requests that wait for one go on at once. */
-    void wake() {
+    public void wake() {
         if (waitingCount.get() > 0) {
             nextPoll.hurry();
         }

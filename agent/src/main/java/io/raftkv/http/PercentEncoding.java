@@ -4,7 +4,7 @@ import io.raftkv.command.Bytes;
 import java.util.Arrays;
 
 /** Percent-encoding (RFC 3986, section 2.1) between text and bytes: no byte is special, none is refused. */
-final class PercentEncoding {
+public final class PercentEncoding {
     private static final char[] HEX = "0123456789ABCDEF".toCharArray();
     private static final char REPLACEMENT = '\uFFFD';
 
@@ -15,7 +15,7 @@ final class PercentEncoding {
      * @throws IllegalArgumentException if a percent sign is not followed by two hexadecimal digits, or the text was not
      *     UTF-8 when it was received
      */
-    static Bytes decode(String text, int start, int end, boolean plusIsSpace) {
+    public static Bytes decode(String text, int start, int end, boolean plusIsSpace) {
         byte[] bytes = new byte[end - start];
         int length = 0;
         int i = start;
@@ -48,7 +48,7 @@ final class PercentEncoding {
     }
 
     /** Every byte that is not unreserved (RFC 3986, section 2.3) as a percent sign and two digits. */
-    static String encode(Bytes bytes) {
+    public static String encode(Bytes bytes) {
         StringBuilder text = new StringBuilder(bytes.length() + 16);
         for (byte b : bytes.unsafeArray()) {
             if (isUnreserved(b)) {

@@ -6,8 +6,8 @@ import org.eclipse.jetty.server.AbstractConnectionFactory;
 import org.eclipse.jetty.server.Connector;
 
 /** Makes such connections. */
-final class PlaintextRejectorFactory extends AbstractConnectionFactory {
-    PlaintextRejectorFactory() {
+public final class PlaintextRejectorFactory extends AbstractConnectionFactory {
+    public PlaintextRejectorFactory() {
         super("plain-refusal");
     }
 

@@ -1,19 +1,19 @@
 package io.raftkv.http;
 
-import io.raftkv.api.CertificateInUse;
-import io.raftkv.api.CertificateValidity;
 import io.raftkv.api.Problem;
-import io.raftkv.check.Daemon;
+import io.raftkv.api.access.CertificateInUse;
+import io.raftkv.api.access.CertificateValidity;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.TlsPorts;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.metrics.MetricsCatalogue;
-import io.raftkv.pem.CertificateChain;
-import io.raftkv.pem.CertificateNames;
-import io.raftkv.pem.Credentials;
-import io.raftkv.pem.PemFiles;
-import io.raftkv.pem.PortFiles;
-import io.raftkv.pem.WatchedFiles;
+import io.raftkv.tls.CertificateChain;
+import io.raftkv.tls.CertificateNames;
+import io.raftkv.tls.Credentials;
+import io.raftkv.tls.PemFiles;
+import io.raftkv.tls.PortFiles;
+import io.raftkv.tls.WatchedFiles;
+import io.raftkv.util.Daemon;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -68,7 +68,7 @@ public final class PortCertificates implements AutoCloseable {
     }
 
     /** For {@code /health}. Ports that share their files have one problem. */
-    List<Problem> problems() {
+    public List<Problem> problems() {
         return all.stream()
                 .flatMap(port -> port.problem().stream())
                 .distinct()
@@ -80,7 +80,7 @@ public final class PortCertificates implements AutoCloseable {
     }
 
     /** One series for each file. If only one of its ports has taken a new certificate, the earlier end counts. */
-    void register(Metrics metrics) {
+    public void register(Metrics metrics) {
         for (Path file :
                 all.stream().map(port -> port.files().certificate()).distinct().toList()) {
             metrics.gauge(
@@ -102,7 +102,7 @@ public final class PortCertificates implements AutoCloseable {
                 .orElseThrow();
     }
 
-    List<CertificateInUse> inUse() {
+    public List<CertificateInUse> inUse() {
         return all.stream().map(PortCertificates::inUse).toList();
     }
 

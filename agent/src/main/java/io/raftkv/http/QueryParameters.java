@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** The query string, read strictly. Unknown, repeated or malformed parameters are named in a 400. */
-final class QueryParameters {
+public final class QueryParameters {
     static final String WAIT = "wait";
 
     private static final Duration WAIT_MAX = Duration.ofMinutes(10);
@@ -61,15 +61,15 @@ final class QueryParameters {
         }
     }
 
-    Optional<Bytes> bytes(String name) {
+    public Optional<Bytes> bytes(String name) {
         return Optional.ofNullable(values.get(name));
     }
 
-    Optional<String> text(String name) {
+    public Optional<String> text(String name) {
         return bytes(name).map(Bytes::toUtf8);
     }
 
-    Instant time(String name, Instant otherwise) {
+    public Instant time(String name, Instant otherwise) {
         try {
             // In a query, the + of an offset arrives as a space.
             return text(name).map(text -> Instant.parse(text.replace(' ', '+'))).orElse(otherwise);
@@ -78,7 +78,7 @@ final class QueryParameters {
         }
     }
 
-    boolean flag(String name) {
+    public boolean flag(String name) {
         return text(name)
                 .map(text -> switch (text.toLowerCase(Locale.ROOT)) {
                     case "true", "1" -> true;
@@ -89,7 +89,7 @@ final class QueryParameters {
     }
 
     /** Digits only: no sign, and not those of other scripts. */
-    int integer(String name, int fallback, int min, int max) {
+    public int integer(String name, int fallback, int min, int max) {
         Optional<String> text = text(name);
         if (text.isEmpty()) {
             return fallback;
@@ -104,7 +104,7 @@ final class QueryParameters {
     }
 
     /** A number of up to eighteen digits. */
-    Optional<Long> count(String name) {
+    public Optional<Long> count(String name) {
         Optional<String> text = text(name);
         if (text.isPresent() && !text.get().matches("[0-9]{1,18}")) {
             throw bad("query parameter " + quoted(name) + " must be a number of at most 18 digits");
@@ -136,7 +136,7 @@ final class QueryParameters {
     }
 
     /** For how long the client wants to wait for a change. */
-    Optional<Duration> patience() {
+    public Optional<Duration> patience() {
         try {
             Optional<Duration> patience = text(WAIT).map(Values::duration);
             if (patience.isPresent() && patience.get().compareTo(WAIT_MAX) > 0) {
@@ -148,7 +148,7 @@ final class QueryParameters {
         }
     }
 
-    static ApiException bad(String message) {
+    public static ApiException bad(String message) {
         return new ApiException(ErrorCode.BAD_REQUEST, message);
     }
 

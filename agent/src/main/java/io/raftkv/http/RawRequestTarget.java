@@ -10,7 +10,7 @@ import io.raftkv.api.ErrorCode;
  * @param path begins with {@code /}
  * @param query without the question mark, {@code null} when there is none
  */
-record RawRequestTarget(String path, String query) {
+public record RawRequestTarget(String path, String query) {
 
     /** @throws ApiException BAD_REQUEST unless it is in origin or absolute form */
     static RawRequestTarget parse(String target) {

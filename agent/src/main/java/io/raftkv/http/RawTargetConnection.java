@@ -18,7 +18,7 @@ import org.eclipse.jetty.server.internal.HttpConnection;
  *
  * <p>A connection serves one request at a time, in order, so one field is enough.
  */
-final class RawTargetConnection extends HttpConnection {
+public final class RawTargetConnection extends HttpConnection {
     private static final String PLACEHOLDER = "/";
 
     private final ClientSocket socket;
@@ -43,7 +43,7 @@ final class RawTargetConnection extends HttpConnection {
         socket.execute(task);
     }
 
-    ClientSocket socket() {
+    public ClientSocket socket() {
         return socket;
     }
 
@@ -60,7 +60,7 @@ final class RawTargetConnection extends HttpConnection {
     }
 
     /** The target of the request being served, as sent. */
-    String target() {
+    public String target() {
         return target;
     }
 

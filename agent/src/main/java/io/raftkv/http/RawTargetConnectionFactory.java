@@ -7,8 +7,8 @@ import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
 
 /** Makes such connections. */
-final class RawTargetConnectionFactory extends HttpConnectionFactory {
-    RawTargetConnectionFactory(HttpConfiguration configuration) {
+public final class RawTargetConnectionFactory extends HttpConnectionFactory {
+    public RawTargetConnectionFactory(HttpConfiguration configuration) {
         super(configuration);
     }
 

@@ -4,7 +4,7 @@ import java.security.SecureRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Names requests, so that a client's report, the log and the access log can be brought together. */
-final class RequestIdGenerator {
+public final class RequestIdGenerator {
     private static final int LENGTH_MAX = 128;
     private static final int PREFIX_BITS = 40;
 
@@ -15,7 +15,7 @@ final class RequestIdGenerator {
     private final AtomicLong next = new AtomicLong(1);
 
     /** The id that the client sent, or a new one when it sent none or one that could break a log line. */
-    String of(String sent) {
+    public String of(String sent) {
         return sent != null && isHarmless(sent) ? sent : prefix + Long.toHexString(next.getAndIncrement());
     }
 

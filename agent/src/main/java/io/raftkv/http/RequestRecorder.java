@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Keeps account of requests: under way, metrics, slow operations, access log, audit trail. Called on the threads that
  * serve them.
  */
-final class RequestRecorder {
+public final class RequestRecorder {
     private final InFlightRequests inFlight;
     private final SlowOperationLog slow;
     private final boolean accessLog;
@@ -33,7 +33,7 @@ final class RequestRecorder {
     private final Map<Route, RouteMeter> meters = new IdentityHashMap<>();
 
     /** @param audit {@code null} for none */
-    RequestRecorder(
+    public RequestRecorder(
             InFlightRequests inFlight,
             SlowOperationLog slow,
             boolean accessLog,

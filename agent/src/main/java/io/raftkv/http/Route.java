@@ -1,6 +1,7 @@
 package io.raftkv.http;
 
 import io.raftkv.api.Role;
+import io.raftkv.http.endpoint.KvAccess;
 import java.time.Duration;
 import java.util.List;
 
@@ -17,7 +18,7 @@ import java.util.List;
  * @param effect what a caller may conclude when the answer does not come in time
  * @param timeoutMin a longer time limit than {@code limits.request_timeout}, zero for none
  */
-record Route(
+public record Route(
         String method,
         String template,
         Role role,
@@ -39,7 +40,7 @@ record Route(
         PER_KEY
     }
 
-    static Route of(String method, String template, Role role, RouteHandler endpoint) {
+    public static Route of(String method, String template, Role role, RouteHandler endpoint) {
         return new Route(
                 method,
                 template,
@@ -53,34 +54,34 @@ record Route(
                 endpoint);
     }
 
-    Route orClusterMember() {
+    public Route orClusterMember() {
         return new Route(
                 method, template, role, Audience.MEMBERS_TOO, body, work, parameters, effect, timeoutMin, endpoint);
     }
 
-    Route perKey() {
+    public Route perKey() {
         return new Route(
                 method, template, role, Audience.PER_KEY, body, work, parameters, effect, timeoutMin, endpoint);
     }
 
-    Route readingBody() {
+    public Route readingBody() {
         return new Route(method, template, role, audience, true, work, parameters, effect, timeoutMin, endpoint);
     }
 
-    Route run(EndpointExecution how) {
+    public Route run(EndpointExecution how) {
         return new Route(method, template, role, audience, body, how, parameters, effect, timeoutMin, endpoint);
     }
 
-    Route taking(String... names) {
+    public Route taking(String... names) {
         return new Route(method, template, role, audience, body, work, List.of(names), effect, timeoutMin, endpoint);
     }
 
-    Route writing() {
+    public Route writing() {
         return new Route(
                 method, template, role, audience, body, work, parameters, RouteEffect.WRITES, timeoutMin, endpoint);
     }
 
-    Route atLeast(Duration timeout) {
+    public Route atLeast(Duration timeout) {
         return new Route(method, template, role, audience, body, work, parameters, effect, timeout, endpoint);
     }
 

@@ -1,20 +1,20 @@
 package io.raftkv.http;
 
-import io.raftkv.check.Check;
+import io.raftkv.util.Check;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /** Finds the route of a request. Immutable. */
-final class RouteTable {
-    static final String KEY_PREFIX = "/keys/";
+public final class RouteTable {
+    public static final String KEY_PREFIX = "/keys/";
 
     private final List<Route> routes;
     private final Map<String, Map<String, Route>> byPath = new HashMap<>();
     private final Map<String, Route> ofKeys = new LinkedHashMap<>();
 
-    RouteTable(List<Route> routes) {
+    public RouteTable(List<Route> routes) {
         this.routes = List.copyOf(routes);
         for (Route route : routes) {
             Map<String, Route> methods =
@@ -27,7 +27,7 @@ final class RouteTable {
         answerHead(ofKeys);
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return routes;
     }
 

@@ -6,7 +6,7 @@ import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.PreEncodedHttpField;
 
 /** What every exchange of one server shares. */
-final class ServerContext {
+public final class ServerContext {
     static final String CLUSTER_HEADER = "X-Raftkv-Cluster";
 
     private final NodeService node;
@@ -17,7 +17,7 @@ final class ServerContext {
     private final LeaderForwarder forwarder;
     private volatile ClusterField clusterField = new ClusterField("", null);
 
-    ServerContext(
+    public ServerContext(
             NodeService node,
             Executor pool,
             RequestRecorder observer,
@@ -36,7 +36,7 @@ final class ServerContext {
         return node.nodeId();
     }
 
-    Executor pool() {
+    public Executor pool() {
         return pool;
     }
 

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * overloaded node every operation is slow, and a line for each would make it slower still. So the log has the first
  * one at once, and then one line a second with the worst of those that followed.
  */
-final class SlowOperationLog {
+public final class SlowOperationLog {
     private static final Logger LOG = LoggerFactory.getLogger(SlowOperationLog.class);
     private static final double NANOS_PER_MILLI = 1e6;
     private static final long SECONDS_BETWEEN_LINES = 1;
@@ -30,7 +30,7 @@ final class SlowOperationLog {
     private record SlowOperation(long nanos, String text) {}
 
     /** @param threshold zero for never */
-    SlowOperationLog(Duration threshold) {
+    public SlowOperationLog(Duration threshold) {
         this(threshold, CompletableFuture.delayedExecutor(SECONDS_BETWEEN_LINES, TimeUnit.SECONDS));
     }
 
@@ -40,7 +40,7 @@ final class SlowOperationLog {
         this.later = later;
     }
 
-    boolean isSlow(long nanos) {
+    public boolean isSlow(long nanos) {
         return nanos > thresholdNanos;
     }
 

@@ -2,9 +2,9 @@ package io.raftkv.http;
 
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.TlsPorts;
-import io.raftkv.pem.Credentials;
-import io.raftkv.pem.PortFiles;
-import io.raftkv.pem.WatchedFiles;
+import io.raftkv.tls.Credentials;
+import io.raftkv.tls.PortFiles;
+import io.raftkv.tls.WatchedFiles;
 import java.io.IOException;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
@@ -43,7 +43,7 @@ public final class TlsSetup {
         return files;
     }
 
-    SslContextFactory.Server server() {
+    public SslContextFactory.Server server() {
         SslContextFactory.Server factory = new SslContextFactory.Server() {
             @Override
             public SSLContext getSslContext() {

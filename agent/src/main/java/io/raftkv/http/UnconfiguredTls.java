@@ -1,6 +1,6 @@
 package io.raftkv.http;
 
-import io.raftkv.check.InvariantViolation;
+import io.raftkv.util.InvariantViolation;
 import java.net.InetSocketAddress;
 import javax.net.ssl.SSLEngine;
 import org.eclipse.jetty.util.ssl.SslContextFactory;

@@ -1,7 +1,7 @@
 package io.raftkv.http;
 
-import io.raftkv.api.InsecureRequestSummary;
-import io.raftkv.api.SecurityGap;
+import io.raftkv.api.access.InsecureRequestSummary;
+import io.raftkv.api.access.SecurityGap;
 import io.raftkv.auth.Caller;
 import io.raftkv.auth.CallerKind;
 import io.raftkv.config.AgentConfig;
@@ -24,7 +24,7 @@ import org.eclipse.jetty.io.ssl.SslHandshakeListener;
  * The clients that a node serves while it changes over, and would refuse once it is closed. A request of a known kind costs
  * one lookup. Safe for any thread.
  */
-final class UnprotectedRequests implements SslHandshakeListener {
+public final class UnprotectedRequests implements SslHandshakeListener {
     static final int KINDS_MAX = 100;
     /** Longer than {@code raftkvctl access close} waits for quiet. */
     static final Duration KEPT = Duration.ofHours(48);
@@ -64,7 +64,7 @@ final class UnprotectedRequests implements SslHandshakeListener {
         }
     }
 
-    UnprotectedRequests(AgentConfig config, LongSupplier nanoClock) {
+    public UnprotectedRequests(AgentConfig config, LongSupplier nanoClock) {
         this.tlsComes = config.tls().isChangingOver();
         this.watching = tlsComes
                 || config.raft().tls().isChangingOver()
@@ -138,7 +138,7 @@ final class UnprotectedRequests implements SslHandshakeListener {
     }
 
     /** The latest first. An agent hangs up in a handshake whenever it is stopped at that moment, which says nothing. */
-    synchronized List<InsecureRequestSummary> list() {
+    public synchronized List<InsecureRequestSummary> list() {
         long now = nanoClock.getAsLong();
         kinds.values().removeIf(tally -> now - tally.lastNanos > KEPT.toNanos());
         return kinds.entrySet().stream()
@@ -149,7 +149,7 @@ final class UnprotectedRequests implements SslHandshakeListener {
                 .toList();
     }
 
-    long watchedMillis() {
+    public long watchedMillis() {
         return watching ? Math.max(1, TimeUnit.NANOSECONDS.toMillis(nanoClock.getAsLong() - startNanos)) : 0;
     }
 

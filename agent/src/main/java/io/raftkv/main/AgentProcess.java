@@ -1,13 +1,13 @@
 package io.raftkv.main;
 
 import io.raftkv.api.AgentExitCode;
-import io.raftkv.check.Daemon;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.InvalidConfigException;
 import io.raftkv.config.LoadedConfig;
 import io.raftkv.config.UnresolvedAddress;
-import io.raftkv.node.start.StartRefusedException;
-import io.raftkv.past.Chronicle;
+import io.raftkv.history.Chronicle;
+import io.raftkv.node.bootstrap.StartRefusedException;
+import io.raftkv.util.Daemon;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;

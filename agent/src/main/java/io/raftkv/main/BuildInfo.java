@@ -1,10 +1,10 @@
 package io.raftkv.main;
 
-import io.raftkv.api.BinaryFormats;
-import io.raftkv.api.TokenApi;
+import io.raftkv.api.access.TokenApi;
+import io.raftkv.api.node.BinaryFormats;
 import io.raftkv.backup.BackupManifest;
 import io.raftkv.command.CommandCodec;
-import io.raftkv.node.start.OwnFormats;
+import io.raftkv.node.bootstrap.OwnFormats;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.wal.Wal;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.raftkv.main;
 
 import io.raftkv.api.AgentExitCode;
-import io.raftkv.check.ThreadLines;
-import io.raftkv.past.Chronicle;
+import io.raftkv.history.Chronicle;
 import io.raftkv.raft.EngineHangsException;
-import io.raftkv.store.KeySpaceFailure;
+import io.raftkv.statemachine.KeySpaceFailure;
+import io.raftkv.util.ThreadLines;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.raftkv.main;
 
-import io.raftkv.check.Daemon;
+import io.raftkv.util.Daemon;
 import java.io.IOException;
 import java.io.InputStream;
 

@@ -1,7 +1,7 @@
 package io.raftkv.main;
 
 import io.raftkv.api.AgentExitCode;
-import io.raftkv.check.Daemon;
+import io.raftkv.util.Daemon;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 

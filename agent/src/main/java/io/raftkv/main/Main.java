@@ -1,9 +1,9 @@
 package io.raftkv.main;
 
 import io.raftkv.api.AgentExitCode;
-import io.raftkv.check.UnreadableText;
 import io.raftkv.config.Values;
 import io.raftkv.offline.OfflineCommand;
+import io.raftkv.util.UnreadableText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -16,7 +16,7 @@ import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
-import io.raftkv.check.Check;
+import io.raftkv.util.Check;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Collection;

@@ -1,6 +1,7 @@
 package io.raftkv.node;
 
 import io.raftkv.command.Command;
+import io.raftkv.command.StateHeader;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.PeerProgress;
 import io.raftkv.raft.RaftEngine;
@@ -8,7 +9,6 @@ import io.raftkv.raft.ReplicatedState;
 import io.raftkv.raft.SnapshotPolicy;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
-import io.raftkv.store.StateHeader;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongSupplier;

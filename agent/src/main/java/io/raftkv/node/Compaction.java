@@ -1,8 +1,8 @@
 package io.raftkv.node;
 
 import io.raftkv.api.ApiException;
-import io.raftkv.api.CompactResponse;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.api.node.CompactResponse;
 import io.raftkv.raft.RaftEngine;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotFileEntry;

@@ -5,7 +5,7 @@ import io.raftkv.command.CommandResult;
 import io.raftkv.command.Condition;
 import io.raftkv.command.Mutation;
 import io.raftkv.node.write.RequestTrace;
-import io.raftkv.store.StoredValue;
+import io.raftkv.statemachine.StoredValue;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

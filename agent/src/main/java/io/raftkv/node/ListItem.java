@@ -1,7 +1,7 @@
 package io.raftkv.node;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.store.KeyEnd;
+import io.raftkv.statemachine.KeyEnd;
 
 /**
  * @param value {@code null} when values were not asked for

@@ -1,6 +1,6 @@
 package io.raftkv.node;
 
-import io.raftkv.store.KeyRange;
+import io.raftkv.statemachine.KeyRange;
 
 /**
  * Which keys to list.

@@ -1,12 +1,12 @@
 package io.raftkv.node;
 
 import io.raftkv.command.Space;
-import io.raftkv.node.member.SystemRecords;
+import io.raftkv.node.cluster.SystemRecords;
 import io.raftkv.node.watch.Watches;
 import io.raftkv.raft.EngineListener;
 import io.raftkv.snapshot.SnapshotManifest;
-import io.raftkv.store.ApplyResult;
-import io.raftkv.store.KeySpaceReader;
+import io.raftkv.statemachine.ApplyResult;
+import io.raftkv.statemachine.KeySpaceReader;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -3,7 +3,7 @@ package io.raftkv.node;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.RaftConfig;
 import io.raftkv.config.WalConfig;
-import io.raftkv.node.member.NodeIdentity;
+import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.watch.WatchLimits;
 import io.raftkv.raft.BindAddress;
 import io.raftkv.raft.EngineListener;

@@ -2,10 +2,10 @@ package io.raftkv.node;
 
 import io.raftkv.config.AgentConfig;
 import io.raftkv.disk.Disk;
-import io.raftkv.node.member.NodeIdentity;
-import io.raftkv.node.start.FenceRecord;
-import io.raftkv.node.start.HigherEpochMember;
-import io.raftkv.node.start.IdentityFile;
+import io.raftkv.node.bootstrap.FenceRecord;
+import io.raftkv.node.bootstrap.HigherEpochMember;
+import io.raftkv.node.bootstrap.IdentityFile;
+import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.raft.Membership;
 import io.raftkv.rocks.DisposableState;
 import io.raftkv.snapshot.SnapshotStore;

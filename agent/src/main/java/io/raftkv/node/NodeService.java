@@ -1,12 +1,12 @@
 package io.raftkv.node;
 
-import io.raftkv.api.CompactResponse;
-import io.raftkv.api.HashResponse;
-import io.raftkv.api.HealthResponse;
-import io.raftkv.api.SnapshotResponse;
-import io.raftkv.api.StatsResponse;
-import io.raftkv.api.VersionResponse;
-import io.raftkv.api.WalResponse;
+import io.raftkv.api.node.CompactResponse;
+import io.raftkv.api.node.HashResponse;
+import io.raftkv.api.node.HealthResponse;
+import io.raftkv.api.node.SnapshotResponse;
+import io.raftkv.api.node.StatsResponse;
+import io.raftkv.api.node.VersionResponse;
+import io.raftkv.api.node.WalResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

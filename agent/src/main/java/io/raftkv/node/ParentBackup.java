@@ -1,8 +1,8 @@
 package io.raftkv.node;
 
 import io.raftkv.backup.BackupStart;
-import io.raftkv.check.Check;
 import io.raftkv.command.LogPosition;
+import io.raftkv.util.Check;
 import java.util.UUID;
 
 /**

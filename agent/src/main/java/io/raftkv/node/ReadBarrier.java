@@ -1,6 +1,6 @@
 package io.raftkv.node;
 
-import io.raftkv.node.member.Leadership;
+import io.raftkv.node.cluster.Leadership;
 import io.raftkv.raft.RaftEngine;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

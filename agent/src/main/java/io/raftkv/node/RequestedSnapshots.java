@@ -2,10 +2,10 @@ package io.raftkv.node;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.node.member.Leadership;
+import io.raftkv.node.cluster.Leadership;
 import io.raftkv.raft.RaftEngine;
 import io.raftkv.snapshot.SnapshotManifest;
-import io.raftkv.store.KeySpaceFailure;
+import io.raftkv.statemachine.KeySpaceFailure;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

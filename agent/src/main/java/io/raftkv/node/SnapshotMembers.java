@@ -1,15 +1,15 @@
 package io.raftkv.node;
 
+import io.raftkv.node.bootstrap.SnapshotOrigin;
+import io.raftkv.node.cluster.MemberDirectory;
+import io.raftkv.node.cluster.MemberRecord;
+import io.raftkv.node.cluster.NodeIdentity;
+import io.raftkv.node.cluster.VersionedRecord;
 import io.raftkv.node.member.ClusterView;
-import io.raftkv.node.member.MemberDirectory;
-import io.raftkv.node.member.MemberRecord;
-import io.raftkv.node.member.NodeIdentity;
-import io.raftkv.node.member.VersionedRecord;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.snapshot.SnapshotMember;
-import io.raftkv.snapshot.SnapshotOrigin;
-import io.raftkv.store.KeySpaceReader;
+import io.raftkv.statemachine.KeySpaceReader;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

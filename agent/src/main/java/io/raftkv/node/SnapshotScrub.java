@@ -1,11 +1,11 @@
 package io.raftkv.node;
 
-import io.raftkv.check.Daemon;
 import io.raftkv.disk.Disk;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotHold;
 import io.raftkv.snapshot.SnapshotStore;
 import io.raftkv.snapshot.SnapshotVerification;
+import io.raftkv.util.Daemon;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.raftkv.node;
 
 import io.raftkv.api.ApiException;
-import io.raftkv.api.CompactResponse;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.check.Daemon;
+import io.raftkv.api.node.CompactResponse;
 import io.raftkv.disk.FsyncFailedException;
-import io.raftkv.node.member.ServingGate;
+import io.raftkv.node.cluster.ServingGate;
 import io.raftkv.raft.RaftEngine;
-import io.raftkv.store.KeySpaceFailure;
+import io.raftkv.statemachine.KeySpaceFailure;
+import io.raftkv.util.Daemon;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -2,11 +2,11 @@ package io.raftkv.node;
 
 import io.raftkv.api.Problem;
 import io.raftkv.api.Quorum;
-import io.raftkv.check.Daemon;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.RaftEngine;
+import io.raftkv.util.Daemon;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.raftkv.node;
 
-import io.raftkv.check.Daemon;
+import io.raftkv.node.cluster.NotServingReason;
+import io.raftkv.node.cluster.ServingGate;
 import io.raftkv.node.member.EpochOpening;
-import io.raftkv.node.member.NotServingReason;
-import io.raftkv.node.member.ServingGate;
+import io.raftkv.util.Daemon;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executors;

@@ -1,13 +1,13 @@
 package io.raftkv.node;
 
 import io.raftkv.api.ApiException;
-import io.raftkv.node.member.Leadership;
-import io.raftkv.node.member.ServingGate;
+import io.raftkv.node.cluster.Leadership;
+import io.raftkv.node.cluster.ServingGate;
 import io.raftkv.node.watch.Change;
 import io.raftkv.node.watch.RangeContents;
 import io.raftkv.node.watch.WatchedNode;
 import io.raftkv.raft.RaftEngine;
-import io.raftkv.store.KeyRange;
+import io.raftkv.statemachine.KeyRange;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

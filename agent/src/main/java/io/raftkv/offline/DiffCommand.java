@@ -4,7 +4,7 @@ import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
 import io.raftkv.command.Space;
 import io.raftkv.disk.Disk;
-import io.raftkv.node.start.DirectoryReading;
+import io.raftkv.node.bootstrap.DirectoryReading;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

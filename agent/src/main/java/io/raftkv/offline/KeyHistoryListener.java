@@ -1,9 +1,9 @@
 package io.raftkv.offline;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.store.KeyChange;
-import io.raftkv.store.StateHeader;
-import io.raftkv.store.StoredValue;
+import io.raftkv.command.StateHeader;
+import io.raftkv.statemachine.KeyChange;
+import io.raftkv.statemachine.StoredValue;
 
 /** Hears everything in order. */
 interface KeyHistoryListener {

@@ -1,6 +1,6 @@
 package io.raftkv.offline;
 
-import io.raftkv.move.MoveProgram;
+import io.raftkv.datadir.MoveProgram;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

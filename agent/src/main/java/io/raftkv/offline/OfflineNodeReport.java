@@ -1,15 +1,15 @@
 package io.raftkv.offline;
 
+import io.raftkv.command.StateHeader;
 import io.raftkv.disk.Disk;
-import io.raftkv.node.start.DirectoryReading;
-import io.raftkv.node.start.FenceReason;
-import io.raftkv.node.start.FenceRecord;
-import io.raftkv.node.start.Identity;
+import io.raftkv.node.bootstrap.DirectoryReading;
+import io.raftkv.node.bootstrap.FenceReason;
+import io.raftkv.node.bootstrap.FenceRecord;
+import io.raftkv.node.bootstrap.Identity;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.TermAndVote;
 import io.raftkv.snapshot.FoundSnapshot;
 import io.raftkv.snapshot.PublishedSnapshot;
-import io.raftkv.store.StateHeader;
 import io.raftkv.wal.SegmentInfo;
 import io.raftkv.wal.WalReport;
 import io.raftkv.wal.WalVerdict;

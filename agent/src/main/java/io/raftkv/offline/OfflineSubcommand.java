@@ -6,7 +6,7 @@ import io.raftkv.api.Json;
 import io.raftkv.api.OfflineException;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.node.start.DirectoryReading;
+import io.raftkv.node.bootstrap.DirectoryReading;
 import io.raftkv.wal.WalReport;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,13 +1,13 @@
 package io.raftkv.offline;
 
 import io.raftkv.api.AgentExitCode;
-import io.raftkv.api.HistoryEvent;
-import io.raftkv.api.HistoryMetric;
-import io.raftkv.api.HistoryResolution;
-import io.raftkv.api.HistoryResponse;
-import io.raftkv.api.HistorySample;
 import io.raftkv.api.OfflineException;
-import io.raftkv.past.Past;
+import io.raftkv.api.history.HistoryEvent;
+import io.raftkv.api.history.HistoryMetric;
+import io.raftkv.api.history.HistoryResolution;
+import io.raftkv.api.history.HistoryResponse;
+import io.raftkv.api.history.HistorySample;
+import io.raftkv.history.Past;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.raftkv.offline;
 
-import io.raftkv.node.start.DirectoryReading;
+import io.raftkv.node.bootstrap.DirectoryReading;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.wal.SegmentInfo;
 import io.raftkv.wal.WalReport;

@@ -2,11 +2,11 @@ package io.raftkv.offline;
 
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
-import io.raftkv.node.start.DirectoryReading;
-import io.raftkv.node.start.ForcedRecovery;
-import io.raftkv.node.start.Identity;
-import io.raftkv.node.start.RecoveryReversal;
-import io.raftkv.node.start.StartRefusedException;
+import io.raftkv.node.bootstrap.DirectoryReading;
+import io.raftkv.node.bootstrap.ForcedRecovery;
+import io.raftkv.node.bootstrap.Identity;
+import io.raftkv.node.bootstrap.RecoveryReversal;
+import io.raftkv.node.bootstrap.StartRefusedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -2,9 +2,9 @@ package io.raftkv.offline;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Space;
-import io.raftkv.store.KeyRange;
-import io.raftkv.store.KeySpaceReader;
-import io.raftkv.store.StoredValue;
+import io.raftkv.statemachine.KeyRange;
+import io.raftkv.statemachine.KeySpaceReader;
+import io.raftkv.statemachine.StoredValue;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -2,10 +2,10 @@ package io.raftkv.offline;
 
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
+import io.raftkv.command.StateHeader;
 import io.raftkv.disk.Disk;
-import io.raftkv.node.start.DirectoryReading;
+import io.raftkv.node.bootstrap.DirectoryReading;
 import io.raftkv.offline.HashCommand.KeySample;
-import io.raftkv.store.StateHeader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.raftkv.offline;
 
-import io.raftkv.check.Check;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandFormatException;
 import io.raftkv.command.LogPosition;
+import io.raftkv.command.StateHeader;
 import io.raftkv.disk.Disk;
-import io.raftkv.store.CommittedEntry;
-import io.raftkv.store.KvStateMachine;
-import io.raftkv.store.StateHeader;
+import io.raftkv.statemachine.CommittedEntry;
+import io.raftkv.statemachine.KvStateMachine;
+import io.raftkv.util.Check;
 import io.raftkv.wal.WalCorruptException;
 import io.raftkv.wal.WalEntry;
 import io.raftkv.wal.WalEntryType;

@@ -1,6 +1,6 @@
 package io.raftkv.raft;
 
-import io.raftkv.check.Check;
+import io.raftkv.util.Check;
 
 /** Where to listen. @param host a local address, or empty for all interfaces */
 public record BindAddress(String host, int port) {

@@ -1,7 +1,7 @@
 package io.raftkv.raft;
 
 import io.raftkv.snapshot.SnapshotManifest;
-import io.raftkv.store.ApplyResult;
+import io.raftkv.statemachine.ApplyResult;
 
 /**
  * Events that the engine reports to the node. Called on engine threads, the first three on the apply thread: be

@@ -1,7 +1,7 @@
 package io.raftkv.raft;
 
-import io.raftkv.check.Check;
 import io.raftkv.disk.Disk;
+import io.raftkv.util.Check;
 import io.raftkv.wal.RecoveredWal;
 import java.nio.file.Path;
 import java.time.Duration;

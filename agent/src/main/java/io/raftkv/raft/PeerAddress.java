@@ -1,6 +1,6 @@
 package io.raftkv.raft;
 
-import io.raftkv.check.Check;
+import io.raftkv.util.Check;
 
 /**
  * Where a member listens for Raft, as written in the configuration: a name is an identity and is never resolved.

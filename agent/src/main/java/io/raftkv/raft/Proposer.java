@@ -1,11 +1,11 @@
 package io.raftkv.raft;
 
-import io.raftkv.check.Daemon;
 import io.raftkv.command.ClockReading;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.CommandResult;
+import io.raftkv.util.Daemon;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

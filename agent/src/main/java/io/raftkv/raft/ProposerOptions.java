@@ -1,6 +1,6 @@
 package io.raftkv.raft;
 
-import io.raftkv.check.Check;
+import io.raftkv.util.Check;
 import java.time.Duration;
 
 /**

@@ -1,11 +1,11 @@
 package io.raftkv.raft;
 
 import io.raftkv.command.LogPosition;
+import io.raftkv.command.StateHeader;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
-import io.raftkv.store.ApplyResult;
-import io.raftkv.store.CommittedEntry;
-import io.raftkv.store.StateHeader;
+import io.raftkv.statemachine.ApplyResult;
+import io.raftkv.statemachine.CommittedEntry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.raftkv.raft;
 
-import io.raftkv.check.Check;
+import io.raftkv.util.Check;
 import java.util.Optional;
 
 /** What a member must never forget (Raft paper, figure 2): its current term and whom it voted for in that term. */

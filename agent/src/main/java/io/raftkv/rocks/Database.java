@@ -1,6 +1,6 @@
 package io.raftkv.rocks;
 
-import io.raftkv.store.KeySpaceFailure;
+import io.raftkv.statemachine.KeySpaceFailure;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;

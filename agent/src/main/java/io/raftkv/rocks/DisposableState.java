@@ -1,16 +1,16 @@
 package io.raftkv.rocks;
 
-import io.raftkv.check.Check;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Space;
+import io.raftkv.command.StateHeader;
 import io.raftkv.disk.Disk;
-import io.raftkv.store.Changes;
-import io.raftkv.store.KeyRange;
-import io.raftkv.store.KeySpaceFailure;
-import io.raftkv.store.KeySpaceView;
-import io.raftkv.store.ScanVisitor;
-import io.raftkv.store.StateHeader;
-import io.raftkv.store.StoredValue;
+import io.raftkv.statemachine.Changes;
+import io.raftkv.statemachine.KeyRange;
+import io.raftkv.statemachine.KeySpaceFailure;
+import io.raftkv.statemachine.KeySpaceView;
+import io.raftkv.statemachine.ScanVisitor;
+import io.raftkv.statemachine.StoredValue;
+import io.raftkv.util.Check;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.raftkv.rocks;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.store.KeyRange;
+import io.raftkv.statemachine.KeyRange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -2,12 +2,12 @@ package io.raftkv.rocks;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Space;
-import io.raftkv.store.KeyRange;
-import io.raftkv.store.KeySpaceFailure;
-import io.raftkv.store.KeySpaceView;
-import io.raftkv.store.ScanVisitor;
-import io.raftkv.store.StateHeader;
-import io.raftkv.store.StoredValue;
+import io.raftkv.command.StateHeader;
+import io.raftkv.statemachine.KeyRange;
+import io.raftkv.statemachine.KeySpaceFailure;
+import io.raftkv.statemachine.KeySpaceView;
+import io.raftkv.statemachine.ScanVisitor;
+import io.raftkv.statemachine.StoredValue;
 import java.util.List;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;

@@ -1,6 +1,6 @@
 package io.raftkv.rocks;
 
-import io.raftkv.check.Check;
+import io.raftkv.util.Check;
 
 /**
  * The resources that a key space may use.

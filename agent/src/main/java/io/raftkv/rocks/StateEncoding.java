@@ -1,9 +1,9 @@
 package io.raftkv.rocks;
 
 import io.raftkv.command.LogPosition;
-import io.raftkv.store.KeySpaceFailure;
-import io.raftkv.store.StateHash;
-import io.raftkv.store.StateHeader;
+import io.raftkv.command.StateHash;
+import io.raftkv.command.StateHeader;
+import io.raftkv.statemachine.KeySpaceFailure;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 

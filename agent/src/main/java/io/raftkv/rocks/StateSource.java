@@ -1,8 +1,8 @@
 package io.raftkv.rocks;
 
-import io.raftkv.check.Check;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.DiskFile;
+import io.raftkv.util.Check;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.raftkv.rocks;
 
-import io.raftkv.store.KeySpace;
-import io.raftkv.store.KeySpaceFailure;
-import io.raftkv.store.KeySpaceView;
+import io.raftkv.statemachine.KeySpace;
+import io.raftkv.statemachine.KeySpaceFailure;
+import io.raftkv.statemachine.KeySpaceView;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -1,6 +1,6 @@
 package io.raftkv.rocks;
 
-import io.raftkv.check.Daemon;
+import io.raftkv.util.Daemon;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -11,19 +11,29 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The arrows between the packages of the agent, as {@code agent/docs/architecture.md} draws them.
+ * The allowed dependencies between the top-level packages of the agent and its core module.
  *
- * <p>A package may use itself, {@code check}, and those to which an arrow of its own leads; an arrow does not reach
- * through another package. {@code main} wires things together and may use everything.
+ * <p>A package may use itself, {@code util} and the packages listed for it. Dependencies are not transitive.
+ * {@code main} does the wiring and may use every package.
  */
 final class Arrows {
     private static final String ROOT = "io.raftkv.";
 
     /** Package to the packages that it may use. A package that is not a key here does not belong to the agent. */
-    static final Map<String, Set<String>> DRAWN = Map.ofEntries(
+    static final Map<String, Set<String>> ALLOWED = Map.ofEntries(
             entry(
                     "http",
-                    Set.of("node", "store", "command", "auth", "metrics", "api", "config", "pem", "audit", "past")),
+                    Set.of(
+                            "node",
+                            "statemachine",
+                            "command",
+                            "auth",
+                            "metrics",
+                            "api",
+                            "config",
+                            "tls",
+                            "audit",
+                            "history")),
             entry(
                     "node",
                     Set.of(
@@ -32,7 +42,7 @@ final class Arrows {
                             "snapshot",
                             "rocks",
                             "wal",
-                            "store",
+                            "statemachine",
                             "command",
                             "disk",
                             "api",
@@ -47,54 +57,54 @@ final class Arrows {
                             "snapshot",
                             "rocks",
                             "wal",
-                            "store",
+                            "statemachine",
                             "command",
                             "disk",
                             "api",
-                            "move",
-                            "past")),
-            entry("past", Set.of("node", "metrics", "api")),
-            entry("raft", Set.of("wal", "store", "snapshot", "command", "disk", "pem")),
+                            "datadir",
+                            "history")),
+            entry("history", Set.of("node", "metrics", "api")),
+            entry("raft", Set.of("wal", "statemachine", "snapshot", "command", "disk", "tls")),
             entry("backup", Set.of("snapshot", "wal", "command", "disk", "api")),
-            entry("snapshot", Set.of("rocks", "store", "command", "disk", "api")),
-            entry("rocks", Set.of("store", "command", "disk")),
+            entry("snapshot", Set.of("command", "disk", "api")),
+            entry("rocks", Set.of("statemachine", "command", "disk")),
             entry("wal", Set.of("disk")),
-            entry("store", Set.of("command")),
+            entry("statemachine", Set.of("command")),
             entry("api", Set.of()),
             entry("audit", Set.of()),
             entry("auth", Set.of("api")),
-            entry("check", Set.of()),
+            entry("util", Set.of()),
             entry("command", Set.of()),
-            entry("config", Set.of("disk", "pem", "api")),
-            entry("turn", Set.of("api")),
+            entry("config", Set.of("disk", "tls", "api")),
+            entry("restart", Set.of("api")),
             entry("disk", Set.of()),
             entry("metrics", Set.of()),
-            entry("move", Set.of("disk", "api")),
-            entry("pem", Set.of("disk")));
+            entry("datadir", Set.of("disk", "api")),
+            entry("tls", Set.of("disk")));
 
     private static final Set<String> WIRING = Set.of("main");
 
     private Arrows() {}
 
     static ArchCondition<JavaClass> areKept() {
-        return new ArchCondition<>("use only packages to which an arrow leads") {
+        return new ArchCondition<>("use only allowed packages") {
             @Override
             public void check(JavaClass origin, ConditionEvents events) {
                 String from = packageOf(origin);
                 if (WIRING.contains(from)) {
                     return;
                 }
-                if (!DRAWN.containsKey(from)) {
+                if (!ALLOWED.containsKey(from)) {
                     events.add(SimpleConditionEvent.violated(
-                            origin, origin.getName() + " is in a package without arrows: " + from));
+                            origin, origin.getName() + " is in an unlisted package: " + from));
                     return;
                 }
                 for (Dependency dependency : origin.getDirectDependenciesFromSelf()) {
                     JavaClass target = dependency.getTargetClass().getBaseComponentType();
-                    if (target.getName().startsWith(ROOT) && !leads(from, packageOf(target))) {
+                    if (target.getName().startsWith(ROOT) && !mayUse(from, packageOf(target))) {
                         events.add(SimpleConditionEvent.violated(
                                 dependency,
-                                "no arrow from " + from + " to " + packageOf(target) + ": "
+                                "forbidden dependency from " + from + " to " + packageOf(target) + ": "
                                         + dependency.getDescription()));
                     }
                 }
@@ -102,8 +112,8 @@ final class Arrows {
         };
     }
 
-    private static boolean leads(String from, String to) {
-        return from.equals(to) || to.equals("check") || DRAWN.get(from).contains(to);
+    private static boolean mayUse(String from, String to) {
+        return from.equals(to) || to.equals("util") || ALLOWED.get(from).contains(to);
     }
 
     private static String packageOf(JavaClass javaClass) {

@@ -10,7 +10,6 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,16 +17,17 @@ import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Who may use whom in the agent, and what the state machine may never touch. */
+/** Checks the agent's package dependencies and the determinism of the state machine. */
 final class ArrowsTest {
-    private static final JavaClasses AGENT = new ClassFileImporter().importPath(Path.of("target/classes"));
+    private static final JavaClasses AGENT =
+            new ClassFileImporter().importPaths("core/target/classes", "target/classes");
 
     @Test
     void shouldKeepTheArrowsBetweenPackages() {
         classes().should(Arrows.areKept()).check(AGENT);
     }
 
-    /** Also between the packages below {@code node} and {@code raft}, which the table of arrows takes as one. */
+    /** Includes subpackages, which the table of allowed dependencies does not distinguish. */
     @Test
     void shouldHaveNoCirclesBetweenPackages() {
         slices().matching("io.raftkv.(**)").should().beFreeOfCycles().check(AGENT);
@@ -71,7 +71,7 @@ final class ArrowsTest {
     void shouldApplyWithoutFilesNetworkOrThreads() {
         noClasses()
                 .that()
-                .resideInAnyPackage("io.raftkv.store..", "io.raftkv.command..")
+                .resideInAnyPackage("io.raftkv.statemachine..", "io.raftkv.command..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("java.io..", "java.nio.file..", "java.net..", "java.util.concurrent..")
@@ -83,7 +83,7 @@ final class ArrowsTest {
     void shouldApplyWithoutClockRandomnessOrUnorderedIteration() {
         noClasses()
                 .that()
-                .resideInAnyPackage("io.raftkv.store..", "io.raftkv.command..")
+                .resideInAnyPackage("io.raftkv.statemachine..", "io.raftkv.command..")
                 .should()
                 .dependOnClassesThat()
                 .belongToAnyOf(Clock.class, Random.class, UUID.class, HashMap.class, HashSet.class)
@@ -95,7 +95,7 @@ final class ArrowsTest {
     void shouldApplyWithoutReadingTheTime() {
         noClasses()
                 .that()
-                .resideInAnyPackage("io.raftkv.store..", "io.raftkv.command..")
+                .resideInAnyPackage("io.raftkv.statemachine..", "io.raftkv.command..")
                 .should()
                 .callMethodWhere(target(name("currentTimeMillis"))
                         .or(target(name("nanoTime")))

@@ -65,7 +65,7 @@ final class HouseStyleTest {
     private static Stream<Path> sources() throws IOException {
         Path root = Path.of("..").toAbsolutePath().normalize();
         Stream.Builder<Path> found = Stream.builder();
-        for (String module : List.of("agent", "ctl")) {
+        for (String module : List.of("agent/core", "agent", "ctl")) {
             try (Stream<Path> files = Files.walk(root.resolve(module).resolve("src"))) {
                 files.filter(file -> file.toString().endsWith(".java")).forEach(found);
             }

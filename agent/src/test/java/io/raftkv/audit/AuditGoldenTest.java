@@ -2,8 +2,8 @@ package io.raftkv.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.api.AuditEntry;
 import io.raftkv.api.Json;
+import io.raftkv.api.access.AuditEntry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

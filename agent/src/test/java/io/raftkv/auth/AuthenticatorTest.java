@@ -3,8 +3,8 @@ package io.raftkv.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.api.Grant;
 import io.raftkv.api.Role;
+import io.raftkv.api.access.Grant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

@@ -1,8 +1,8 @@
 package io.raftkv.bench;
 
-import io.raftkv.api.BatchOperation;
-import io.raftkv.api.BatchRequest;
 import io.raftkv.api.Json;
+import io.raftkv.api.kv.BatchOperation;
+import io.raftkv.api.kv.BatchRequest;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandGroup;
 import java.io.IOException;

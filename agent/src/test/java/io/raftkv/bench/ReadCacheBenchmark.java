@@ -2,7 +2,7 @@ package io.raftkv.bench;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.node.ReadCache;
-import io.raftkv.store.StoredValue;
+import io.raftkv.statemachine.StoredValue;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;

@@ -3,8 +3,8 @@ package io.raftkv.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.node.member.MemberCalls;
-import io.raftkv.pem.TestAuthority;
+import io.raftkv.node.cluster.MemberCalls;
+import io.raftkv.tls.TestAuthority;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -3,7 +3,7 @@ package io.raftkv.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.pem.TestAuthority;
+import io.raftkv.tls.TestAuthority;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;

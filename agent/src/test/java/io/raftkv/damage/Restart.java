@@ -1,11 +1,11 @@
 package io.raftkv.damage;
 
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.node.start.Identity;
-import io.raftkv.node.start.Life;
-import io.raftkv.node.start.PreparedNode;
-import io.raftkv.node.start.StartRefusedException;
-import io.raftkv.node.start.StartingNode;
+import io.raftkv.node.bootstrap.Identity;
+import io.raftkv.node.bootstrap.Life;
+import io.raftkv.node.bootstrap.PreparedNode;
+import io.raftkv.node.bootstrap.StartRefusedException;
+import io.raftkv.node.bootstrap.StartingNode;
 import io.raftkv.offline.OfflineCommand;
 import io.raftkv.raft.TermAndVote;
 import io.raftkv.raft.TermReadResult;

@@ -2,8 +2,8 @@ package io.raftkv.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.api.Grant;
 import io.raftkv.api.Role;
+import io.raftkv.api.access.Grant;
 import io.raftkv.auth.Tokens;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
 import io.raftkv.api.Role;
+import io.raftkv.http.endpoint.AllRoutes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,15 +3,15 @@ package io.raftkv.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.api.AuditEntry;
 import io.raftkv.api.Json;
-import io.raftkv.api.LeaderResponse;
+import io.raftkv.api.access.AuditEntry;
+import io.raftkv.api.cluster.LeaderResponse;
 import io.raftkv.audit.AuditFiles;
 import io.raftkv.auth.Tokens;
 import io.raftkv.config.AuditConfig;
 import io.raftkv.http.AuditTrail.AuditTarget;
 import io.raftkv.http.AuditTrail.RefusalBudget;
-import io.raftkv.node.member.NotLeaderException;
+import io.raftkv.node.cluster.NotLeaderException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

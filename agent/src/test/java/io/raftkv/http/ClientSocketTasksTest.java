@@ -2,7 +2,8 @@ package io.raftkv.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.check.InvariantViolation;
+import io.raftkv.http.server.JettySetup;
+import io.raftkv.util.InvariantViolation;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

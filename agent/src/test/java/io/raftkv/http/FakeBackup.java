@@ -8,20 +8,20 @@ import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 
 /** Random bytes instead of an archive; fails at its end when a test says so. */
-final class FakeBackup implements OutgoingBackup {
-    interface Source {
+public final class FakeBackup implements OutgoingBackup {
+    public interface Source {
         OutgoingBackup call() throws IOException;
     }
 
-    final CountDownLatch closed = new CountDownLatch(1);
-    volatile RuntimeException failure;
+    public final CountDownLatch closed = new CountDownLatch(1);
+    public volatile RuntimeException failure;
     private final int pieces;
 
-    FakeBackup(int pieces) {
+    public FakeBackup(int pieces) {
         this.pieces = pieces;
     }
 
-    static byte[] piece(int number) {
+    public static byte[] piece(int number) {
         byte[] bytes = new byte[100_000];
         new Random(number).nextBytes(bytes);
         return bytes;

@@ -8,6 +8,8 @@ import io.raftkv.command.Lifetime;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.Mutation;
 import io.raftkv.command.MutationResult;
+import io.raftkv.command.StateHash;
+import io.raftkv.command.StateHeader;
 import io.raftkv.node.KvService;
 import io.raftkv.node.ListItem;
 import io.raftkv.node.ListPage;
@@ -18,13 +20,11 @@ import io.raftkv.node.watch.RangeContents;
 import io.raftkv.node.watch.WatchedNode;
 import io.raftkv.node.watch.Watches;
 import io.raftkv.node.write.RequestTrace;
-import io.raftkv.store.AppliedKeyChange;
-import io.raftkv.store.ChangeTrail;
-import io.raftkv.store.KeyEnd;
-import io.raftkv.store.KeyRange;
-import io.raftkv.store.StateHash;
-import io.raftkv.store.StateHeader;
-import io.raftkv.store.StoredValue;
+import io.raftkv.statemachine.AppliedKeyChange;
+import io.raftkv.statemachine.ChangeTrail;
+import io.raftkv.statemachine.KeyEnd;
+import io.raftkv.statemachine.KeyRange;
+import io.raftkv.statemachine.StoredValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -35,18 +35,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /** A key space in memory with the rules of the real one; {@link #before} lets a test get in the way. */
-final class FakeKv implements KvService, WatchedNode {
+public final class FakeKv implements KvService, WatchedNode {
     final NavigableMap<Bytes, StoredValue> values = new TreeMap<>();
     long revision = 0;
-    volatile Supplier<CompletableFuture<?>> before = () -> CompletableFuture.completedFuture(null);
-    volatile Supplier<CompletableFuture<?>> beforeWrites = () -> before.get();
+    public volatile Supplier<CompletableFuture<?>> before = () -> CompletableFuture.completedFuture(null);
+    public volatile Supplier<CompletableFuture<?>> beforeWrites = () -> before.get();
     /** ReadIndex rounds of watches. */
-    final AtomicInteger rounds = new AtomicInteger();
+    public final AtomicInteger rounds = new AtomicInteger();
 
     volatile ReadConsistency lastConsistency;
     volatile int writes;
-    final AtomicInteger asked = new AtomicInteger();
-    volatile Optional<ApiException> refusal = Optional.empty();
+    public final AtomicInteger asked = new AtomicInteger();
+    public volatile Optional<ApiException> refusal = Optional.empty();
     volatile Optional<Watches> watches = Optional.empty();
 
     @Override
@@ -98,21 +98,21 @@ final class FakeKv implements KvService, WatchedNode {
         return before.get().thenApply(ignored -> page(query));
     }
 
-    synchronized Optional<StoredValue> find(Bytes key) {
+    public synchronized Optional<StoredValue> find(Bytes key) {
         return Optional.ofNullable(values.get(key));
     }
 
-    synchronized void clear() {
+    public synchronized void clear() {
         values.clear();
         revision = 0;
         writes = 0;
     }
 
-    synchronized void set(String key, String value) {
+    public synchronized void set(String key, String value) {
         mutate(List.of(new Mutation.Put(Bytes.utf8(key), Bytes.utf8(value))));
     }
 
-    synchronized void remove(String key) {
+    public synchronized void remove(String key) {
         mutate(List.of(new Mutation.Delete(Bytes.utf8(key))));
     }
 

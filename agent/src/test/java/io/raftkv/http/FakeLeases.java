@@ -1,8 +1,8 @@
 package io.raftkv.http;
 
-import io.raftkv.api.LeaseRequest;
-import io.raftkv.api.LeaseResponse;
-import io.raftkv.node.member.LeaseService;
+import io.raftkv.api.cluster.LeaseRequest;
+import io.raftkv.api.cluster.LeaseResponse;
+import io.raftkv.node.cluster.LeaseService;
 import java.util.concurrent.CompletableFuture;
 
 /** Gives a lease to everybody, and counts. */

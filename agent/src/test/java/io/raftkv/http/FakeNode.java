@@ -1,20 +1,20 @@
 package io.raftkv.http;
 
-import io.raftkv.api.CacheStats;
-import io.raftkv.api.CompactResponse;
-import io.raftkv.api.DiskStats;
-import io.raftkv.api.HashResponse;
-import io.raftkv.api.HealthResponse;
-import io.raftkv.api.NodeStats;
-import io.raftkv.api.RaftStats;
-import io.raftkv.api.SnapshotResponse;
-import io.raftkv.api.SnapshotStats;
-import io.raftkv.api.StatsResponse;
-import io.raftkv.api.StoreStats;
-import io.raftkv.api.VersionResponse;
-import io.raftkv.api.WalResponse;
-import io.raftkv.api.WalSegmentView;
-import io.raftkv.api.WalStats;
+import io.raftkv.api.node.CacheStats;
+import io.raftkv.api.node.CompactResponse;
+import io.raftkv.api.node.DiskStats;
+import io.raftkv.api.node.HashResponse;
+import io.raftkv.api.node.HealthResponse;
+import io.raftkv.api.node.NodeStats;
+import io.raftkv.api.node.RaftStats;
+import io.raftkv.api.node.SnapshotResponse;
+import io.raftkv.api.node.SnapshotStats;
+import io.raftkv.api.node.StatsResponse;
+import io.raftkv.api.node.StoreStats;
+import io.raftkv.api.node.VersionResponse;
+import io.raftkv.api.node.WalResponse;
+import io.raftkv.api.node.WalSegmentView;
+import io.raftkv.api.node.WalStats;
 import io.raftkv.node.NodeService;
 import io.raftkv.node.OutgoingBackup;
 import io.raftkv.node.ParentBackup;
@@ -28,11 +28,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** A node in good health, until a test says otherwise. */
-final class FakeNode implements NodeService {
-    volatile ReadConsistency backupConsistency;
-    volatile Optional<ParentBackup> backupContinued;
-    volatile ReadConsistency pastBackupConsistency;
-    volatile FakeBackup.Source backup = () -> new FakeBackup(0);
+public final class FakeNode implements NodeService {
+    public volatile ReadConsistency backupConsistency;
+    public volatile Optional<ParentBackup> backupContinued;
+    public volatile ReadConsistency pastBackupConsistency;
+    public volatile FakeBackup.Source backup = () -> new FakeBackup(0);
     volatile boolean drained;
     volatile String clusterTag = "c0ffee/1";
     volatile Supplier<HealthResponse> health = () -> HealthResponse.of("healthy", "node1", List.of(), null);

@@ -1,15 +1,15 @@
 package io.raftkv.http;
 
-import io.raftkv.api.CreateTokenRequest;
-import io.raftkv.api.Grant;
-import io.raftkv.api.RotateTokenRequest;
-import io.raftkv.api.SecretHash;
-import io.raftkv.api.StoredToken;
-import io.raftkv.api.TokenChangeResponse;
-import io.raftkv.api.TokenSecret;
-import io.raftkv.api.TokensResponse;
+import io.raftkv.api.access.CreateTokenRequest;
+import io.raftkv.api.access.Grant;
+import io.raftkv.api.access.RotateTokenRequest;
+import io.raftkv.api.access.SecretHash;
+import io.raftkv.api.access.StoredToken;
+import io.raftkv.api.access.TokenChangeResponse;
+import io.raftkv.api.access.TokenSecret;
+import io.raftkv.api.access.TokensResponse;
 import io.raftkv.auth.StoredAccess;
-import io.raftkv.node.member.TokenService;
+import io.raftkv.node.token.TokenService;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,16 +18,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Tokens that a test hands out and takes back by itself; requests to change them succeed, and revoke. */
-final class FakeTokens implements TokenService, StoredAccess {
+public final class FakeTokens implements TokenService, StoredAccess {
     private final Map<String, StoredToken> byHash = new ConcurrentHashMap<>();
     private final AtomicLong changes = new AtomicLong();
 
     /** @return the header that a request has it in */
-    String issue(Grant... grants) {
+    public String issue(Grant... grants) {
         return issue("app", grants);
     }
 
-    String issue(String name, Grant... grants) {
+    public String issue(String name, Grant... grants) {
         String secret = TokenSecret.random();
         String hash = TokenSecret.hash(secret);
         byHash.put(

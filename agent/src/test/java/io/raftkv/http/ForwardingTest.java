@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.LeaderResponse;
+import io.raftkv.api.cluster.LeaderResponse;
 import io.raftkv.auth.Tokens;
 import io.raftkv.command.Bytes;
 import io.raftkv.config.Secret;
-import io.raftkv.node.member.NotLeaderException;
+import io.raftkv.node.cluster.NotLeaderException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.raftkv.api.Json;
 import io.raftkv.config.LoggingConfig;
+import io.raftkv.http.server.JettySetup;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.command.Bytes;
-import io.raftkv.store.StoredValue;
+import io.raftkv.statemachine.StoredValue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.api.NodeView;
+import io.raftkv.api.cluster.NodeView;
 import io.raftkv.auth.Tokens;
 import io.raftkv.config.TlsConfig;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.Http;
-import io.raftkv.node.member.NotLeaderException;
-import io.raftkv.pem.PlainConnections;
-import io.raftkv.pem.TestAuthority;
+import io.raftkv.node.cluster.NotLeaderException;
+import io.raftkv.tls.PlainConnections;
+import io.raftkv.tls.TestAuthority;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.Grant;
-import io.raftkv.api.HealthResponse;
 import io.raftkv.api.Problem;
 import io.raftkv.api.Role;
+import io.raftkv.api.access.Grant;
+import io.raftkv.api.node.HealthResponse;
 import io.raftkv.auth.Tokens;
 import java.io.IOException;
 import java.io.InputStream;

@@ -3,8 +3,8 @@ package io.raftkv.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.api.Grant;
 import io.raftkv.api.Role;
+import io.raftkv.api.access.Grant;
 import io.raftkv.auth.Tokens;
 import java.io.IOException;
 import java.util.List;

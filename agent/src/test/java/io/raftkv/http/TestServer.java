@@ -17,13 +17,15 @@ import io.raftkv.config.StorageConfig;
 import io.raftkv.config.TlsConfig;
 import io.raftkv.config.WalConfig;
 import io.raftkv.config.WatchConfig;
+import io.raftkv.history.Chronicle;
+import io.raftkv.history.Readings;
+import io.raftkv.http.server.EndpointServices;
+import io.raftkv.http.server.HttpServer;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.node.expiry.SteppedExpiry;
 import io.raftkv.node.watch.WatchLimits;
 import io.raftkv.node.watch.Watches;
-import io.raftkv.past.Chronicle;
-import io.raftkv.past.Readings;
-import io.raftkv.pem.PlainConnections;
+import io.raftkv.tls.PlainConnections;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -34,20 +36,20 @@ import java.util.List;
 import java.util.Optional;
 
 /** A real server on a free loopback port, over fakes; built by changing what a test cares about. */
-final class TestServer implements AutoCloseable {
-    final FakeKv kv = new FakeKv();
+public final class TestServer implements AutoCloseable {
+    public final FakeKv kv = new FakeKv();
     final SteppedExpiry sessions = new SteppedExpiry();
     final FakeCluster cluster = new FakeCluster();
     final FakeLeases leases = new FakeLeases();
-    final FakeTokens tokens = new FakeTokens();
-    final FakeNode node = new FakeNode();
+    public final FakeTokens tokens = new FakeTokens();
+    public final FakeNode node = new FakeNode();
     final Metrics metrics = Metrics.create();
     LimitsConfig limits = new LimitsConfig(1 << 20, 4096, 64, Duration.ofSeconds(10), 0, 256 << 20);
     TlsConfig tls =
             new TlsConfig(false, Optional.empty(), Optional.empty(), Optional.empty(), false, PlainConnections.REFUSED);
     LoggingConfig log = new LoggingConfig("info", "text", Duration.ofMillis(100), false);
     AuditConfig audit = new AuditConfig(true, freshDirectory(), 1 << 20, 3);
-    Authenticator authenticator = Authenticator.off(List.of());
+    public Authenticator authenticator = Authenticator.off(List.of());
     boolean anonymousAdmin;
     Optional<String> clusterToken = Optional.empty();
     List<EffectiveSetting> settings = List.of();
@@ -55,7 +57,7 @@ final class TestServer implements AutoCloseable {
     /** And metrics. */
     boolean publicStats = true;
 
-    Duration idleTimeout = Duration.ofSeconds(20);
+    public Duration idleTimeout = Duration.ofSeconds(20);
     /** Empty for a node whose history never begins. */
     Optional<Path> history = Optional.empty();
 
@@ -67,7 +69,7 @@ final class TestServer implements AutoCloseable {
     private HttpServer server;
     private Chronicle chronicle;
 
-    TestServer start() throws IOException {
+    public TestServer start() throws IOException {
         certificates = PortCertificates.watch(config());
         kv.watches = watchLimits.map(chosen -> new Watches(kv, kv.revision, chosen));
         chronicle = new Chronicle(history.orElse(audit.dir()), Optional.empty());
@@ -83,12 +85,12 @@ final class TestServer implements AutoCloseable {
         return this;
     }
 
-    TestServer limits(long bodyBytes, int connections, Duration timeout, int rate) {
+    public TestServer limits(long bodyBytes, int connections, Duration timeout, int rate) {
         limits = new LimitsConfig(bodyBytes, 4096, connections, timeout, rate, 256 << 20);
         return this;
     }
 
-    LoadedConfig loaded() {
+    public LoadedConfig loaded() {
         return new LoadedConfig(
                 config(), List.of(), List.of(), Optional.of(Path.of("/etc/raftkv/config.yaml")), settings);
     }
@@ -141,15 +143,15 @@ final class TestServer implements AutoCloseable {
         return kv.asked.get() > 0;
     }
 
-    int port() {
+    public int port() {
         return server.port();
     }
 
-    String url() {
+    public String url() {
         return "http://127.0.0.1:" + port();
     }
 
-    RawClient client() throws IOException {
+    public RawClient client() throws IOException {
         return RawClient.connect(port());
     }
 

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.config.TlsConfig;
-import io.raftkv.node.member.NotLeaderException;
-import io.raftkv.pem.PemFiles;
-import io.raftkv.pem.PlainConnections;
+import io.raftkv.node.cluster.NotLeaderException;
+import io.raftkv.tls.PemFiles;
+import io.raftkv.tls.PlainConnections;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.Grant;
 import io.raftkv.api.Role;
-import io.raftkv.api.WatchChange;
-import io.raftkv.api.WatchLine;
+import io.raftkv.api.access.Grant;
+import io.raftkv.api.kv.WatchChange;
+import io.raftkv.api.kv.WatchLine;
 import io.raftkv.auth.Tokens;
 import io.raftkv.it.cluster.WatchClient;
 import io.raftkv.node.watch.WatchLimits;

@@ -1,21 +1,21 @@
 package io.raftkv.it;
 
-import static io.raftkv.pem.TestAuthority.MEMBER;
-import static io.raftkv.pem.TestAuthority.put;
+import static io.raftkv.tls.TestAuthority.MEMBER;
+import static io.raftkv.tls.TestAuthority.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.check.Daemon;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.Http;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
-import io.raftkv.pem.IssuedCertificate;
-import io.raftkv.pem.PemFiles;
-import io.raftkv.pem.PortFiles;
-import io.raftkv.pem.TestAuthority;
-import io.raftkv.pem.WatchedFiles;
 import io.raftkv.released.ReleasedAgent;
+import io.raftkv.tls.IssuedCertificate;
+import io.raftkv.tls.PemFiles;
+import io.raftkv.tls.PortFiles;
+import io.raftkv.tls.TestAuthority;
+import io.raftkv.tls.WatchedFiles;
+import io.raftkv.util.Daemon;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;

@@ -4,8 +4,8 @@ import static io.raftkv.it.cluster.TokenAdministrator.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.raftkv.api.Grant;
 import io.raftkv.api.Role;
+import io.raftkv.api.access.Grant;
 import io.raftkv.auth.Tokens;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.FreePorts;

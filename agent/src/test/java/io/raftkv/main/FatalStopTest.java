@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import io.raftkv.past.Chronicle;
+import io.raftkv.history.Chronicle;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.raftkv.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.command.StateHeader;
 import io.raftkv.disk.Disk;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
@@ -12,7 +13,6 @@ import io.raftkv.raft.RaftEngineStub;
 import io.raftkv.raft.ReplicatedState;
 import io.raftkv.raft.SnapshotPolicy;
 import io.raftkv.snapshot.SnapshotManifest;
-import io.raftkv.store.StateHeader;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;

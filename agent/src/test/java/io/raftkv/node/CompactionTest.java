@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.node.start.Life;
-import io.raftkv.node.start.PreparedNode;
-import io.raftkv.node.start.StartingNode;
+import io.raftkv.node.bootstrap.Life;
+import io.raftkv.node.bootstrap.PreparedNode;
+import io.raftkv.node.bootstrap.StartingNode;
 import io.raftkv.raft.RaftEngineStub;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotInvalidException;

@@ -3,9 +3,9 @@ package io.raftkv.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.Problem;
-import io.raftkv.check.InvariantViolation;
 import io.raftkv.disk.FsyncFailedException;
 import io.raftkv.raft.EngineHangsException;
+import io.raftkv.util.InvariantViolation;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

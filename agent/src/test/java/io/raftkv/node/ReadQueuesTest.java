@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.node.member.ServingGate;
+import io.raftkv.node.cluster.ServingGate;
 import io.raftkv.node.write.RequestTrace;
 import io.raftkv.raft.RaftEngineStub;
-import io.raftkv.store.KeyRange;
-import io.raftkv.store.MemoryKeySpace;
+import io.raftkv.statemachine.KeyRange;
+import io.raftkv.statemachine.MemoryKeySpace;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.raftkv.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.node.member.IntroducedNode;
-import io.raftkv.node.member.StoppedEngine;
+import io.raftkv.node.cluster.IntroducedNode;
+import io.raftkv.node.fencing.StoppedEngine;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.RaftEngineStub;

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.command.LogPosition;
 import io.raftkv.disk.LocalDisk;
+import io.raftkv.node.bootstrap.SnapshotOrigin;
+import io.raftkv.node.bootstrap.SnapshotPublisher;
 import io.raftkv.rocks.DisposableState;
 import io.raftkv.rocks.RocksOptions;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotFileEntry;
-import io.raftkv.snapshot.SnapshotOrigin;
-import io.raftkv.snapshot.SnapshotPublisher;
 import io.raftkv.snapshot.SnapshotStore;
-import io.raftkv.store.KvStateMachine;
+import io.raftkv.statemachine.KvStateMachine;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -10,7 +10,7 @@ import io.raftkv.backup.PreparedBackup;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Mutation;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.node.start.Life;
+import io.raftkv.node.bootstrap.Life;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.Json;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.node.start.Life;
+import io.raftkv.node.bootstrap.Life;
 import io.raftkv.offline.StoppedNodeFixture.Ended;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,8 +4,8 @@ import static io.raftkv.offline.StoppedNodeFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.AgentExitCode;
-import io.raftkv.api.HistoryEvent;
-import io.raftkv.past.Past;
+import io.raftkv.api.history.HistoryEvent;
+import io.raftkv.history.Past;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

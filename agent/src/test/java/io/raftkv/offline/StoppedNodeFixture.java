@@ -1,7 +1,7 @@
 package io.raftkv.offline;
 
-import io.raftkv.node.start.Life;
-import io.raftkv.node.start.StartingNode;
+import io.raftkv.node.bootstrap.Life;
+import io.raftkv.node.bootstrap.StartingNode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.RandomAccessFile;

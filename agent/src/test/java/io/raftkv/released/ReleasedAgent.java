@@ -42,7 +42,7 @@ public enum ReleasedAgent {
                 tar -x -C source
             ln -s "$compress" lib/
             for jar in "$dist"/lib/*.jar; do
-                [[ $jar == */raftkv-agent-* ]] || ln -s "$jar" lib/
+                [[ $jar == "$dist"/lib/raftkv-* ]] || ln -s "$jar" lib/
             done
             ln -s "$dist/native" .
             cp -r source/dist/bin source/resources/META-INF source/packaging/class-archive -t .

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Space;
-import io.raftkv.store.Changes;
-import io.raftkv.store.KeyRange;
-import io.raftkv.store.StateTotals;
-import io.raftkv.store.StoredValue;
+import io.raftkv.statemachine.Changes;
+import io.raftkv.statemachine.KeyRange;
+import io.raftkv.statemachine.StateTotals;
+import io.raftkv.statemachine.StoredValue;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;

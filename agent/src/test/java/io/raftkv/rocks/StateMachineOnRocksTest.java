@@ -3,11 +3,11 @@ package io.raftkv.rocks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.store.CommittedEntry;
-import io.raftkv.store.KvStateMachine;
-import io.raftkv.store.MemoryKeySpace;
-import io.raftkv.store.RandomEntries;
-import io.raftkv.store.StateTotals;
+import io.raftkv.statemachine.CommittedEntry;
+import io.raftkv.statemachine.KvStateMachine;
+import io.raftkv.statemachine.MemoryKeySpace;
+import io.raftkv.statemachine.RandomEntries;
+import io.raftkv.statemachine.StateTotals;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;

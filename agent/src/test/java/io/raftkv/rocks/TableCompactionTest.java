@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Space;
+import io.raftkv.command.StateHeader;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.raft.Await;
-import io.raftkv.store.Changes;
-import io.raftkv.store.StateHeader;
-import io.raftkv.store.StoredValue;
+import io.raftkv.statemachine.Changes;
+import io.raftkv.statemachine.StoredValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import io.raftkv.command.Space;
 import io.raftkv.node.KvService;
 import io.raftkv.node.ReadConsistency;
 import io.raftkv.node.write.RequestTrace;
-import io.raftkv.store.StoredValue;
+import io.raftkv.statemachine.StoredValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

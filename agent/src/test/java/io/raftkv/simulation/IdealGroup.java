@@ -5,7 +5,7 @@ import io.raftkv.raft.GroupConfiguration;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.PeerProgress;
-import io.raftkv.store.MemoryKeySpace;
+import io.raftkv.statemachine.MemoryKeySpace;
 import io.raftkv.wal.WalEntry;
 import io.raftkv.wal.WalEntryType;
 import java.util.ArrayList;

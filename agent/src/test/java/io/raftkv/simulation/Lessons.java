@@ -1,6 +1,6 @@
 package io.raftkv.simulation;
 
-import io.raftkv.api.PeerHello;
+import io.raftkv.api.cluster.PeerHello;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;

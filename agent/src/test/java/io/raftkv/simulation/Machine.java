@@ -1,13 +1,15 @@
 package io.raftkv.simulation;
 
+import io.raftkv.command.StateHeader;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.disk.SimulatedDisk;
 import io.raftkv.disk.SimulatedDisk.Survival;
 import io.raftkv.node.SteppedNode;
-import io.raftkv.node.member.NotServingReason;
-import io.raftkv.node.start.PreparedNode;
-import io.raftkv.node.start.StartRefusedException;
-import io.raftkv.node.start.SteppedStart;
+import io.raftkv.node.bootstrap.PreparedNode;
+import io.raftkv.node.bootstrap.SnapshotPublisher;
+import io.raftkv.node.bootstrap.StartRefusedException;
+import io.raftkv.node.bootstrap.SteppedStart;
+import io.raftkv.node.cluster.NotServingReason;
 import io.raftkv.raft.EngineListener;
 import io.raftkv.raft.LogCompactionPolicy;
 import io.raftkv.raft.Membership;
@@ -19,8 +21,6 @@ import io.raftkv.raft.jraft.JraftFiles;
 import io.raftkv.raft.jraft.SteppedLog;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
-import io.raftkv.snapshot.SnapshotPublisher;
-import io.raftkv.store.StateHeader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.raftkv.simulation;
 
 import io.raftkv.api.ApiException;
-import io.raftkv.api.JoinRequest;
-import io.raftkv.node.start.DirectoryReading;
-import io.raftkv.node.start.ForcedRecovery;
-import io.raftkv.node.start.Identity;
-import io.raftkv.node.start.StartRefusedException;
+import io.raftkv.api.cluster.JoinRequest;
+import io.raftkv.node.bootstrap.DirectoryReading;
+import io.raftkv.node.bootstrap.ForcedRecovery;
+import io.raftkv.node.bootstrap.Identity;
+import io.raftkv.node.bootstrap.StartRefusedException;
 import io.raftkv.raft.Membership;
 import io.raftkv.simulation.World.Backup;
 import java.io.IOException;

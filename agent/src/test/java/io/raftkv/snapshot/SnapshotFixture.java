@@ -2,10 +2,12 @@ package io.raftkv.snapshot;
 
 import io.raftkv.command.LogPosition;
 import io.raftkv.disk.LocalDisk;
+import io.raftkv.node.bootstrap.SnapshotOrigin;
+import io.raftkv.node.bootstrap.SnapshotPublisher;
 import io.raftkv.rocks.DisposableState;
 import io.raftkv.rocks.RocksOptions;
-import io.raftkv.store.KvStateMachine;
-import io.raftkv.store.RandomEntries;
+import io.raftkv.statemachine.KvStateMachine;
+import io.raftkv.statemachine.RandomEntries;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,26 +18,26 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /** A data directory with a state that snapshots are made of. */
-final class SnapshotFixture implements AutoCloseable {
+public final class SnapshotFixture implements AutoCloseable {
     static final UUID CLUSTER = UUID.fromString("7f3a1c52-0d5b-4c1e-9a55-2f6d1f0e8b11");
-    static final List<SnapshotMember> MEMBERS = List.of(new SnapshotMember("node1", "node1:7000", "", "Voter"));
+    public static final List<SnapshotMember> MEMBERS = List.of(new SnapshotMember("node1", "node1:7000", "", "Voter"));
 
     final LocalDisk disk = new LocalDisk();
-    final Path data;
-    final SnapshotStore store;
-    final SnapshotPublisher publisher;
-    final DisposableState state;
+    public final Path data;
+    public final SnapshotStore store;
+    public final SnapshotPublisher publisher;
+    public final DisposableState state;
     private final RandomEntries log = new RandomEntries(3);
     private long epoch = 1;
 
-    SnapshotFixture(Path data) throws IOException {
+    public SnapshotFixture(Path data) throws IOException {
         this.data = Files.createDirectories(data);
         this.store = new SnapshotStore(disk, data);
         this.publisher = new SnapshotPublisher(disk, store);
         this.state = DisposableState.empty(disk, data.resolve("state"), RocksOptions.ofBudget(8 << 20));
     }
 
-    SnapshotOrigin origin() {
+    public SnapshotOrigin origin() {
         return new SnapshotOrigin(CLUSTER, epoch, "node1 test", view -> MEMBERS);
     }
 
@@ -44,13 +46,13 @@ final class SnapshotFixture implements AutoCloseable {
     }
 
     /** Applies some entries and publishes. */
-    PublishedSnapshot snapshot() throws IOException {
+    public PublishedSnapshot snapshot() throws IOException {
         new KvStateMachine(state).apply(log.next(30));
         return publisher.create(state, origin());
     }
 
     /** Moves the applied index without changing a key. */
-    void skip(long entries) {
+    public void skip(long entries) {
         LogPosition applied = state.header().applied();
         new KvStateMachine(state).skip(new LogPosition(applied.term(), applied.index() + entries));
     }
@@ -66,7 +68,7 @@ final class SnapshotFixture implements AutoCloseable {
     }
 
     /** As {@code cp -r} does: existing files are overwritten in place. */
-    static void copyOver(Path from, Path to) throws IOException {
+    public static void copyOver(Path from, Path to) throws IOException {
         copy(from, to, false);
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.FsyncFailedException;
+import io.raftkv.node.bootstrap.SnapshotPublisher;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.raftkv.ctl;
 
-import io.raftkv.ctl.output.Console;
+import io.raftkv.ctl.base.output.Console;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

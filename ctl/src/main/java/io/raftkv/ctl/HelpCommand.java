@@ -1,10 +1,10 @@
 package io.raftkv.ctl;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.Console;
+import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.output.Console;
-import io.raftkv.ctl.output.CtlException;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.raftkv.ctl;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.Console;
 import io.raftkv.ctl.cli.CtlVersion;
 import io.raftkv.ctl.cli.Subcommands;
-import io.raftkv.ctl.output.Console;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

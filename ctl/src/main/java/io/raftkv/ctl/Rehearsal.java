@@ -1,8 +1,8 @@
 package io.raftkv.ctl;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.check.Daemon;
-import io.raftkv.ctl.output.Console;
+import io.raftkv.ctl.base.output.Console;
+import io.raftkv.util.Daemon;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

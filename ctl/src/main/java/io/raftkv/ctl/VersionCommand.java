@@ -1,13 +1,13 @@
 package io.raftkv.ctl;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.VersionResponse;
+import io.raftkv.api.node.VersionResponse;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.CtlVersion;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.output.Report;
-import io.raftkv.ctl.output.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,56 +1,85 @@
 package io.raftkv.ctl;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaConstructorCall;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import io.raftkv.ctl.cli.OperationKind;
+import io.raftkv.ctl.base.journal.OperationKind;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** raftkvctl reads the agent's formats and speaks its protocol; the server itself stays out. */
+/** Checks the layers that {@code agent/docs/architecture.md} describes. */
 final class ArrowsTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages("io.raftkv.ctl");
 
     @Test
-    void shouldReachNoLibraryOfTheServer() {
-        noClasses()
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(
-                        "org.eclipse.jetty..",
-                        "com.alipay..",
-                        "org.rocksdb..",
-                        "com.google.protobuf..",
-                        "io.netty..",
-                        "com.github.benmanes..",
-                        "io.micrometer..")
+    void shouldDependOnlyOnLowerLayers() {
+        layeredArchitecture()
+                .consideringOnlyDependenciesInLayers()
+                .layer("main")
+                .definedBy("io.raftkv.ctl")
+                .layer("feature")
+                .definedBy("io.raftkv.ctl.feature..")
+                .layer("cli")
+                .definedBy("io.raftkv.ctl.cli..")
+                .layer("service")
+                .definedBy("io.raftkv.ctl.service..")
+                .layer("base")
+                .definedBy("io.raftkv.ctl.base..")
+                .whereLayer("main")
+                .mayNotBeAccessedByAnyLayer()
+                .whereLayer("feature")
+                .mayOnlyBeAccessedByLayers("main")
+                .whereLayer("cli")
+                .mayOnlyBeAccessedByLayers("main", "feature")
+                .whereLayer("service")
+                .mayOnlyBeAccessedByLayers("main", "feature", "cli")
+                .ensureAllClassesAreContainedInArchitecture()
                 .check(CLASSES);
     }
 
     @Test
-    void shouldReachNoPackageOfTheServer() {
+    void shouldKeepFeaturesIndependent() {
+        slices().matching("io.raftkv.ctl.feature.(*)..")
+                .should()
+                .notDependOnEachOther()
+                .check(CLASSES);
+    }
+
+    @Test
+    void shouldKeepPicocliOutOfServicesAndBase() {
         noClasses()
+                .that()
+                .resideInAnyPackage("io.raftkv.ctl.service..", "io.raftkv.ctl.base..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage(
-                        "io.raftkv.http..",
-                        "io.raftkv.raft..",
-                        "io.raftkv.node..",
-                        "io.raftkv.rocks..",
-                        "io.raftkv.store..",
-                        "io.raftkv.main..",
-                        "io.raftkv.metrics..",
-                        "io.raftkv.auth..")
+                .resideInAPackage("picocli..")
                 .check(CLASSES);
+    }
+
+    @Test
+    void shouldUseOnlyTheAgentsCoreModule() {
+        JavaClasses core = new ClassFileImporter().importPath("../agent/core/target/classes");
+
+        assertThat(CLASSES.stream()
+                        .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                        .map(dependency -> dependency
+                                .getTargetClass()
+                                .getBaseComponentType()
+                                .getName())
+                        .filter(name -> name.startsWith("io.raftkv.") && !name.startsWith("io.raftkv.ctl."))
+                        .distinct())
+                .isNotEmpty()
+                .allMatch(core::contain);
     }
 
     @Test
@@ -74,66 +103,11 @@ final class ArrowsTest {
                 .map(JavaConstructorCall::getTargetOwner)
                 .toList();
         List<JavaClass> kinds = CLASSES.stream()
-                .filter(each -> !each.isInterface() && each.isAssignableTo(OperationKind.class))
+                .filter(each -> !each.getModifiers().contains(JavaModifier.ABSTRACT)
+                        && each.isAssignableTo(OperationKind.class))
                 .toList();
 
         assertThat(registered).containsAll(kinds);
-    }
-
-    /**
-     * Nouns may use each other; what all commands stand on knows none of them, and nothing below the kernel knows it.
-     */
-    @Test
-    void shouldKnowNoCommandBelowTheNouns() {
-        noClasses()
-                .that()
-                .resideInAnyPackage(below(
-                        "cli",
-                        "repository",
-                        "s3",
-                        "sftp",
-                        "journal",
-                        "cluster",
-                        "hosts",
-                        "client",
-                        "context",
-                        "output"))
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(below(
-                        "backup",
-                        "restore",
-                        "node",
-                        "member",
-                        "status",
-                        "bench",
-                        "kv",
-                        "lock",
-                        "data",
-                        "setup",
-                        "op",
-                        "playground",
-                        "upgrade",
-                        "doctor",
-                        "monitor",
-                        "past",
-                        "timeline",
-                        "review",
-                        "support",
-                        "runbook"))
-                .check(CLASSES);
-        noClasses()
-                .that()
-                .resideInAnyPackage(
-                        below("repository", "s3", "sftp", "journal", "cluster", "hosts", "client", "context", "output"))
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(below("cli"))
-                .check(CLASSES);
-    }
-
-    private static String[] below(String... packages) {
-        return Stream.of(packages).map(name -> "io.raftkv.ctl." + name + "..").toArray(String[]::new);
     }
 
     @Test

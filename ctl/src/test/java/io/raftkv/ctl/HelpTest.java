@@ -3,9 +3,9 @@ package io.raftkv.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.Console;
 import io.raftkv.ctl.cli.LeafCommand;
 import io.raftkv.ctl.cli.Subcommands;
-import io.raftkv.ctl.output.Console;
 import io.raftkv.ctl.testing.CtlRun;
 import java.nio.file.Path;
 import java.util.List;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.command.Bytes;
-import io.raftkv.ctl.hosts.HostCommand;
-import io.raftkv.ctl.output.Console;
-import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.base.host.HostCommand;
+import io.raftkv.ctl.base.output.Console;
+import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeCluster;
 import java.nio.charset.StandardCharsets;

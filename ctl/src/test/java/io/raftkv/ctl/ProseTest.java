@@ -2,8 +2,8 @@ package io.raftkv.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.ctl.base.output.Console;
 import io.raftkv.ctl.cli.LeafCommand;
-import io.raftkv.ctl.output.Console;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,7 +79,7 @@ final class ProseTest {
         Set<String> commands = WHOLE.getSubcommands().keySet();
         List<String> unknown = new ArrayList<>();
         int named = 0;
-        for (String module : List.of("agent", "ctl")) {
+        for (String module : List.of("agent/core", "agent", "ctl")) {
             for (Path source : sources(PROJECT.resolve(module).resolve("src/main/java"))) {
                 Matcher message = NAMED_IN_A_MESSAGE.matcher(Files.readString(source));
                 while (message.find()) {

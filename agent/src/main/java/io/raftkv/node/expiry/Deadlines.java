@@ -3,11 +3,11 @@ package io.raftkv.node.expiry;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.ClockReading;
 import io.raftkv.command.Space;
-import io.raftkv.node.member.SystemRecords;
-import io.raftkv.store.ClockRecord;
-import io.raftkv.store.KeySpaceReader;
-import io.raftkv.store.SessionRecord;
-import io.raftkv.store.StoredValue;
+import io.raftkv.node.cluster.SystemRecords;
+import io.raftkv.statemachine.ClockRecord;
+import io.raftkv.statemachine.KeySpaceReader;
+import io.raftkv.statemachine.SessionRecord;
+import io.raftkv.statemachine.StoredValue;
 import java.util.function.LongSupplier;
 
 /**

@@ -2,10 +2,10 @@ package io.raftkv.node.expiry;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Space;
-import io.raftkv.store.ExpiryKind;
-import io.raftkv.store.KeyEnd;
-import io.raftkv.store.KeyRange;
-import io.raftkv.store.KeySpaceReader;
+import io.raftkv.statemachine.ExpiryKind;
+import io.raftkv.statemachine.KeyEnd;
+import io.raftkv.statemachine.KeyRange;
+import io.raftkv.statemachine.KeySpaceReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;

@@ -2,8 +2,8 @@ package io.raftkv.node.expiry;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Condition.RevisionIs;
-import io.raftkv.store.ExpiryKind;
-import io.raftkv.store.StoredValue;
+import io.raftkv.statemachine.ExpiryKind;
+import io.raftkv.statemachine.StoredValue;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package io.raftkv.node.expiry;
 
 import io.raftkv.api.ApiException;
-import io.raftkv.check.Daemon;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandResult;
+import io.raftkv.util.Daemon;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

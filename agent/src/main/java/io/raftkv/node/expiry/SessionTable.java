@@ -1,6 +1,6 @@
 package io.raftkv.node.expiry;
 
-import io.raftkv.store.SessionRecord;
+import io.raftkv.statemachine.SessionRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.raftkv.node.member;
 
-import io.raftkv.api.PeerHello;
-import io.raftkv.api.VersionResponse;
-import io.raftkv.node.start.ClusterContacts;
+import io.raftkv.api.cluster.PeerHello;
+import io.raftkv.api.node.VersionResponse;
+import io.raftkv.node.bootstrap.ClusterContacts;
 import io.raftkv.raft.PeerAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,11 +1,19 @@
 package io.raftkv.node.member;
 
-import io.raftkv.api.LeaderResponse;
-import io.raftkv.api.NodeView;
-import io.raftkv.api.NodesResponse;
-import io.raftkv.api.PeerHello;
-import io.raftkv.api.PeerStorageStatus;
 import io.raftkv.api.Quorum;
+import io.raftkv.api.cluster.LeaderResponse;
+import io.raftkv.api.cluster.NodeView;
+import io.raftkv.api.cluster.NodesResponse;
+import io.raftkv.api.cluster.PeerHello;
+import io.raftkv.api.cluster.PeerStorageStatus;
+import io.raftkv.node.cluster.MemberDirectory;
+import io.raftkv.node.cluster.MemberIntent;
+import io.raftkv.node.cluster.MemberRecord;
+import io.raftkv.node.cluster.NodeIdentity;
+import io.raftkv.node.cluster.VersionedRecord;
+import io.raftkv.node.fencing.MatchIndexStore;
+import io.raftkv.node.fencing.PeerExchange;
+import io.raftkv.node.fencing.PeerHelloCache;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.PeerAddress;

@@ -2,6 +2,7 @@ package io.raftkv.node.member;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Condition;
+import io.raftkv.node.cluster.ConfigurationChanges;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 

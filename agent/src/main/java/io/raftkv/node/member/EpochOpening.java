@@ -6,8 +6,14 @@ import io.raftkv.command.Command;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.Mutation;
 import io.raftkv.command.Space;
+import io.raftkv.node.cluster.LeaseRecord;
+import io.raftkv.node.cluster.MemberDirectory;
+import io.raftkv.node.cluster.MemberIntent;
+import io.raftkv.node.cluster.MemberRecord;
+import io.raftkv.node.cluster.NodeIdentity;
+import io.raftkv.node.token.AccessDirectory;
 import io.raftkv.raft.RaftEngine;
-import io.raftkv.store.KeySpaceReader;
+import io.raftkv.statemachine.KeySpaceReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +80,7 @@ public final class EpochOpening {
     }
 
     /** The content of that entry. */
-    List<Command> commands() {
+    public List<Command> commands() {
         List<Mutation> mutations = new ArrayList<>(tokenChanges.get());
         directory.contents().members().keySet().forEach(id -> mutations.add(MemberDirectory.delete(id)));
         directory.contents().tombstones().keySet().forEach(id -> mutations.add(MemberDirectory.lift(id)));

@@ -1,13 +1,14 @@
 package io.raftkv.node.member;
 
 import io.raftkv.api.ApiError;
-import io.raftkv.api.JoinRequest;
-import io.raftkv.api.JoinResponse;
 import io.raftkv.api.Json;
-import io.raftkv.api.PeerHello;
-import io.raftkv.api.VersionResponse;
-import io.raftkv.node.start.ClusterContacts;
-import io.raftkv.node.start.JoinOutcome;
+import io.raftkv.api.cluster.JoinRequest;
+import io.raftkv.api.cluster.JoinResponse;
+import io.raftkv.api.cluster.PeerHello;
+import io.raftkv.api.node.VersionResponse;
+import io.raftkv.node.bootstrap.ClusterContacts;
+import io.raftkv.node.bootstrap.JoinOutcome;
+import io.raftkv.node.cluster.MemberCalls;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,9 +1,23 @@
 package io.raftkv.node.member;
 
-import io.raftkv.api.PeerHello;
-import io.raftkv.api.PeerStorageStatus;
-import io.raftkv.api.RecordedMatchIndex;
-import io.raftkv.api.RecordedPeerState;
+import io.raftkv.api.cluster.PeerHello;
+import io.raftkv.api.cluster.PeerStorageStatus;
+import io.raftkv.api.cluster.RecordedMatchIndex;
+import io.raftkv.api.cluster.RecordedPeerState;
+import io.raftkv.node.cluster.MemberDirectory;
+import io.raftkv.node.cluster.MemberRecord;
+import io.raftkv.node.cluster.MemberRecords;
+import io.raftkv.node.cluster.MemberTombstone;
+import io.raftkv.node.cluster.NodeIdentity;
+import io.raftkv.node.cluster.NotServingReason;
+import io.raftkv.node.cluster.ServingGate;
+import io.raftkv.node.cluster.VersionedRecord;
+import io.raftkv.node.fencing.Fence;
+import io.raftkv.node.fencing.MatchIndexStore;
+import io.raftkv.node.fencing.PeerHelloCache;
+import io.raftkv.node.fencing.PeerVerification;
+import io.raftkv.node.fencing.StateHashHistory;
+import io.raftkv.node.fencing.StateHashSample;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.RaftEngine;
@@ -61,7 +75,7 @@ public final class Introductions {
      * The answer to another agent: who this node is, and what it has recorded about the other. A member whose state is
      * older than its own join does not say who is a member, because its list would be out of date.
      */
-    PeerHello answer(PeerHello from) {
+    public PeerHello answer(PeerHello from) {
         if (from.nodeId() == null || from.clusterId() == null) {
             return hello(null, null, hashes.latest());
         }

@@ -1,8 +1,16 @@
 package io.raftkv.node.member;
 
 import io.raftkv.api.ApiException;
-import io.raftkv.api.PeerHello;
+import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.command.Condition;
+import io.raftkv.node.cluster.BootId;
+import io.raftkv.node.cluster.ConfigurationChanges;
+import io.raftkv.node.cluster.MemberDirectory;
+import io.raftkv.node.cluster.MemberIntent;
+import io.raftkv.node.cluster.MemberRecord;
+import io.raftkv.node.cluster.MemberRecords;
+import io.raftkv.node.cluster.NodeIdentity;
+import io.raftkv.node.cluster.VersionedRecord;
 import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.PeerAddress;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.raftkv.node.member;
 
-import io.raftkv.api.PeerHello;
-import io.raftkv.api.VersionResponse;
+import io.raftkv.api.cluster.PeerHello;
+import io.raftkv.api.node.VersionResponse;
 import io.raftkv.raft.PeerAddress;
 import java.util.Optional;
 

@@ -2,9 +2,14 @@ package io.raftkv.node.member;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.PromoteRequest;
-import io.raftkv.api.PromoteResponse;
+import io.raftkv.api.cluster.PromoteRequest;
+import io.raftkv.api.cluster.PromoteResponse;
 import io.raftkv.command.Condition;
+import io.raftkv.node.cluster.ConfigurationChanges;
+import io.raftkv.node.cluster.MemberDirectory;
+import io.raftkv.node.cluster.MemberIntent;
+import io.raftkv.node.cluster.MemberRecord;
+import io.raftkv.node.cluster.VersionedRecord;
 import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.PeerProgress;

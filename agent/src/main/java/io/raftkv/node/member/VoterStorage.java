@@ -2,8 +2,9 @@ package io.raftkv.node.member;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.PeerStorageStatus;
 import io.raftkv.api.Quorum;
+import io.raftkv.api.cluster.PeerStorageStatus;
+import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.PeerAddress;

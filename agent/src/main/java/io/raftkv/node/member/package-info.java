@@ -1,10 +1,10 @@
 /**
  * Who belongs to the cluster, who leads it, who may change it, and when this node must be silent.
  *
- * <p>{@link io.raftkv.node.member.ClusterService} and {@link io.raftkv.node.member.LeaseService} are what {@code http}
+ * <p>{@link io.raftkv.node.member.ClusterService} and {@link io.raftkv.node.cluster.LeaseService} are what {@code http}
  * calls. Everything that a leader does about its cluster runs on the one thread of {@link
- * io.raftkv.node.member.LeaderDuties}. Agents learn of each other through {@link io.raftkv.node.member.Introductions};
- * what they learn may close the {@link io.raftkv.node.member.ServingGate} for good, which is the work of {@link
- * io.raftkv.node.member.Fence}. {@link io.raftkv.node.member.LogReach} gives old copies of a disk away.
+ * io.raftkv.node.cluster.LeaderDuties}. Agents learn of each other through {@link io.raftkv.node.member.Introductions};
+ * what they learn may close the {@link io.raftkv.node.cluster.ServingGate} for good, which is the work of {@link
+ * io.raftkv.node.fencing.Fence}. {@link io.raftkv.node.fencing.LogReach} gives old copies of a disk away.
  */
 package io.raftkv.node.member;

@@ -1,9 +1,9 @@
 package io.raftkv.node.watch;
 
-import io.raftkv.check.Check;
 import io.raftkv.command.Bytes;
-import io.raftkv.store.AppliedKeyChange;
-import io.raftkv.store.ChangeTrail;
+import io.raftkv.statemachine.AppliedKeyChange;
+import io.raftkv.statemachine.ChangeTrail;
+import io.raftkv.util.Check;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.raftkv.node.watch;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.store.AppliedKeyChange;
-import io.raftkv.store.ExpiryCause;
+import io.raftkv.statemachine.AppliedKeyChange;
+import io.raftkv.statemachine.ExpiryCause;
 
 public enum KeyChangeKind {
     PUT,

@@ -1,6 +1,6 @@
 package io.raftkv.node.watch;
 
-import io.raftkv.store.KeyRange;
+import io.raftkv.statemachine.KeyRange;
 
 /** Watchers with equal subjects get the same bytes for the same changes, which are encoded once. */
 public record WatchSpec(KeyRange range, boolean values, WatchEncoder format) {

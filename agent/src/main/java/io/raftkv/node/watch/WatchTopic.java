@@ -1,6 +1,6 @@
 package io.raftkv.node.watch;
 
-import io.raftkv.store.KeyRange;
+import io.raftkv.statemachine.KeyRange;
 import java.util.LinkedHashSet;
 import java.util.Set;
 

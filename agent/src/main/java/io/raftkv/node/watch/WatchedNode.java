@@ -1,7 +1,7 @@
 package io.raftkv.node.watch;
 
 import io.raftkv.api.ApiException;
-import io.raftkv.store.KeyRange;
+import io.raftkv.statemachine.KeyRange;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,8 +1,8 @@
 package io.raftkv.node.watch;
 
-import io.raftkv.check.Daemon;
-import io.raftkv.store.ChangeTrail;
-import io.raftkv.store.StateHeader;
+import io.raftkv.command.StateHeader;
+import io.raftkv.statemachine.ChangeTrail;
+import io.raftkv.util.Daemon;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package io.raftkv.raft.jraft;
 
-import io.raftkv.check.Daemon;
 import io.raftkv.raft.EngineHangsException;
+import io.raftkv.util.Daemon;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;

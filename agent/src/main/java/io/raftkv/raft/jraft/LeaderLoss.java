@@ -6,7 +6,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.util.Utils;
-import io.raftkv.check.Daemon;
+import io.raftkv.util.Daemon;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;

@@ -11,7 +11,7 @@ import io.raftkv.raft.ProposalRejectionReason;
 import io.raftkv.raft.ReplicatedState;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
-import io.raftkv.store.KeySpaceFailure;
+import io.raftkv.statemachine.KeySpaceFailure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;

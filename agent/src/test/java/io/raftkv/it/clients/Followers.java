@@ -1,13 +1,13 @@
 package io.raftkv.it.clients;
 
 import com.fasterxml.jackson.core.JacksonException;
-import io.raftkv.api.WatchLine;
+import io.raftkv.api.kv.WatchLine;
 import io.raftkv.campaign.Campaign;
-import io.raftkv.check.Daemon;
-import io.raftkv.history.WatchChecker.Connection;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.Server;
 import io.raftkv.it.cluster.WatchClient;
+import io.raftkv.linearizability.WatchChecker.Connection;
+import io.raftkv.util.Daemon;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

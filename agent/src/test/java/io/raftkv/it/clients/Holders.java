@@ -3,11 +3,11 @@ package io.raftkv.it.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.campaign.Campaign;
-import io.raftkv.check.Daemon;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.Http;
 import io.raftkv.it.cluster.HttpAnswer;
 import io.raftkv.it.cluster.Server;
+import io.raftkv.util.Daemon;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

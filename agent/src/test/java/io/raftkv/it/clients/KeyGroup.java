@@ -1,7 +1,7 @@
 package io.raftkv.it.clients;
 
-import io.raftkv.history.Outcome;
-import io.raftkv.history.Request;
+import io.raftkv.linearizability.Outcome;
+import io.raftkv.linearizability.Request;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;

@@ -1,8 +1,8 @@
 package io.raftkv.it.clients;
 
-import io.raftkv.history.Request;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.Server;
+import io.raftkv.linearizability.Request;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

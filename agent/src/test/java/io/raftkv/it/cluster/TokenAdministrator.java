@@ -2,11 +2,11 @@ package io.raftkv.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.api.CreateTokenRequest;
-import io.raftkv.api.Grant;
 import io.raftkv.api.Json;
-import io.raftkv.api.RotateTokenRequest;
-import io.raftkv.api.TokenSecret;
+import io.raftkv.api.access.CreateTokenRequest;
+import io.raftkv.api.access.Grant;
+import io.raftkv.api.access.RotateTokenRequest;
+import io.raftkv.api.access.TokenSecret;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -2,16 +2,16 @@ package io.raftkv.it.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.history.Evidence;
-import io.raftkv.history.History;
-import io.raftkv.history.HistoryChecker;
-import io.raftkv.history.Verdict;
 import io.raftkv.it.clients.JudgedClients;
 import io.raftkv.it.clients.KvClient;
 import io.raftkv.it.clients.Workload;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
+import io.raftkv.linearizability.Evidence;
+import io.raftkv.linearizability.History;
+import io.raftkv.linearizability.HistoryChecker;
+import io.raftkv.linearizability.Verdict;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;

@@ -2,10 +2,16 @@ package io.raftkv.node.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.api.NodesResponse;
+import io.raftkv.api.cluster.NodesResponse;
 import io.raftkv.command.Mutation;
-import io.raftkv.node.member.LogReach.MemberReach;
-import io.raftkv.node.member.LogReach.Reached;
+import io.raftkv.node.cluster.IntroducedNode;
+import io.raftkv.node.cluster.MemberDirectory;
+import io.raftkv.node.cluster.MemberIntent;
+import io.raftkv.node.cluster.MemberRecord;
+import io.raftkv.node.fencing.LogReach.MemberReach;
+import io.raftkv.node.fencing.LogReach.Reached;
+import io.raftkv.node.fencing.MatchIndexStore;
+import io.raftkv.node.fencing.PeerHelloCache;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.Membership;
@@ -13,7 +19,7 @@ import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.PeerProgress;
 import io.raftkv.raft.PeerTraffic;
 import io.raftkv.raft.RaftEngineStub;
-import io.raftkv.store.StoredValue;
+import io.raftkv.statemachine.StoredValue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.raftkv.node.member;
 
-import io.raftkv.api.NodeDescription;
+import io.raftkv.api.node.NodeDescription;
 
 /** What a node of that name says of itself, where a test does not care what exactly. */
 public final class DescribedNode {

@@ -3,11 +3,12 @@ package io.raftkv.node.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.raftkv.api.JoinRequest;
+import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ConfigLoader;
 import io.raftkv.config.ConfigSources;
-import io.raftkv.node.start.JoinOutcome;
+import io.raftkv.node.bootstrap.JoinOutcome;
+import io.raftkv.node.cluster.MemberCalls;
 import io.raftkv.raft.Await;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

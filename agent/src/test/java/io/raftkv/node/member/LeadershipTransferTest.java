@@ -3,9 +3,15 @@ package io.raftkv.node.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.api.NodeDescription;
-import io.raftkv.api.PeerHello;
-import io.raftkv.api.TransferRequest;
+import io.raftkv.api.cluster.PeerHello;
+import io.raftkv.api.cluster.TransferRequest;
+import io.raftkv.api.node.NodeDescription;
+import io.raftkv.node.cluster.IntroducedNode;
+import io.raftkv.node.cluster.Leadership;
+import io.raftkv.node.cluster.MemberDirectory;
+import io.raftkv.node.fencing.MatchIndexStore;
+import io.raftkv.node.fencing.PeerExchange;
+import io.raftkv.node.fencing.PeerHelloCache;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.Membership;

@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.PeerHello;
-import io.raftkv.api.PeerStorageStatus;
+import io.raftkv.api.cluster.PeerHello;
+import io.raftkv.api.cluster.PeerStorageStatus;
+import io.raftkv.node.cluster.IntroducedNode;
+import io.raftkv.node.cluster.Leadership;
+import io.raftkv.node.cluster.MemberDirectory;
+import io.raftkv.node.fencing.MatchIndexStore;
+import io.raftkv.node.fencing.PeerHelloCache;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.Membership;

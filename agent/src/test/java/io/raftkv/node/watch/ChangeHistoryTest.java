@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.campaign.Campaign;
 import io.raftkv.command.Bytes;
-import io.raftkv.store.AppliedKeyChange;
-import io.raftkv.store.ChangeTrail;
+import io.raftkv.statemachine.AppliedKeyChange;
+import io.raftkv.statemachine.ChangeTrail;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -21,7 +21,7 @@ import java.util.concurrent.locks.LockSupport;
  * {@link io.raftkv.raft.EngineOptions#DEFAULT_ELECTION_TIMEOUT}. Run it with
  *
  * <pre>
- * mvn -q -pl agent test-compile dependency:build-classpath -Dmdep.outputFile=target/classpath
+ * mvn -q -pl agent -am test-compile dependency:build-classpath -Dmdep.outputFile=target/classpath
  * java -cp agent/target/classes:agent/target/test-classes:$(cat agent/target/classpath) \
  *     io.raftkv.raft.jraft.EngineMeasurement 1000 20 60 11
  * </pre>

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.alipay.remoting.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.CliRequests.RemovePeerRequest;
-import io.raftkv.pem.PortFiles;
-import io.raftkv.pem.WatchedFiles;
+import io.raftkv.tls.PortFiles;
+import io.raftkv.tls.WatchedFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;

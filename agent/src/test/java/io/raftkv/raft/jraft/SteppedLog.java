@@ -1,7 +1,7 @@
 package io.raftkv.raft.jraft;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
-import io.raftkv.node.start.PreparedNode;
+import io.raftkv.node.bootstrap.PreparedNode;
 import io.raftkv.raft.LogCompactionPolicy;
 import io.raftkv.wal.Wal;
 import io.raftkv.wal.WalEntry;

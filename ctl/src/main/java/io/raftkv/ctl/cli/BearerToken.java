@@ -1,9 +1,9 @@
 package io.raftkv.ctl.cli;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.TokenSecret;
+import io.raftkv.api.access.TokenSecret;
 import io.raftkv.config.Values;
-import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.base.output.CtlException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;

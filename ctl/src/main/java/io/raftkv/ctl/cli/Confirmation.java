@@ -1,10 +1,11 @@
 package io.raftkv.ctl.cli;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.context.Context;
-import io.raftkv.ctl.node.RollingChange;
-import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.output.Output;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Output;
+import io.raftkv.ctl.service.rolling.RollingChange;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package io.raftkv.ctl.cli;
 
-import io.raftkv.ctl.context.Context;
-import io.raftkv.ctl.context.ContextStore;
-import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.context.ContextStore;
+import io.raftkv.ctl.base.output.CtlException;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;

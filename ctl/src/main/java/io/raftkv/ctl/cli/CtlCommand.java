@@ -10,6 +10,6 @@ public abstract class CtlCommand extends LeafCommand {
         return run(invocation).value();
     }
 
-    /** @throws io.raftkv.ctl.output.CtlException whenever the command ends without a result */
+    /** @throws io.raftkv.ctl.base.output.CtlException whenever the command ends without a result */
     protected abstract ExitCode run(Invocation invocation) throws IOException;
 }

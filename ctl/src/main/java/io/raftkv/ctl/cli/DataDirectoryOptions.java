@@ -1,10 +1,10 @@
 package io.raftkv.ctl.cli;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.context.Context;
-import io.raftkv.ctl.context.NodeEntry;
-import io.raftkv.ctl.hosts.Host;
-import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.Host;
+import io.raftkv.ctl.base.output.CtlException;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

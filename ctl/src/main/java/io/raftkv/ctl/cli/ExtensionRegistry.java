@@ -1,7 +1,8 @@
 package io.raftkv.ctl.cli;
 
-import io.raftkv.ctl.context.NodeEntry;
-import io.raftkv.ctl.hosts.Service;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.Service;
+import io.raftkv.ctl.base.journal.OperationKind;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,12 +1,11 @@
 package io.raftkv.ctl.cli;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.backup.RepositoryOption;
-import io.raftkv.ctl.cluster.ClusterStatus;
-import io.raftkv.ctl.context.NamedRepository;
-import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.output.HumanDuration;
-import io.raftkv.ctl.repository.CatalogueEntry;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.context.NamedRepository;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.service.repository.CatalogueEntry;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package io.raftkv.ctl.cli;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.base.output.CtlException;
 import java.util.function.Supplier;
 
 /** What an operator has typed: where it is refused with an {@link IllegalArgumentException}, that is a usage error. */

@@ -1,14 +1,14 @@
 package io.raftkv.ctl.cli;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.client.TokenSource;
-import io.raftkv.ctl.context.ClientTlsFiles;
-import io.raftkv.ctl.context.Context;
-import io.raftkv.ctl.context.ContextStore;
-import io.raftkv.ctl.context.HomePath;
-import io.raftkv.ctl.output.CtlException;
-import io.raftkv.ctl.output.HumanDuration;
-import io.raftkv.ctl.output.OutputFormat;
+import io.raftkv.ctl.base.client.TokenSource;
+import io.raftkv.ctl.base.context.ClientTlsFiles;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.context.ContextStore;
+import io.raftkv.ctl.base.context.HomePath;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.OutputFormat;
 import io.raftkv.disk.TextEncodingException;
 import io.raftkv.disk.TextFile;
 import java.io.IOException;

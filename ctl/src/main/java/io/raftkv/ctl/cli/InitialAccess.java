@@ -1,9 +1,9 @@
 package io.raftkv.ctl.cli;
 
-import io.raftkv.api.BinaryFormats;
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.TokenApi;
-import io.raftkv.ctl.output.CtlException;
+import io.raftkv.api.access.TokenApi;
+import io.raftkv.api.node.BinaryFormats;
+import io.raftkv.ctl.base.output.CtlException;
 import java.util.Locale;
 import picocli.CommandLine.TypeConversionException;
 

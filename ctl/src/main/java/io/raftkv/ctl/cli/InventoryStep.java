@@ -1,11 +1,11 @@
 package io.raftkv.ctl.cli;
 
-import io.raftkv.ctl.client.Endpoint;
-import io.raftkv.ctl.context.Context;
-import io.raftkv.ctl.context.NodeEntry;
-import io.raftkv.ctl.journal.ProgressListener;
-import io.raftkv.ctl.journal.Step;
-import io.raftkv.ctl.journal.UndoResult;
+import io.raftkv.ctl.base.client.Endpoint;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.journal.ProgressListener;
+import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.journal.UndoResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

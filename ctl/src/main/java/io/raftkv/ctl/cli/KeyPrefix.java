@@ -1,7 +1,7 @@
 package io.raftkv.ctl.cli;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.base.output.CtlException;
 import java.util.Optional;
 
 /** Interprets key prefixes on the command line, and warns about those that are probably mistakes. */

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.cli;
 
-import io.raftkv.ctl.context.HomePath;
+import io.raftkv.ctl.base.context.HomePath;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -40,7 +40,7 @@ public abstract class LeafCommand implements Callable<Integer> {
      * Does the work.
      *
      * @return what the process ends with, from 0 to 255
-     * @throws io.raftkv.ctl.output.CtlException whenever the command ends without a result
+     * @throws io.raftkv.ctl.base.output.CtlException whenever the command ends without a result
      */
     protected abstract int exitStatus(Invocation invocation) throws IOException;
 }

@@ -2,12 +2,13 @@ package io.raftkv.ctl.cli;
 
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.client.AgentClient;
-import io.raftkv.ctl.client.AgentException;
-import io.raftkv.ctl.cluster.HeldLease;
-import io.raftkv.ctl.journal.Step;
-import io.raftkv.ctl.journal.StepPermit;
-import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.AgentException;
+import io.raftkv.ctl.base.cluster.HeldLease;
+import io.raftkv.ctl.base.journal.LeasePolicy;
+import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.journal.StepPermit;
+import io.raftkv.ctl.base.output.CtlException;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,9 +1,9 @@
 package io.raftkv.ctl.cli;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.context.Context;
-import io.raftkv.ctl.context.NodeEntry;
-import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.output.CtlException;
 import java.util.List;
 import picocli.CommandLine.Parameters;
 

@@ -1,11 +1,11 @@
 package io.raftkv.ctl.cli;
 
-import io.raftkv.check.Daemon;
-import io.raftkv.ctl.journal.OperationListener;
-import io.raftkv.ctl.journal.ProgressListener;
-import io.raftkv.ctl.journal.UndoResult;
-import io.raftkv.ctl.output.Output;
-import io.raftkv.ctl.output.Progress;
+import io.raftkv.ctl.base.journal.OperationListener;
+import io.raftkv.ctl.base.journal.ProgressListener;
+import io.raftkv.ctl.base.journal.UndoResult;
+import io.raftkv.ctl.base.output.Output;
+import io.raftkv.ctl.base.output.Progress;
+import io.raftkv.util.Daemon;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;

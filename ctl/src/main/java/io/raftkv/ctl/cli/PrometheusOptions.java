@@ -1,9 +1,9 @@
 package io.raftkv.ctl.cli;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.client.PrometheusClient;
-import io.raftkv.ctl.context.PrometheusEndpoint;
-import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.base.client.PrometheusClient;
+import io.raftkv.ctl.base.context.PrometheusEndpoint;
+import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.disk.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.cli;
 
-import io.raftkv.ctl.hosts.HostOutputRedactor;
+import io.raftkv.ctl.base.host.HostOutputRedactor;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -1,6 +1,7 @@
 package io.raftkv.ctl.cli;
 
-import io.raftkv.ctl.context.NamedRepository;
+import io.raftkv.ctl.base.context.NamedRepository;
+import io.raftkv.ctl.base.journal.Plan;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

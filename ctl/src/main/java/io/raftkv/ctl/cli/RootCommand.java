@@ -1,9 +1,10 @@
 package io.raftkv.ctl.cli;
 
 import io.raftkv.config.Values;
-import io.raftkv.ctl.output.Console;
-import io.raftkv.ctl.output.Output;
-import io.raftkv.ctl.output.Verbosity;
+import io.raftkv.ctl.base.output.Console;
+import io.raftkv.ctl.base.output.Output;
+import io.raftkv.ctl.base.output.Verbosity;
+import io.raftkv.ctl.service.audit.CommandAudit;
 import java.util.HashMap;
 import java.util.Map;
 import picocli.CommandLine;

@@ -1,8 +1,8 @@
 package io.raftkv.ctl.cli;
 
 import io.raftkv.backup.BackupProgress;
-import io.raftkv.ctl.output.Output;
-import io.raftkv.ctl.output.Progress;
+import io.raftkv.ctl.base.output.Output;
+import io.raftkv.ctl.base.output.Progress;
 
 /** The progress of a procedure with several long steps, one after the other. */
 public final class StepProgress implements AutoCloseable {

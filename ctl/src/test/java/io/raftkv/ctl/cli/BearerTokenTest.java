@@ -3,7 +3,7 @@ package io.raftkv.ctl.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.api.TokenSecret;
+import io.raftkv.api.access.TokenSecret;
 import io.raftkv.ctl.testing.CtlRun;
 import java.nio.file.Path;
 import java.util.List;

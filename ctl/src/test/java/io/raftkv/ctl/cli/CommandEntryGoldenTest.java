@@ -3,7 +3,8 @@ package io.raftkv.ctl.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.Json;
-import io.raftkv.ctl.op.AuditRow;
+import io.raftkv.ctl.service.audit.AuditRow;
+import io.raftkv.ctl.service.audit.CommandAuditEntry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

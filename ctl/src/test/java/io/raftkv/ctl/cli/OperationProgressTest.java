@@ -2,12 +2,12 @@ package io.raftkv.ctl.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.ctl.journal.ProgressListener;
-import io.raftkv.ctl.journal.UndoResult;
-import io.raftkv.ctl.output.Console;
-import io.raftkv.ctl.output.Output;
-import io.raftkv.ctl.output.OutputFormat;
-import io.raftkv.ctl.output.Verbosity;
+import io.raftkv.ctl.base.journal.ProgressListener;
+import io.raftkv.ctl.base.journal.UndoResult;
+import io.raftkv.ctl.base.output.Console;
+import io.raftkv.ctl.base.output.Output;
+import io.raftkv.ctl.base.output.OutputFormat;
+import io.raftkv.ctl.base.output.Verbosity;
 import io.raftkv.ctl.testing.Await;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -3,7 +3,6 @@ package io.raftkv.ctl.promise;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -56,30 +55,49 @@ final class CommandLines {
     static SortedSet<String> of(Class<?> mainClass) throws Exception {
         CommandLines found = new CommandLines();
         found.type(mainClass);
-        URI code = mainClass.getProtectionDomain().getCodeSource().getLocation().toURI();
-        if (Files.isDirectory(Path.of(code))) {
-            found.classes(Path.of(code), mainClass.getClassLoader());
-        } else {
-            try (FileSystem jar = FileSystems.newFileSystem(Path.of(code))) {
-                found.classes(jar.getPath("/"), mainClass.getClassLoader());
-            }
+        forEachClassFile(mainClass, (name, file) -> {
+            found.variables(file);
+            found.type(Class.forName(name, false, mainClass.getClassLoader()));
+        });
+        if (!mainClass.getPackageName().endsWith(".ctl")) {
+            // The agent's configuration parser is in the same jar as the exit codes, in every version.
+            forEachClassFile(found.exitCodes, (name, file) -> found.variables(file));
         }
         found.commands();
         return found.lines;
     }
 
-    private void classes(Path root, ClassLoader loader) throws IOException, ReflectiveOperationException {
-        List<Path> files;
+    private interface ClassFileVisitor {
+        void visit(String className, Path file) throws Exception;
+    }
+
+    /** Visits the classes in the jar or directory that contains {@code member}. */
+    private static void forEachClassFile(Class<?> member, ClassFileVisitor visitor) throws Exception {
+        Path code = Path.of(
+                member.getProtectionDomain().getCodeSource().getLocation().toURI());
+        if (Files.isDirectory(code)) {
+            forEachClassFile(code, visitor);
+            return;
+        }
+        try (FileSystem jar = FileSystems.newFileSystem(code)) {
+            forEachClassFile(jar.getPath("/"), visitor);
+        }
+    }
+
+    private static void forEachClassFile(Path root, ClassFileVisitor visitor) throws Exception {
         try (Stream<Path> all = Files.walk(root)) {
-            files = all.filter(file -> file.toString().endsWith(".class")).toList();
+            for (Path file :
+                    all.filter(each -> each.toString().endsWith(".class")).toList()) {
+                String name = root.relativize(file).toString().replace('/', '.');
+                visitor.visit(name.substring(0, name.length() - ".class".length()), file);
+            }
         }
-        for (Path file : files) {
-            VARIABLE.matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
-                    .results()
-                    .forEach(name -> lines.add("environment " + name.group()));
-            String name = root.relativize(file).toString().replace('/', '.');
-            type(Class.forName(name.substring(0, name.length() - ".class".length()), false, loader));
-        }
+    }
+
+    private void variables(Path classFile) throws IOException {
+        VARIABLE.matcher(Files.readString(classFile, StandardCharsets.ISO_8859_1))
+                .results()
+                .forEach(name -> lines.add("environment " + name.group()));
     }
 
     /** Known by what they are, as names and packages differ between versions. */

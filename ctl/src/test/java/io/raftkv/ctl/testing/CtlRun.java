@@ -2,7 +2,7 @@ package io.raftkv.ctl.testing;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.RaftkvCtl;
-import io.raftkv.ctl.output.Console;
+import io.raftkv.ctl.base.output.Console;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

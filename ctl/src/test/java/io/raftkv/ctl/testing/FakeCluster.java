@@ -1,9 +1,9 @@
 package io.raftkv.ctl.testing;
 
-import io.raftkv.api.JoinRequest;
+import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.command.Bytes;
-import io.raftkv.ctl.client.KeyLife;
-import io.raftkv.ctl.client.StoredEntry;
+import io.raftkv.ctl.base.client.KeyLife;
+import io.raftkv.ctl.base.client.StoredEntry;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.raftkv.ctl.testing;
 
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
-import io.raftkv.api.LeaseRequest;
-import io.raftkv.api.LeaseResponse;
+import io.raftkv.api.cluster.LeaseRequest;
+import io.raftkv.api.cluster.LeaseResponse;
 import io.raftkv.ctl.testing.FakeAgent.FakeFailure;
 import java.io.IOException;
 

@@ -2,10 +2,10 @@ package io.raftkv.ctl.testing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftkv.api.HashResponse;
-import io.raftkv.ctl.client.AgentClient;
-import io.raftkv.ctl.client.WriteCondition;
-import io.raftkv.ctl.context.Context;
+import io.raftkv.api.node.HashResponse;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.WriteCondition;
+import io.raftkv.ctl.base.context.Context;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

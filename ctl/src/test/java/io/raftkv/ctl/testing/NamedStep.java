@@ -1,8 +1,8 @@
 package io.raftkv.ctl.testing;
 
-import io.raftkv.ctl.journal.ProgressListener;
-import io.raftkv.ctl.journal.Step;
-import io.raftkv.ctl.journal.UndoResult;
+import io.raftkv.ctl.base.journal.ProgressListener;
+import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.journal.UndoResult;
 
 /** A step for journals that are only read: it does nothing. */
 public record NamedStep(String name) implements Step {

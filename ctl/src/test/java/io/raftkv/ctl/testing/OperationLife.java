@@ -3,12 +3,12 @@ package io.raftkv.ctl.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.NullNode;
-import io.raftkv.ctl.journal.LockedOperation;
-import io.raftkv.ctl.journal.OperationOutcome;
-import io.raftkv.ctl.journal.Procedure;
-import io.raftkv.ctl.journal.SimulatedJournal;
-import io.raftkv.ctl.journal.Step;
-import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.base.journal.LockedOperation;
+import io.raftkv.ctl.base.journal.OperationOutcome;
+import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.base.journal.SimulatedJournal;
+import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.disk.SimulatedDisk.Survival;
 import java.io.IOException;
 import java.util.List;

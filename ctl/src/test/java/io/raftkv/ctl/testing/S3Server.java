@@ -2,7 +2,7 @@ package io.raftkv.ctl.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.ctl.hosts.FreePorts;
+import io.raftkv.ctl.base.host.FreePorts;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -74,7 +74,7 @@ public final class S3Server implements AutoCloseable {
     }
 
     public void startAgain() throws Exception {
-        assertThat(PROGRAM).as("mvn -pl ctl process-test-resources brings it").exists();
+        assertThat(PROGRAM).as("downloaded by mvn test").exists();
         Path settings = directory.resolve("s3proxy.conf");
         Path buckets = Files.createDirectories(directory.resolve("buckets"));
         Files.writeString(

@@ -1,15 +1,15 @@
 package io.raftkv.ctl.testing;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.JoinRequest;
 import io.raftkv.api.Quorum;
-import io.raftkv.ctl.cluster.Cluster;
-import io.raftkv.ctl.cluster.ClusterStatus;
-import io.raftkv.ctl.cluster.ClusterVerdict;
-import io.raftkv.ctl.cluster.NodeStatus;
-import io.raftkv.ctl.cluster.Patience;
-import io.raftkv.ctl.context.NodeEntry;
-import io.raftkv.ctl.output.CtlException;
+import io.raftkv.api.cluster.JoinRequest;
+import io.raftkv.ctl.base.cluster.Cluster;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.ClusterVerdict;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.cluster.Patience;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.output.CtlException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

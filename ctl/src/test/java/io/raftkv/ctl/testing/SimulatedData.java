@@ -1,9 +1,9 @@
 package io.raftkv.ctl.testing;
 
-import io.raftkv.move.DataMove;
-import io.raftkv.move.DataMover;
-import io.raftkv.move.DataPlace;
-import io.raftkv.move.FileView;
+import io.raftkv.datadir.DataMove;
+import io.raftkv.datadir.DataMover;
+import io.raftkv.datadir.DataPlace;
+import io.raftkv.datadir.FileView;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;

@@ -1,10 +1,10 @@
 package io.raftkv.ctl.testing;
 
 import io.raftkv.campaign.Campaign;
-import io.raftkv.ctl.client.AgentClient;
-import io.raftkv.ctl.client.WriteCondition;
-import io.raftkv.ctl.context.Context;
-import io.raftkv.ctl.output.CtlException;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.WriteCondition;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.output.CtlException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;

@@ -1,0 +1,6 @@
+package io.raftkv.api.access;
+
+import java.util.List;
+
+/** {@code POST /admin/tokens}. */
+public record CreateTokenRequest(String name, String sha256, List<Grant> grants, Long expiresMs) {}

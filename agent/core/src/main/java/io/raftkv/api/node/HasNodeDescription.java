@@ -1,0 +1,30 @@
+package io.raftkv.api.node;
+
+/** A message or a record about a node. Its JSON has the fields of the description among its own. */
+public interface HasNodeDescription {
+    NodeDescription node();
+
+    default String nodeId() {
+        return node().nodeId();
+    }
+
+    default String address() {
+        return node().address();
+    }
+
+    default String http() {
+        return node().http();
+    }
+
+    default String instanceId() {
+        return node().instanceId();
+    }
+
+    default long bootId() {
+        return node().bootId();
+    }
+
+    default String version() {
+        return node().version();
+    }
+}

@@ -1,0 +1,3 @@
+package io.raftkv.api.node;
+
+public record StoreStats(long keyCount, long dataBytes, long revision, String stateHash) {}

@@ -1,0 +1,22 @@
+package io.raftkv.backup;
+
+import io.raftkv.util.Sha256;
+import java.io.IOException;
+import java.io.OutputStream;
+
+/** The content of one file, in pieces. */
+interface ArchiveEntryContent {
+    /** @return the bytes read, -1 at the end */
+    int read(byte[] target) throws IOException;
+
+    /** @return the SHA-256 of what was copied, 64 hexadecimal digits */
+    default String copyTo(OutputStream target) throws IOException {
+        Sha256 digest = new Sha256();
+        byte[] buffer = new byte[ArchiveReader.BUFFER_BYTES];
+        for (int count = read(buffer); count >= 0; count = read(buffer)) {
+            digest.update(buffer, count);
+            target.write(buffer, 0, count);
+        }
+        return digest.hex();
+    }
+}

@@ -1,0 +1,282 @@
+package io.raftkv.backup;
+
+import io.raftkv.util.InvariantViolation;
+import java.io.BufferedInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipException;
+
+/** Reads a {@code tar.gz} or a {@code tar} from front to back, whoever made it. Every entry is checked before its content is read. */
+public final class ArchiveReader {
+    static final int BUFFER_BYTES = 256 << 10;
+    private static final int TAR_MAGIC_OFFSET = 257;
+
+    /** A data directory has thousands of files; the names are kept in memory. */
+    private static final int ENTRIES_MAX = 200_000;
+
+    private final Path archive;
+    private final Optional<BackupKey> key;
+    private final BackupProgress progress;
+    private final Set<String> files = new HashSet<>();
+    private final Set<String> directories = new HashSet<>();
+
+    /** @param key for an encrypted archive; not needed for others */
+    ArchiveReader(Path archive, Optional<BackupKey> key, BackupProgress progress) {
+        this.archive = archive;
+        this.key = key;
+        this.progress = progress;
+    }
+
+    /**
+     * @throws BackupInvalidException if the archive is incomplete, damaged, or contains something that no backup
+     * contains
+     */
+    void read(ArchiveVisitor visitor) throws IOException {
+        read(visitor, Long.MAX_VALUE);
+    }
+
+    /** Reads only up to the first file. */
+    void readFirst(ArchiveVisitor visitor) throws IOException {
+        read(visitor, 1);
+    }
+
+    private void read(ArchiveVisitor visitor, long filesMax) throws IOException {
+        if (Files.isDirectory(archive)) {
+            throw new BackupInvalidException(archive, "it is a directory; pack it into an archive with tar -czf");
+        }
+        long totalBytes = Files.size(archive);
+        Optional<EncryptionHeader> header = EncryptionHeader.of(archive);
+        try (ArchiveInputStream counted = ArchiveInputStream.open(archive);
+                InputStream stored = decrypted(new BufferedInputStream(counted, BUFFER_BYTES), header);
+                InputStream unpacked = header.isEmpty() && isBareTar(stored) ? stored : new WholeGzip(stored);
+                InputStream input = new ReadAhead(unpacked)) {
+            TarReader tar = new TarReader(archive, input);
+            for (TarEntry entry = tar.next(); entry != null; entry = tar.next()) {
+                if (entry.target().isPresent()) {
+                    link(visitor, entry.path(), entry.target().get());
+                }
+                register(entry);
+                if (entry.target().isEmpty() && !entry.directory()) {
+                    visitor.file(entry, target -> {
+                        progress.progress(counted.count(), totalBytes);
+                        return tar.read(target);
+                    });
+                    if (files.size() == filesMax) {
+                        return;
+                    }
+                }
+            }
+            if (header.isPresent() && stored.read() >= 0 || unpacked instanceof WholeGzip gzip && gzip.isFollowed()) {
+                throw new BackupInvalidException(archive, "there is extra data after the end of its compressed data");
+            }
+            progress.progress(totalBytes, totalBytes);
+        } catch (EOFException e) {
+            throw new BackupInvalidException(archive, "it is incomplete: its end is missing");
+        } catch (ZipException e) {
+            throw new BackupInvalidException(archive, "its compressed data is corrupt: " + e.getMessage());
+        }
+    }
+
+    /** The names of files that were read are harmless, so a target that leads elsewhere is none of them. */
+    private void link(ArchiveVisitor visitor, String path, String target) throws IOException {
+        if (!files.contains(target) || !visitor.link(path, target)) {
+            throw new BackupInvalidException(
+                    archive,
+                    "it contains an entry of type '1' named " + path
+                            + "; hard links are accepted only in plain tar archives, and must point to an earlier"
+                            + " file");
+        }
+    }
+
+    /** Some browsers unpack what they download. */
+    private static boolean isBareTar(InputStream buffered) throws IOException {
+        buffered.mark(TarHeader.BLOCK_BYTES);
+        String start = new String(buffered.readNBytes(TarHeader.BLOCK_BYTES), StandardCharsets.ISO_8859_1);
+        buffered.reset();
+        return start.startsWith("ustar", TAR_MAGIC_OFFSET) && !start.startsWith("\037\213");
+    }
+
+    private InputStream decrypted(InputStream bytes, Optional<EncryptionHeader> header) throws IOException {
+        return header.isPresent() ? DecryptingInput.open(archive, bytes, header.get(), key) : bytes;
+    }
+
+    /** The same name twice, or a file where another entry needs a directory: nobody can say which of them is right. */
+    private void register(TarEntry entry) throws BackupInvalidException {
+        String path = entry.path();
+        boolean fresh = entry.directory() ? !files.contains(path) : files.add(path) && !directories.contains(path);
+        if (!fresh) {
+            throw new BackupInvalidException(archive, "the name \"" + path + "\" appears twice");
+        }
+        if (entry.directory()) {
+            directories.add(path);
+        }
+        for (int slash = path.lastIndexOf('/'); slash > 0; slash = path.lastIndexOf('/', slash - 1)) {
+            String parent = path.substring(0, slash);
+            if (files.contains(parent)) {
+                throw new BackupInvalidException(archive, "\"" + parent + "\" is both a file and a directory");
+            }
+            if (!directories.add(parent)) {
+                break;
+            }
+        }
+        if (files.size() + directories.size() > ENTRIES_MAX) {
+            throw new BackupInvalidException(archive, "it has more than " + ENTRIES_MAX + " entries");
+        }
+    }
+
+    /** Java's own reader passes over whatever follows the compressed data. */
+    private static final class WholeGzip extends GZIPInputStream {
+        private static final int TRAILER_BYTES = 8;
+
+        WholeGzip(InputStream input) throws IOException {
+            super(input, BUFFER_BYTES);
+        }
+
+        /** After the end: whether anything but zeros comes then, with which some media fill up a file. */
+        boolean isFollowed() throws IOException {
+            for (int at = len - inf.getRemaining() + TRAILER_BYTES; at < len; at++) {
+                if (buf[at] != 0) {
+                    return true;
+                }
+            }
+            int next = in.read();
+            while (next == 0) {
+                next = in.read();
+            }
+            return next > 0;
+        }
+    }
+
+    /**
+     * Reads a source on its own thread, a little ahead of its user. So decompression and further processing use two
+     * processors. An error of the source is thrown at the same place as without this class.
+     */
+    static final class ReadAhead extends InputStream {
+        private static final int PIECES = 4;
+        private static final int PIECE_BYTES = 256 << 10;
+
+        private final InputStream source;
+        private final BlockingQueue<Piece> empty = new ArrayBlockingQueue<>(PIECES);
+        private final BlockingQueue<Piece> full = new ArrayBlockingQueue<>(PIECES);
+        private final Thread reader = new Thread(this::readAll, "raftkv-read-ahead");
+        private Piece current = new Piece(0);
+
+        /** @param length -1 behind the last piece */
+        private static final class Piece {
+            private final byte[] bytes;
+            private int length;
+            private int position;
+            private Throwable failure;
+
+            Piece(int size) {
+                bytes = new byte[size];
+            }
+        }
+
+        /** @param source belongs to this object from now on, and is closed with it */
+        ReadAhead(InputStream source) {
+            this.source = source;
+            for (int i = 0; i < PIECES; i++) {
+                empty.add(new Piece(PIECE_BYTES));
+            }
+            reader.setDaemon(true);
+            reader.start();
+        }
+
+        private void readAll() {
+            try {
+                boolean more = true;
+                while (more) {
+                    Piece piece = empty.take();
+                    more = fill(piece);
+                    full.put(piece);
+                }
+            } catch (InterruptedException closed) {
+                // nobody wants the rest
+            }
+        }
+
+        private boolean fill(Piece piece) {
+            piece.position = 0;
+            try {
+                piece.length = source.read(piece.bytes, 0, piece.bytes.length);
+            } catch (IOException | RuntimeException | Error e) {
+                piece.length = -1;
+                piece.failure = e;
+            }
+            return piece.length >= 0;
+        }
+
+        @Override
+        public int read() throws IOException {
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+        }
+
+        @Override
+        public int read(byte[] target, int offset, int length) throws IOException {
+            if (length == 0) {
+                return 0;
+            }
+            while (current.position == current.length) {
+                next();
+            }
+            if (current.length < 0) {
+                rethrow(current.failure);
+                return -1;
+            }
+            int count = Math.min(length, current.length - current.position);
+            System.arraycopy(current.bytes, current.position, target, offset, count);
+            current.position += count;
+            return count;
+        }
+
+        private void next() throws IOException {
+            try {
+                if (current.bytes.length > 0) {
+                    empty.put(current);
+                }
+                current = full.take();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IOException("interrupted", e);
+            }
+        }
+
+        private static void rethrow(Throwable failure) throws IOException {
+            if (failure instanceof IOException known) {
+                throw known;
+            }
+            if (failure instanceof RuntimeException || failure instanceof Error) {
+                throw new InvariantViolation("cannot read the input stream", failure);
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            reader.interrupt();
+            boolean interrupted = false;
+            while (reader.isAlive()) {
+                try {
+                    reader.join();
+                } catch (InterruptedException e) {
+                    interrupted = true;
+                }
+            }
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+            source.close();
+        }
+    }
+}

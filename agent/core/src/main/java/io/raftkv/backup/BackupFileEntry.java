@@ -1,0 +1,33 @@
+package io.raftkv.backup;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.raftkv.util.Check;
+import java.util.regex.Pattern;
+
+/**
+ * @param path a segment, or a file of a snapshot; nothing else can be in an archive
+ * @param sha256 64 hexadecimal digits
+ */
+public record BackupFileEntry(String path, long sizeBytes, String sha256) {
+    private static final Pattern SEGMENT = Pattern.compile("\\d{10}-\\d{19}\\.wal");
+    private static final Pattern OF_SNAPSHOT =
+            Pattern.compile("snapshots/snapshot-\\d{1,19}/[A-Za-z0-9_-][A-Za-z0-9._-]{0,200}");
+
+    public BackupFileEntry {
+        Check.argument(
+                path != null && (isSegment(path) || OF_SNAPSHOT.matcher(path).matches()),
+                "not a file of a backup: %s",
+                path);
+        Check.argument(sizeBytes >= 0, "negative size of %s", path);
+        Check.argument(sha256 != null && sha256.matches("[0-9a-f]{64}"), "not a SHA-256: %s", sha256);
+    }
+
+    static boolean isSegment(String path) {
+        return SEGMENT.matcher(path).matches();
+    }
+
+    @JsonIgnore
+    public boolean isSegment() {
+        return isSegment(path);
+    }
+}

@@ -1,0 +1,207 @@
+package io.raftkv.backup;
+
+import io.raftkv.disk.Disk;
+import io.raftkv.util.Sha256;
+import java.io.BufferedOutputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.DigestOutputStream;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.Set;
+
+/** Makes archives, whole and forced to the disk. */
+public final class BackupWriter {
+    private static final DateTimeFormatter TOP_NAME =
+            DateTimeFormatter.ofPattern("'raftkv-'yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
+
+    private final Disk disk;
+    private final Clock clock;
+    private final Optional<BackupKey> key;
+
+    public BackupWriter(Disk disk, Clock clock) {
+        this(disk, clock, Optional.empty());
+    }
+
+    /** @param key encrypts the archives, when given */
+    public BackupWriter(Disk disk, Clock clock, Optional<BackupKey> key) {
+        this.disk = disk;
+        this.clock = clock;
+        this.key = key;
+    }
+
+    /** The top directory inside an archive, and the usual name of the archive without its suffix. */
+    public static String topName(Instant created) {
+        return TOP_NAME.format(created);
+    }
+
+    /**
+     * Writes a backup but does not read it back; {@link BackupVerifier} does that.
+     *
+     * @param target {@code .tar.gz} that must not exist; its directory must
+     * @throws InsufficientSpaceException before anything was written
+     * @throws io.raftkv.snapshot.SnapshotInvalidException if the snapshot is not what its manifest says
+     * @throws io.raftkv.wal.WalCorruptException if the log is damaged at or before {@code upToIndex}
+     * @throws io.raftkv.wal.WalGapException if the log does not reach from the snapshot to {@code upToIndex}
+     */
+    public WrittenArchive write(BackupSource source, Path target, BackupProgress progress) throws IOException {
+        requireAbsent(target);
+        return write(PreparedBackup.of(disk, source, clock.instant()), target, progress);
+    }
+
+    /** The same from any source. If two runs write the same target, the later one continues and the earlier one fails. */
+    public WrittenArchive write(BackupContent content, Path target, BackupProgress progress) throws IOException {
+        Path archive = requireAbsent(target);
+        try (UnfinishedArchive unfinished = UnfinishedArchive.of(disk, archive)) {
+            WrittenArchive written = writeFile(content, unfinished.file(), progress);
+            requireAbsent(archive);
+            unfinished.publish();
+            return new WrittenArchive(archive, written.sizeBytes(), written.sha256());
+        }
+    }
+
+    /**
+     * Writes an archive right into its file, which nobody else may know yet. Leaves nothing if it fails.
+     *
+     * @param file that must not exist; its directory must
+     * @throws InsufficientSpaceException before anything was written
+     */
+    public WrittenArchive writeFile(BackupContent content, Path file, BackupProgress progress) throws IOException {
+        InsufficientSpaceException.requireRoom(disk, file.toAbsolutePath().getParent(), content.sizeBytes());
+        try (ArchiveFile archive = ArchiveFile.create(file, key)) {
+            content.writeTo(archive.content(), progress);
+            ArchiveFile.Written written = archive.finish();
+            content.requireArrived(written.contentSha256());
+            return new WrittenArchive(file, written.sizeBytes(), written.sha256());
+        } catch (IOException | RuntimeException e) {
+            Files.deleteIfExists(file);
+            throw e;
+        }
+    }
+
+    private Path requireAbsent(Path target) throws IOException {
+        Path archive = target.toAbsolutePath().normalize();
+        if (disk.exists(archive)) {
+            throw new FileAlreadyExistsException(archive.toString());
+        }
+        return archive;
+    }
+
+    static boolean isTable(String name) {
+        return name.endsWith(".sst");
+    }
+
+    /** The file of an archive being written. Only its owner may read it: it holds every value of the store. */
+    static final class ArchiveFile implements Closeable {
+        /**
+         * @param sha256 of the file
+         * @param contentSha256 of what was written into it: the same, unless that was encrypted
+         */
+        record Written(long sizeBytes, String sha256, String contentSha256) {}
+
+        private static final int BUFFER_BYTES = 256 << 10;
+
+        private final FileChannel channel;
+        private final EarlyForce forced;
+        private final DigestOutputStream digested;
+        private final Optional<EncryptingOutput> encrypted;
+        private final DigestOutputStream content;
+
+        private ArchiveFile(FileChannel channel, Optional<BackupKey> key) throws IOException {
+            this.channel = channel;
+            this.forced = new EarlyForce(channel);
+            OutputStream file = new BufferedOutputStream(forced, BUFFER_BYTES);
+            this.digested = new DigestOutputStream(file, Sha256.start());
+            this.encrypted =
+                    key.isPresent() ? Optional.of(new EncryptingOutput(digested, key.get())) : Optional.empty();
+            this.content = encrypted.isPresent() ? new DigestOutputStream(encrypted.get(), Sha256.start()) : digested;
+        }
+
+        /** @param key encrypts everything, when given */
+        static ArchiveFile create(Path file, Optional<BackupKey> key) throws IOException {
+            FileChannel channel = FileChannel.open(
+                    file,
+                    Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            try {
+                return new ArchiveFile(channel, key);
+            } catch (IOException e) {
+                channel.close();
+                throw e;
+            }
+        }
+
+        /** Where the bytes go. */
+        OutputStream content() {
+            return content;
+        }
+
+        /** Forces what was written. */
+        Written finish() throws IOException {
+            if (encrypted.isPresent()) {
+                encrypted.get().finish();
+            }
+            digested.flush();
+            forced.finish();
+            String sha256 = digestOf(digested);
+            return new Written(channel.size(), sha256, encrypted.isPresent() ? digestOf(content) : sha256);
+        }
+
+        private static String digestOf(DigestOutputStream stream) {
+            return HexFormat.of().formatHex(stream.getMessageDigest().digest());
+        }
+
+        @Override
+        public void close() throws IOException {
+            channel.close();
+        }
+    }
+
+    /** A file that is forced to disk in parts while more data arrives, so that the last force has little to do. */
+    static final class EarlyForce extends OutputStream {
+        private static final long STRIDE_BYTES = 16L << 20;
+
+        private final FileChannel channel;
+        private final OutputStream file;
+        private final BackgroundSync forcing = new BackgroundSync();
+        private long unforcedBytes;
+
+        EarlyForce(FileChannel channel) {
+            this.channel = channel;
+            this.file = Channels.newOutputStream(channel);
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            write(new byte[] {(byte) value}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            file.write(bytes, offset, length);
+            unforcedBytes += length;
+            if (unforcedBytes >= STRIDE_BYTES && !forcing.isRunning()) {
+                unforcedBytes = 0;
+                forcing.begin(() -> channel.force(false));
+            }
+        }
+
+        /** When it returns, every byte is on the disk. */
+        void finish() throws IOException {
+            forcing.await();
+            channel.force(true);
+        }
+    }
+}

@@ -1,0 +1,405 @@
+package io.raftkv.backup;
+
+import io.raftkv.command.LogPosition;
+import io.raftkv.disk.Disk;
+import io.raftkv.util.Sha256;
+import io.raftkv.wal.ExportedLog;
+import io.raftkv.wal.SegmentSink;
+import io.raftkv.wal.WalExport;
+import java.io.BufferedOutputStream;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.UUID;
+import java.util.zip.GZIPOutputStream;
+
+/**
+ * An archive about which everything is known before its first byte is written. So its manifest, with the digest of
+ * every file, can come first without copying any data. For that, the log is read twice.
+ */
+public final class PreparedBackup implements BackupContent {
+    private static final long SEGMENT_BYTES = 64L << 20;
+
+    private final Disk disk;
+    private final BackupSource source;
+    private final Instant created;
+    private final BackupManifest manifest;
+
+    private PreparedBackup(Disk disk, BackupSource source, Instant created, BackupManifest manifest) {
+        this.disk = disk;
+        this.source = source;
+        this.created = created;
+        this.manifest = manifest;
+    }
+
+    /**
+     * Reads the log once, and of the snapshot its manifest.
+     *
+     * @param source stays as it is until {@link #writeTo} has returned
+     * @throws io.raftkv.snapshot.SnapshotInvalidException if the snapshot is not what its manifest says
+     * @throws BackupInvalidException if the log is of another epoch than the backup to continue, or has not come as far
+     * @throws io.raftkv.wal.WalCorruptException if the log is damaged at or before the last entry
+     * @throws io.raftkv.wal.WalGapException if the log does not reach from where the backup starts to the last entry
+     */
+    public static PreparedBackup of(Disk disk, BackupSource source, Instant created) throws IOException {
+        BackupBase base = BackupBase.of(disk, source.start());
+        boolean continues = base.parent().isPresent() && base.position().index() > 0;
+        if (continues) {
+            requireContinuable(disk, source, (BackupStart.Continuation) source.start());
+        }
+        ArchivedState end = source.end().index() > base.position().index()
+                ? source.end()
+                : base.state().orElse(source.end());
+        DigestedSegments segments = new DigestedSegments();
+        ExportedLog log = export(disk, source, base.clusterId(), base.position(), segments);
+        if (continues && log.epoch() > base.epoch()) {
+            throw new BackupInvalidException(source.walDirectory(), "its log continues in epoch " + log.epoch());
+        }
+        List<BackupFileEntry> files = new ArrayList<>(base.files());
+        files.addAll(segments.entries);
+        BackupManifest manifest = new BackupManifest(
+                BackupManifest.FORMAT_VERSION,
+                base.clusterId(),
+                Math.max(base.epoch(), log.epoch()),
+                0,
+                base.position(),
+                new LogPosition(log.lastTerm(), log.lastIndex()),
+                Math.max(base.stampMillis(), log.lastStampMillis()),
+                base.members(),
+                end.keyCount(),
+                end.stateHash(),
+                base.parent().orElse(null),
+                files,
+                created.toEpochMilli(),
+                source.createdBy());
+        return new PreparedBackup(disk, source, created, manifest);
+    }
+
+    private static void requireContinuable(Disk disk, BackupSource source, BackupStart.Continuation parent)
+            throws IOException {
+        if (source.end().index() < parent.last().index()) {
+            throw new BackupInvalidException(
+                    source.walDirectory(),
+                    "it ends with entry " + source.end().index() + ", but " + parent.parent() + " ends with "
+                            + parent.last().index());
+        }
+        long epoch = new WalExport(disk, source.walDirectory(), parent.clusterId())
+                .requireEntry(parent.last().index(), parent.last().term());
+        if (epoch != parent.epoch()) {
+            throw new BackupInvalidException(
+                    source.walDirectory(),
+                    "its entry " + parent.last().index() + " is from epoch " + epoch + ", but in " + parent.parent()
+                            + " it is from epoch " + parent.epoch());
+        }
+    }
+
+    private static ExportedLog export(
+            Disk disk, BackupSource source, UUID clusterId, LogPosition after, SegmentSink target) throws IOException {
+        return new WalExport(disk, source.walDirectory(), clusterId)
+                .export(after.index(), after.term(), source.end().index(), SEGMENT_BYTES, target);
+    }
+
+    public BackupManifest manifest() {
+        return manifest;
+    }
+
+    /** The top directory inside the archive, and its usual name without the suffix. */
+    public String name() {
+        return BackupWriter.topName(created);
+    }
+
+    @Override
+    public long sizeBytes() {
+        return manifest.sizeBytes();
+    }
+
+    /**
+     * Writes the archive. If this fails, no reader accepts what was written so far.
+     *
+     * @param target is not closed
+     * @throws BackupInvalidException if a file is no longer what the manifest says
+     */
+    @Override
+    public void writeTo(OutputStream target, BackupProgress progress) throws IOException {
+        ArchiveTar tar = new ArchiveTar(target, name(), created, manifest.sizeBytes(), progress);
+        tar.manifest(BackupManifestCodec.encode(manifest));
+        List<BackupFileEntry> segments = new ArrayList<>();
+        for (BackupFileEntry file : manifest.files()) {
+            if (file.isSegment()) {
+                segments.add(file);
+            } else {
+                tar.add(file, snapshot().resolve(Path.of(file.path()).getFileName()));
+            }
+        }
+        ArchivedSegments archived = new ArchivedSegments(tar, segments.iterator());
+        export(disk, source, manifest.clusterId(), manifest.follows(), archived);
+        archived.requireAll();
+        tar.finish();
+    }
+
+    private Path snapshot() {
+        return ((BackupStart.Snapshot) source.start()).directory();
+    }
+
+    /** The first pass: sizes and digests. */
+    private static final class DigestedSegments implements SegmentSink {
+        private final List<BackupFileEntry> entries = new ArrayList<>();
+        private String name;
+        private Sha256 digest;
+        private long sizeBytes;
+
+        @Override
+        public void begin(String fileName) {
+            name = fileName;
+            digest = new Sha256();
+            sizeBytes = 0;
+        }
+
+        @Override
+        public void write(ByteBuffer bytes) {
+            sizeBytes += bytes.remaining();
+            digest.update(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
+        }
+
+        @Override
+        public void end() {
+            entries.add(new BackupFileEntry(name, sizeBytes, digest.hex()));
+        }
+    }
+
+    /** The second pass: writes into the archive; every segment must be the same as in the first pass. */
+    private final class ArchivedSegments implements SegmentSink {
+        private final ArchiveTar tar;
+        private final Iterator<BackupFileEntry> expected;
+
+        ArchivedSegments(ArchiveTar tar, Iterator<BackupFileEntry> expected) {
+            this.tar = tar;
+            this.expected = expected;
+        }
+
+        @Override
+        public void begin(String fileName) throws IOException {
+            BackupFileEntry next = expected.hasNext() ? expected.next() : null;
+            if (next == null || !next.path().equals(fileName)) {
+                throw changed();
+            }
+            tar.begin(next);
+        }
+
+        @Override
+        public void write(ByteBuffer bytes) throws IOException {
+            tar.write(bytes);
+        }
+
+        @Override
+        public void end() throws IOException {
+            tar.end(source.walDirectory(), true);
+        }
+
+        void requireAll() throws IOException {
+            if (expected.hasNext()) {
+                throw changed();
+            }
+        }
+
+        private BackupInvalidException changed() {
+            return new BackupInvalidException(source.walDirectory(), "its log changed while it was being read");
+        }
+    }
+
+    /** The bytes of one archive, in order. Every file is compared with its entry in the manifest. */
+    static final class ArchiveTar {
+        private static final int BUFFER_BYTES = 256 << 10;
+        private static final int LEVEL_STORED = 0;
+        private static final int LEVEL_FAST = 1;
+        /** Two blocks of zeros. */
+        private static final int END_MARK_BYTES = 2 * TarHeader.BLOCK_BYTES;
+
+        private final GzipMembers compressed;
+        /** Headers are too small for deflate, so they are collected; flushed before the level changes. */
+        private final OutputStream tar;
+
+        private final String top;
+        private final Instant created;
+        private final BackupProgress progress;
+        private final long totalBytes;
+        private final byte[] buffer = new byte[BUFFER_BYTES];
+        private String snapshotDirectory = "";
+        private long doneBytes;
+
+        private BackupFileEntry entry;
+        private Sha256 digest;
+        private long entryBytes;
+
+        /** @param totalBytes of all files, for the progress */
+        ArchiveTar(OutputStream target, String top, Instant created, long totalBytes, BackupProgress progress) {
+            this.compressed = new GzipMembers(target);
+            this.tar = new BufferedOutputStream(compressed, BUFFER_BYTES);
+            this.top = top;
+            this.created = created;
+            this.totalBytes = totalBytes;
+            this.progress = progress;
+        }
+
+        void manifest(byte[] encoded) throws IOException {
+            compressed.level(LEVEL_FAST);
+            directory("");
+            tar.write(TarHeader.file(top + "/" + BackupManifest.FILE_NAME, encoded.length, created));
+            tar.write(encoded);
+            pad(encoded.length);
+        }
+
+        /** @throws BackupInvalidException if the file is not what the manifest says of it */
+        void add(BackupFileEntry file, Path content) throws IOException {
+            begin(file);
+            try (InputStream input = Files.newInputStream(content)) {
+                for (int count = input.read(buffer); count > 0 && entryBytes + count <= file.sizeBytes(); ) {
+                    write(buffer, 0, count);
+                    count = input.read(buffer);
+                }
+                // A file that has grown would continue after the place where it must end.
+                end(content, input.read() < 0);
+            }
+        }
+
+        void begin(BackupFileEntry file) throws IOException {
+            if (!file.isSegment()) {
+                snapshotDirectories(file.path().substring(0, file.path().lastIndexOf('/') + 1));
+            }
+            tar.flush();
+            compressed.level(BackupWriter.isTable(file.path()) ? LEVEL_STORED : LEVEL_FAST);
+            tar.write(TarHeader.file(top + "/" + file.path(), file.sizeBytes(), created));
+            entry = file;
+            digest = new Sha256();
+            entryBytes = 0;
+        }
+
+        void write(ByteBuffer bytes) throws IOException {
+            write(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
+        }
+
+        private void write(byte[] bytes, int offset, int length) throws IOException {
+            tar.write(bytes, offset, length);
+            digest.update(bytes, offset, length);
+            entryBytes += length;
+            doneBytes += length;
+            progress.progress(doneBytes, totalBytes);
+        }
+
+        /** @param content where it came from, for the message */
+        void end(Path content, boolean wholeRead) throws IOException {
+            if (!wholeRead || entryBytes != entry.sizeBytes() || !digest.hex().equals(entry.sha256())) {
+                throw new BackupInvalidException(
+                        content,
+                        "its content differs from the manifest: it is corrupt, or was changed while it"
+                                + " was being read");
+            }
+            pad(entryBytes);
+        }
+
+        private void snapshotDirectories(String directory) throws IOException {
+            if (!snapshotDirectory.equals(directory)) {
+                directory("snapshots/");
+                directory(directory);
+                snapshotDirectory = directory;
+            }
+        }
+
+        private void directory(String path) throws IOException {
+            tar.write(TarHeader.directory(top + "/" + path, created));
+        }
+
+        private void pad(long sizeBytes) throws IOException {
+            tar.write(new byte[TarHeader.paddingBytes(sizeBytes)]);
+        }
+
+        /** Writes the end mark. Without it, no reader accepts the archive as complete. */
+        void finish() throws IOException {
+            tar.write(new byte[END_MARK_BYTES]);
+            tar.flush();
+            compressed.finish();
+        }
+    }
+
+    /**
+     * A gzip stream whose level may change: RFC 1952 (section 2.2) lets a file be a series of members, and every gzip
+     * decompressor reads them as one.
+     */
+    static final class GzipMembers extends OutputStream {
+        private static final int BUFFER_BYTES = 64 << 10;
+
+        private final OutputStream target;
+        private Member member;
+
+        GzipMembers(OutputStream target) {
+            this.target = target;
+        }
+
+        /** @param level of deflate: 0 stores, 1 is the fastest */
+        void level(int level) throws IOException {
+            if (member != null && member.level == level) {
+                return;
+            }
+            finish();
+            member = new Member(new Unclosed(target), level);
+        }
+
+        void finish() throws IOException {
+            if (member != null) {
+                member.close();
+                member = null;
+            }
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            member.write(value);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            member.write(bytes, offset, length);
+        }
+
+        @Override
+        public void close() throws IOException {
+            finish();
+            target.close();
+        }
+
+        private static final class Member extends GZIPOutputStream {
+            private final int level;
+
+            Member(OutputStream target, int level) throws IOException {
+                super(target, BUFFER_BYTES);
+                this.level = level;
+                def.setLevel(level);
+            }
+        }
+
+        /** Closing a member frees its deflater; the file goes on. */
+        private static final class Unclosed extends FilterOutputStream {
+            Unclosed(OutputStream target) {
+                super(target);
+            }
+
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                out.write(bytes, offset, length);
+            }
+
+            @Override
+            public void close() throws IOException {
+                flush();
+            }
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package io.raftkv.backup;
+
+import io.raftkv.util.Check;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+
+/**
+ * The block in front of an entry of a tar archive, in the format "ustar" of POSIX.1-2001 (pax, "ustar Interchange
+ * Format"), with owner 0. Archives of ours have short names ({@link BackupFileEntry}), so that one block is
+ * always enough.
+ */
+public final class TarHeader {
+    public static final int BLOCK_BYTES = 512;
+    static final int CHECKSUM_OFFSET = 148;
+    static final int CHECKSUM_BYTES = 8;
+
+    private static final int NAME_BYTES = 100;
+    private static final int MODE_DIRECTORY = 040755;
+    private static final int MODE_FILE = 0100644;
+    private static final int OWNER = 0;
+
+    private TarHeader() {}
+
+    /** @param name ends with a slash */
+    static byte[] directory(String name, Instant modified) {
+        return block(name, MODE_DIRECTORY, 0, modified, '5');
+    }
+
+    public static byte[] file(String name, long sizeBytes, Instant modified) {
+        return block(name, MODE_FILE, sizeBytes, modified, '0');
+    }
+
+    private static byte[] block(String name, int mode, long sizeBytes, Instant modified, char type) {
+        byte[] encodedName = name.getBytes(StandardCharsets.US_ASCII);
+        Check.argument(encodedName.length <= NAME_BYTES, "a name too long for an archive: %s", name);
+        ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
+        block.put(encodedName).position(NAME_BYTES);
+        number(block, mode, 8);
+        number(block, OWNER, 8);
+        number(block, OWNER, 8);
+        number(block, sizeBytes, 12);
+        number(block, modified.getEpochSecond(), 12);
+        block.position(CHECKSUM_OFFSET + CHECKSUM_BYTES);
+        block.put((byte) type).position(257);
+        block.put("ustar\00000".getBytes(StandardCharsets.US_ASCII)).position(329);
+        // No device.
+        number(block, 0, 8);
+        number(block, 0, 8);
+        octal(block.position(CHECKSUM_OFFSET), checksum(block.array()), CHECKSUM_BYTES - 2);
+        block.put((byte) 0).put((byte) ' ');
+        return block.array();
+    }
+
+    /**
+     * Octal digits, or, from 8 GiB on, a big-endian number with the top bit set, which GNU, BSD and Python read too.
+     */
+    private static void number(ByteBuffer block, long value, int length) {
+        if (value >>> 3 * (length - 1) == 0) {
+            octal(block, value, length - 1);
+            block.put((byte) ' ');
+        } else {
+            block.put((byte) 0x80).position(block.position() + length - 1 - Long.BYTES);
+            block.putLong(value);
+        }
+    }
+
+    private static void octal(ByteBuffer block, long value, int digits) {
+        for (int shift = 3 * (digits - 1); shift >= 0; shift -= 3) {
+            block.put((byte) ('0' + (value >>> shift & 7)));
+        }
+    }
+
+    /** The sum of all bytes, its own field counted as spaces. */
+    static long checksum(byte[] block) {
+        long sum = 0;
+        for (int at = 0; at < BLOCK_BYTES; at++) {
+            boolean own = at >= CHECKSUM_OFFSET && at < CHECKSUM_OFFSET + CHECKSUM_BYTES;
+            sum += own ? ' ' : block[at] & 0xff;
+        }
+        return sum;
+    }
+
+    /** How many zeros follow content of this size, so that the next header begins with a block. */
+    public static int paddingBytes(long sizeBytes) {
+        return (int) (-sizeBytes & BLOCK_BYTES - 1);
+    }
+}

@@ -1,0 +1,149 @@
+package io.raftkv.config;
+
+import io.raftkv.disk.TextEncodingException;
+import io.raftkv.disk.TextFile;
+import io.raftkv.util.ProblemWords;
+import java.io.File;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Settings from {@code RAFTKV_<SECTION>__<KEY>}, and the secrets in variables of their own. Empty means not set. */
+final class EnvironmentSettings {
+    static final String JWT_SECRET = "RAFTKV_JWT_SECRET";
+    static final String JWT_SECRET_ALSO = "RAFTKV_JWT_SECRET_ALSO";
+    static final String JWT_SECRET_FILE = "RAFTKV_JWT_SECRET_FILE";
+
+    /** A line of a file of variables, such as the one that the package brings. */
+    private static final Pattern NO_SECRET = Pattern.compile("\\s*#\\s.*|\\s*(?:export\\s+)?RAFTKV_[A-Z_]+=.*");
+
+    private EnvironmentSettings() {}
+
+    static Map<String, RawSetting> read(
+            Map<String, String> environment, List<ConfigProblem> problems, List<ConfigProblem> doubts) {
+        Map<String, ConfigKey<?>> byVariable =
+                ConfigKeys.all().stream().collect(Collectors.toMap(ConfigKey::environmentName, Function.identity()));
+        Map<String, RawSetting> settings = new HashMap<>();
+        new TreeMap<>(environment).forEach((variable, written) -> {
+            String value = Values.bare(written);
+            if (value.isEmpty() || !ConfigKey.looksLikeEnvironmentName(variable)) {
+                if (!value.isEmpty()) {
+                    meant(variable, byVariable.keySet())
+                            .ifPresent(name -> doubts.add(new ConfigProblem(
+                                    variable, byVariable.get(name).name(), "is ignored: write " + name)));
+                }
+                return;
+            }
+            ConfigKey<?> key = byVariable.get(variable);
+            if (key == null) {
+                String nearest = NearestName.to(
+                        ConfigKey.nameOfVariable(variable),
+                        ConfigKeys.all().stream().map(ConfigKey::name).toList());
+                problems.add(new ConfigProblem(
+                        variable,
+                        "",
+                        "unknown key; nearest: "
+                                + ConfigKey.derived(nearest, "", text -> text, "")
+                                        .environmentName() + " (" + nearest + ")"));
+                return;
+            }
+            List<String> values = List.of(ConfigKeys.isSecret(key.name()) ? written : value);
+            settings.put(key.name(), new RawSetting(values, SettingSource.ENVIRONMENT, variable, written));
+        });
+        readSecret(environment, settings, problems, doubts);
+        String also = environment.getOrDefault(JWT_SECRET_ALSO, "");
+        if (!Values.bare(also).isEmpty()) {
+            settings.put(
+                    ConfigKeys.JWT_SECRET_ALSO.name(), RawSetting.of(also, SettingSource.ENVIRONMENT, JWT_SECRET_ALSO));
+        }
+        return settings;
+    }
+
+    private static void readSecret(
+            Map<String, String> environment,
+            Map<String, RawSetting> settings,
+            List<ConfigProblem> problems,
+            List<ConfigProblem> doubts) {
+        String key = ConfigKeys.JWT_SECRET.name();
+        String value = environment.getOrDefault(JWT_SECRET, "");
+        String file = Values.bare(environment.getOrDefault(JWT_SECRET_FILE, ""));
+        if (Values.bare(value).isEmpty()) {
+            value = "";
+        }
+        if (!value.isEmpty() && !file.isEmpty()) {
+            problems.add(new ConfigProblem(JWT_SECRET_FILE, key, JWT_SECRET + " is set too: keep only one of them"));
+        } else if (!value.isEmpty()) {
+            settings.put(key, RawSetting.of(value, SettingSource.ENVIRONMENT, JWT_SECRET));
+        } else if (!file.isEmpty()) {
+            try {
+                String secret = secretIn(Path.of(file));
+                settings.put(key, RawSetting.of(secret, SettingSource.ENVIRONMENT, JWT_SECRET_FILE));
+                if (secret.lines().anyMatch(line -> NO_SECRET.matcher(line).matches())) {
+                    doubts.add(new ConfigProblem(
+                            JWT_SECRET_FILE,
+                            key,
+                            file
+                                    + " contains comments or variables, which would become part of the secret: put"
+                                    + " only the secret in the file"));
+                }
+            } catch (TextEncodingException e) {
+                problems.add(new ConfigProblem(JWT_SECRET_FILE, key, e.getMessage()));
+            } catch (IOException | IllegalArgumentException e) {
+                problems.add(new ConfigProblem(JWT_SECRET_FILE, key, unreadable(file, e)));
+            }
+        }
+    }
+
+    /**
+     * The variable that is probably meant by one that differs from it only in underscores or in the case of its letters.
+     * What is merely similar may be somebody else's: Kubernetes sets {@code RAFTKV_SERVICE_HOST} and others.
+     */
+    private static Optional<String> meant(String variable, Set<String> known) {
+        return known.stream()
+                .filter(name -> letters(name).equals(letters(variable)))
+                .findFirst();
+    }
+
+    private static String letters(String variable) {
+        return variable.replace("_", "").toUpperCase(Locale.ROOT);
+    }
+
+    /**
+     * The members derive their common token from the secret, so in UTF-8 all of it counts, as in version 1.0.0: even a
+     * byte order mark. Only the line break with which an editor ends a file is no part of it.
+     */
+    private static String secretIn(Path file) throws IOException {
+        byte[] bytes = TextFile.bytes(file);
+        try {
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString()
+                    .stripTrailing();
+        } catch (CharacterCodingException e) {
+            return Values.bare(TextFile.decode(file.toString(), bytes));
+        }
+    }
+
+    /** Shows the variable's value only if it names an existing directory or a file in one: it may be the secret itself. */
+    private static String unreadable(String file, Exception failure) {
+        int slash = file.lastIndexOf('/');
+        if (new File(file).exists() || (slash > 0 && new File(file.substring(0, slash)).isDirectory())) {
+            return "cannot read " + file + ": " + ProblemWords.reason(failure);
+        }
+        return "cannot read the file: the path is not accessible, and is not shown because it may be the secret itself;"
+                + " to pass the secret directly, use " + JWT_SECRET;
+    }
+}

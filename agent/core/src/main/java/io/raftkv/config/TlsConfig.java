@@ -1,0 +1,32 @@
+package io.raftkv.config;
+
+import io.raftkv.tls.PlainConnections;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** @param clientAuth whether a client must present a certificate that the CA signed */
+public record TlsConfig(
+        boolean enabled,
+        Optional<Path> certificate,
+        Optional<Path> key,
+        Optional<Path> ca,
+        boolean clientAuth,
+        PlainConnections plain) {
+    /** Whether the port takes connections with and without TLS. */
+    public boolean isChangingOver() {
+        return enabled && plain != PlainConnections.REFUSED;
+    }
+
+    public boolean takesPlain() {
+        return !enabled || plain != PlainConnections.REFUSED;
+    }
+
+    public boolean callsPlainly() {
+        return !enabled || plain == PlainConnections.USED;
+    }
+
+    /** Of URLs that name none. */
+    public String scheme() {
+        return callsPlainly() ? "http" : "https";
+    }
+}

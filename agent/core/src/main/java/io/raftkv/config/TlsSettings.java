@@ -1,0 +1,154 @@
+package io.raftkv.config;
+
+import io.raftkv.tls.CertificateChain;
+import io.raftkv.tls.CertificateDefectSeverity;
+import io.raftkv.tls.CertificateValidation;
+import io.raftkv.tls.PeerName;
+import io.raftkv.tls.PemFiles;
+import io.raftkv.tls.PlainConnections;
+import io.raftkv.tls.PortFiles;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** One of the two TLS sections. A setup that cannot work is an error; the agent never falls back to plain text. */
+record TlsSettings(
+        ConfigKey<Boolean> enabled,
+        ConfigKey<Path> certificate,
+        ConfigKey<Path> key,
+        ConfigKey<Path> ca,
+        ConfigKey<Boolean> clientAuth,
+        ConfigKey<String> plain) {
+    static final TlsSettings HTTP = new TlsSettings(
+            ConfigKeys.TLS_ENABLED,
+            ConfigKeys.TLS_CERTIFICATE,
+            ConfigKeys.TLS_KEY,
+            ConfigKeys.TLS_CA,
+            ConfigKeys.TLS_CLIENT_AUTH,
+            ConfigKeys.TLS_PLAIN);
+    static final TlsSettings RAFT = new TlsSettings(
+            ConfigKeys.RAFT_TLS_ENABLED,
+            ConfigKeys.RAFT_TLS_CERTIFICATE,
+            ConfigKeys.RAFT_TLS_KEY,
+            ConfigKeys.RAFT_TLS_CA,
+            ConfigKeys.RAFT_TLS_CLIENT_AUTH,
+            ConfigKeys.RAFT_TLS_PLAIN);
+
+    TlsConfig read(Settings settings) {
+        TlsConfig tls = new TlsConfig(
+                settings.value(enabled),
+                settings.optional(certificate),
+                settings.optional(key),
+                settings.optional(ca),
+                settings.value(clientAuth),
+                PlainConnections.valueOf(settings.value(plain).toUpperCase(Locale.ROOT)));
+        if (!tls.enabled()) {
+            refuseHalfSet(settings, certificate);
+            refuseHalfSet(settings, key);
+            refuseHalfSet(settings, ca);
+            refuseHalfSet(settings, plain);
+            return tls;
+        }
+        require(settings, certificate, tls.certificate());
+        require(settings, key, tls.key());
+        if (tls.clientAuth()) {
+            require(settings, ca, tls.ca());
+        } else if (this.equals(RAFT)) {
+            settings.problem(clientAuth, "must stay true: members always authenticate to each other");
+        }
+        Optional<List<X509Certificate>> chain =
+                tls.certificate().flatMap(file -> readable(settings, certificate, file, PemFiles::certificates));
+        Optional<PrivateKey> secret = tls.key().flatMap(file -> readable(settings, key, file, PemFiles::privateKey));
+        Optional<List<X509Certificate>> authorities =
+                tls.ca().flatMap(file -> readable(settings, ca, file, PemFiles::certificates));
+        boolean inForce = this.equals(HTTP) || settings.value(ConfigKeys.RAFT_ENABLED);
+        if (inForce && chain.isPresent()) {
+            checkCertificate(settings, tls, chain.get(), secret, authorities);
+        }
+        return tls;
+    }
+
+    /** @param advertised {@code host:port} of this node's Raft port */
+    static Optional<PeerName> peerName(Settings settings, String advertised) {
+        Optional<PeerName> peerName = settings.optional(ConfigKeys.RAFT_TLS_PEER_NAME)
+                .map(name -> new PeerName(name, advertised.replaceFirst(":[0-9]*$", "")));
+        if (!settings.value(RAFT.enabled)) {
+            RAFT.refuseHalfSet(settings, ConfigKeys.RAFT_TLS_PEER_NAME);
+        } else if (peerName.isPresent() && settings.value(ConfigKeys.RAFT_ENABLED)) {
+            settings.optional(RAFT.certificate).ifPresent(file -> requireName(settings, peerName.get(), file));
+        }
+        return peerName;
+    }
+
+    private static void requireName(Settings settings, PeerName name, Path file) {
+        try {
+            name.objectionTo(CertificateChain.of(PemFiles.certificates(file)).leaf())
+                    .ifPresent(objection -> settings.problem(RAFT.certificate, file + " " + objection));
+        } catch (IOException reportedWithItsKey) {
+            // The section was read before.
+        }
+    }
+
+    private void refuseHalfSet(Settings settings, ConfigKey<?> part) {
+        if (settings.isSet(part)) {
+            settings.problem(part, "is set, but " + enabled.name() + " is false: connections would not be encrypted");
+        }
+    }
+
+    private void require(Settings settings, ConfigKey<Path> part, Optional<Path> value) {
+        if (value.isEmpty() && !settings.isSet(part)) {
+            settings.problem(part, "must be set because " + enabled.name() + " is true");
+        }
+    }
+
+    /** Reports fatal defects under their keys. Warnings depend on the whole configuration: see {@link TlsPorts}. */
+    private void checkCertificate(
+            Settings settings,
+            TlsConfig tls,
+            List<X509Certificate> unsorted,
+            Optional<PrivateKey> secret,
+            Optional<List<X509Certificate>> authorities) {
+        Path file = tls.certificate().orElseThrow();
+        Path keyFile = tls.key().orElse(file);
+        Optional<CertificateChain> matching = secret.flatMap(found -> CertificateChain.of(unsorted, found));
+        if (secret.isPresent() && matching.isEmpty()) {
+            settings.problem(key, PemFiles.keyMismatch(file, keyFile));
+        }
+        PortFiles files = this.equals(RAFT) && authorities.isPresent()
+                ? PortFiles.ofMembers(file, keyFile, tls.ca().orElseThrow(), Optional.empty())
+                : PortFiles.ofHttp(file, keyFile, tls.ca());
+        CertificateChain chain = matching.orElseGet(() -> CertificateChain.of(unsorted));
+        CertificateValidation.defects(files, chain, authorities.orElse(List.of())).stream()
+                .filter(defect -> defect.severity() == CertificateDefectSeverity.FATAL)
+                .forEach(defect -> settings.problem(certificate, defect.message()));
+    }
+
+    private static <T> Optional<T> readable(Settings settings, ConfigKey<Path> part, Path file, PemReader<T> reader) {
+        try {
+            return Optional.of(reader.read(file));
+        } catch (NoSuchFileException e) {
+            settings.problem(part, "cannot read " + file + ": no such file");
+        } catch (AccessDeniedException e) {
+            settings.problem(part, "cannot read " + file + ": permission denied");
+        } catch (FileSystemException e) {
+            settings.problem(part, "cannot read " + file + ": " + e);
+        } catch (IOException e) {
+            String reason = String.valueOf(e.getMessage());
+            settings.problem(part, reason.contains(file.toString()) ? reason : "cannot read " + file + ": " + reason);
+        }
+        return Optional.empty();
+    }
+
+    /** Its messages name the file. */
+    @FunctionalInterface
+    private interface PemReader<T> {
+        T read(Path file) throws IOException;
+    }
+}

@@ -1,0 +1,252 @@
+package io.raftkv.datadir;
+
+import io.raftkv.api.AgentExitCode;
+import io.raftkv.api.OfflineException;
+import io.raftkv.disk.Disk;
+import io.raftkv.util.Check;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.GroupPrincipal;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
+import java.nio.file.attribute.UserPrincipalLookupService;
+import java.nio.file.attribute.UserPrincipalNotFoundException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The files of this machine, with the rights of this user. What is created, renamed or deleted is forced to the disk when
+ * a method returns.
+ */
+public class LocalFiles implements FileView {
+    /** The file that an agent holds a lock on while it runs ({@code agent/docs/data-directory.md}). */
+    static final String LOCK_FILE = "LOCK";
+
+    private final Disk disk;
+
+    public LocalFiles(Disk disk) {
+        this.disk = disk;
+    }
+
+    @Override
+    public boolean exists(Path path) throws IOException {
+        return disk.exists(path);
+    }
+
+    @Override
+    public boolean isMountPoint(Path directory) throws IOException {
+        return MountPoints.parse(Files.readString(Path.of(MountPoints.FILE))).has(directory.toRealPath());
+    }
+
+    @Override
+    public Optional<Path> linkTarget(Path path) throws IOException {
+        return Files.isSymbolicLink(path) ? Optional.of(path.toRealPath()) : Optional.empty();
+    }
+
+    @Override
+    public long usableBytes(Path path) throws IOException {
+        Path there = path;
+        while (!disk.exists(there)) {
+            there = there.getParent();
+        }
+        return disk.usableBytes(there);
+    }
+
+    /** Whatever the umask is, the user of the service can enter them. */
+    void createDirectories(Path directory) throws IOException {
+        List<Path> missing = new ArrayList<>();
+        for (Path at = directory.toAbsolutePath(); at != null && !disk.exists(at); at = at.getParent()) {
+            missing.add(at);
+        }
+        disk.createDirectories(directory);
+        for (Path created : missing) {
+            setMode(created, "rwxr-xr-x");
+        }
+    }
+
+    void setMode(Path path, String mode) throws IOException {
+        Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(mode));
+    }
+
+    /** Creates one that nobody else may look into. */
+    void createPrivateDirectory(Path directory) throws IOException {
+        disk.createDirectories(directory);
+        setMode(directory, "rwx------");
+    }
+
+    /**
+     * Renames a directory and replaces nothing.
+     *
+     * @throws IOException if it cannot be renamed, as a mount point; then nothing was changed
+     */
+    void rename(Path from, Path to) throws IOException {
+        if (disk.exists(to)) {
+            throw new FileAlreadyExistsException(to.toString());
+        }
+        disk.rename(from, to);
+        disk.syncDirectory(to.getParent());
+        if (!from.getParent().equals(to.getParent())) {
+            disk.syncDirectory(from.getParent());
+        }
+    }
+
+    @Override
+    public boolean hasContents(Path directory, Set<String> except) throws IOException {
+        return !contents(directory, except).isEmpty();
+    }
+
+    @Override
+    public long usedBytes(Path directory) throws IOException {
+        long bytes = 0;
+        for (Path path : disk.list(directory)) {
+            bytes += disk.isDirectory(path) ? usedBytes(path) : Files.size(path);
+        }
+        return bytes;
+    }
+
+    private List<Path> contents(Path directory, Set<String> except) throws IOException {
+        return disk.list(directory).stream()
+                .filter(path -> !except.contains(path.getFileName().toString()))
+                .toList();
+    }
+
+    /**
+     * Moves what is in one directory into another one of the same file system, one after the other, and replaces
+     * nothing. After a failure some are here and some there; repeated, it moves the rest.
+     *
+     * @param except names that stay
+     */
+    void moveContents(Path from, Path to, Set<String> except) throws IOException {
+        for (Path path : contents(from, except)) {
+            Path target = to.resolve(path.getFileName());
+            if (disk.exists(target)) {
+                throw new FileAlreadyExistsException(target.toString());
+            }
+            disk.rename(path, target);
+        }
+        disk.syncDirectory(to);
+        disk.syncDirectory(from);
+    }
+
+    /** @throws IOException if something is in it */
+    void removeEmpty(Path directory) throws IOException {
+        disk.delete(directory);
+        disk.syncDirectory(directory.getParent());
+    }
+
+    /** Deletes what an operation may delete, if it exists. */
+    void deleteTree(Path directory) throws IOException {
+        Check.argument(DataPlace.mayBeDeleted(directory), "an operation must not delete %s", directory);
+        disk.deleteTree(directory);
+        if (disk.isDirectory(directory.getParent())) {
+            disk.syncDirectory(directory.getParent());
+        }
+    }
+
+    /**
+     * Gives a new tree to whom the data directory belongs, with its mode; where there is none, to the service's account
+     * if there is one.
+     */
+    void giveToOwnerOf(Path dataDirectory, Path tree) throws IOException {
+        Ownership.forDirectory(dataDirectory).applyTo(tree);
+        Files.setPosixFilePermissions(tree, Ownership.modeFor(dataDirectory));
+    }
+
+    /**
+     * Keeps every agent off a data directory until that is closed. Nothing is created in it, and it need not exist.
+     *
+     * @throws OfflineException if an agent is using it
+     */
+    Closeable claim(Path dataDirectory) throws IOException {
+        Path file = dataDirectory.resolve(LOCK_FILE);
+        if (!Files.exists(file)) {
+            return () -> {};
+        }
+        FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
+        if (!isFree(channel)) {
+            channel.close();
+            throw new OfflineException(
+                    AgentExitCode.IN_USE,
+                    "an agent is using " + dataDirectory,
+                    "stop it first, e.g. systemctl stop raftkv");
+        }
+        return channel;
+    }
+
+    private static boolean isFree(FileChannel channel) throws IOException {
+        try {
+            return channel.tryLock() != null;
+        } catch (OverlappingFileLockException heldByThisProcess) {
+            return false;
+        }
+    }
+
+    /** Whom restored files belong to: an agent that cannot write its files does not start. */
+    record Ownership(UserPrincipal user, GroupPrincipal group) {
+        private static final String SERVICE_ACCOUNT = "raftkv";
+
+        /** That of the directory as it was; of a new one the service's account if there is one, else the parent's. */
+        static Ownership forDirectory(Path directory) throws IOException {
+            if (Files.exists(directory)) {
+                return of(directory);
+            }
+            UserPrincipalLookupService accounts = directory.getFileSystem().getUserPrincipalLookupService();
+            try {
+                return new Ownership(
+                        accounts.lookupPrincipalByName(SERVICE_ACCOUNT),
+                        accounts.lookupPrincipalByGroupName(SERVICE_ACCOUNT));
+            } catch (UserPrincipalNotFoundException e) {
+                return of(directory.getParent());
+            }
+        }
+
+        /** A directory that replaces another one gets the same permissions. */
+        static Set<PosixFilePermission> modeFor(Path directory) throws IOException {
+            return Files.exists(directory)
+                    ? Files.getPosixFilePermissions(directory)
+                    : PosixFilePermissions.fromString("rwxr-x---");
+        }
+
+        private static Ownership of(Path path) throws IOException {
+            PosixFileAttributes attributes = Files.readAttributes(path, PosixFileAttributes.class);
+            return new Ownership(attributes.owner(), attributes.group());
+        }
+
+        /** @throws IOException if this user may not give files away and they would belong to the wrong one */
+        void applyTo(Path tree) throws IOException {
+            try (Stream<Path> paths = Files.walk(tree)) {
+                for (Path path : (Iterable<Path>) paths::iterator) {
+                    if (of(path).equals(this)) {
+                        continue;
+                    }
+                    try {
+                        PosixFileAttributeView view = Files.getFileAttributeView(
+                                path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+                        view.setOwner(user);
+                        view.setGroup(group);
+                    } catch (FileSystemException e) {
+                        throw new IOException(
+                                "cannot change the owner of " + path + " to " + user + ":" + group
+                                        + "; run this as root or as "
+                                        + user,
+                                e);
+                    }
+                }
+            }
+        }
+    }
+}

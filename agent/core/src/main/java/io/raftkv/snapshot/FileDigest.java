@@ -1,0 +1,41 @@
+package io.raftkv.snapshot;
+
+import io.raftkv.disk.Disk;
+import io.raftkv.disk.DiskFile;
+import io.raftkv.util.Sha256;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.function.IntConsumer;
+
+/** SHA-256 of files, as 64 lower-case hexadecimal digits. */
+public final class FileDigest {
+    private static final int BUFFER_BYTES = 256 << 10;
+
+    private FileDigest() {}
+
+    public static String sha256(Disk disk, Path path) throws IOException {
+        return sha256(disk, path, bytes -> {});
+    }
+
+    /** @param pace hears of each piece that was read, and may take its time */
+    static String sha256(Disk disk, Path path, IntConsumer pace) throws IOException {
+        MessageDigest digest = Sha256.start();
+        try (DiskFile file = disk.openForReading(path)) {
+            ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
+            long position = 0;
+            while (file.read(buffer.clear(), position) > 0) {
+                position += buffer.position();
+                digest.update(buffer.flip());
+                pace.accept(buffer.limit());
+            }
+        }
+        return HexFormat.of().formatHex(digest.digest());
+    }
+
+    public static String sha256(byte[] bytes) {
+        return Sha256.of(bytes);
+    }
+}

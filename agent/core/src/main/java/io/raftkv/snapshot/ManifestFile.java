@@ -1,0 +1,132 @@
+package io.raftkv.snapshot;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
+import io.raftkv.api.Json;
+import io.raftkv.disk.Disk;
+import io.raftkv.disk.DiskFile;
+import io.raftkv.util.Checksum;
+import io.raftkv.util.InvariantViolation;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads and writes manifests. A manifest may come from an archive made by anybody, so its content is not trusted. */
+public final class ManifestFile {
+    /** Far larger than any real manifest, far too small to cause problems. */
+    private static final long LARGEST_BYTES = 64 << 20;
+
+    /**
+     * The end of a file with a checksum: a CRC32C over every byte before the comma. What stands in front of it is what
+     * readers of version 1 have always read.
+     */
+    private static final Pattern CHECKSUM = Pattern.compile(",\n  \"manifest_crc32c\" : \"([0-9a-f]{8})\"\n\\}\n?$");
+
+    private static final String CHECKSUM_FIELD = "\"manifest_crc32c\"";
+
+    private static final ObjectWriter WRITER = Json.mapper().writerWithDefaultPrettyPrinter();
+    private static final ObjectReader READER = Json.mapper()
+            .readerFor(SnapshotManifest.class)
+            .with(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
+            .with(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
+
+    private ManifestFile() {}
+
+    public static byte[] encode(SnapshotManifest manifest) {
+        try {
+            String json = WRITER.writeValueAsString(manifest);
+            // Without the line and the brace that end it.
+            String body = json.substring(0, json.length() - 2);
+            return (body + ",\n  " + CHECKSUM_FIELD + " : \"" + Checksum.of(body) + "\"\n}\n")
+                    .getBytes(StandardCharsets.UTF_8);
+        } catch (JsonProcessingException e) {
+            throw new InvariantViolation("cannot serialize the manifest", e);
+        }
+    }
+
+    /**
+     * @param origin where the bytes came from, for the message
+     * @throws SnapshotInvalidException unless they are a manifest of a version that this program reads
+     */
+    public static SnapshotManifest decode(Path origin, byte[] json) throws SnapshotInvalidException {
+        try {
+            SnapshotManifest manifest = READER.readValue(json);
+            if (manifest == null) {
+                throw new SnapshotInvalidException(origin, "the manifest is empty");
+            }
+            requireChecksum(origin, new String(json, StandardCharsets.UTF_8));
+            return manifest;
+        } catch (SnapshotInvalidException e) {
+            throw e;
+        } catch (IOException e) {
+            throw new SnapshotInvalidException(origin, "the manifest " + fault(e));
+        }
+    }
+
+    /**
+     * What is wrong with JSON that was to be a manifest, as the end of a sentence. What the parser says helps nobody, unless
+     * it came as far as our own checks.
+     */
+    public static String fault(IOException unread) {
+        return unread instanceof ValueInstantiationException checked && checked.getCause() != null
+                ? "is not valid: " + checked.getCause().getMessage()
+                : "is corrupt";
+    }
+
+    /** A manifest of an earlier program has none. */
+    private static void requireChecksum(Path origin, String text) throws SnapshotInvalidException {
+        Matcher end = CHECKSUM.matcher(text);
+        if (!end.find()) {
+            if (text.contains(CHECKSUM_FIELD)) {
+                throw new SnapshotInvalidException(origin, "the manifest was edited: it must end with its checksum");
+            }
+            return;
+        }
+        String computed = Checksum.of(text.substring(0, end.start()));
+        if (!computed.equals(end.group(1))) {
+            throw new SnapshotInvalidException(
+                    origin,
+                    "the manifest is corrupt or was edited: its checksum is " + end.group(1) + ", computed "
+                            + computed);
+        }
+    }
+
+    /** @throws SnapshotInvalidException if {@code snapshot} holds no manifest that this program reads */
+    public static SnapshotManifest read(Disk disk, Path snapshot) throws IOException {
+        return decode(snapshot, readBytes(disk, snapshot));
+    }
+
+    static byte[] readBytes(Disk disk, Path snapshot) throws IOException {
+        try (DiskFile file = disk.openForReading(snapshot.resolve(SnapshotManifest.FILE_NAME))) {
+            long sizeBytes = file.size();
+            if (sizeBytes > LARGEST_BYTES) {
+                throw new SnapshotInvalidException(snapshot, "the manifest has " + sizeBytes + " bytes");
+            }
+            ByteBuffer content = ByteBuffer.allocate((int) sizeBytes);
+            while (content.hasRemaining() && file.read(content, content.position()) > 0) {
+                continue;
+            }
+            if (content.hasRemaining()) {
+                throw new SnapshotInvalidException(snapshot, "the manifest became shorter while it was being read");
+            }
+            return content.array();
+        } catch (NoSuchFileException e) {
+            throw new SnapshotInvalidException(snapshot, "it has no " + SnapshotManifest.FILE_NAME);
+        }
+    }
+
+    /** Writes and forces the manifest; the directory is the caller's to force. */
+    public static void write(Disk disk, Path snapshot, byte[] encoded) throws IOException {
+        try (DiskFile file = disk.create(snapshot.resolve(SnapshotManifest.FILE_NAME))) {
+            file.write(ByteBuffer.wrap(encoded), 0);
+            file.force();
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.raftkv.snapshot;
+
+import io.raftkv.command.LogPosition;
+import io.raftkv.command.StateHeader;
+import io.raftkv.util.Check;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * {@code MANIFEST.json} of a snapshot, see {@code agent/docs/formats/snapshot.md}.
+ *
+ * @param formatVersion of snapshot and manifest
+ * @param epoch of the log that the applied index belongs to
+ * @param index the applied index of the data, read from the checkpoint itself
+ * @param members of the cluster when it was made: whom a founder asks before it founds
+ * @param stateHash 32 hexadecimal digits
+ * @param files every other file of the snapshot
+ * @param createdBy the node and program that made it, for people
+ */
+public record SnapshotManifest(
+        int formatVersion,
+        UUID clusterId,
+        long epoch,
+        long index,
+        long term,
+        long revision,
+        long stampMillis,
+        long keyCount,
+        long dataBytes,
+        String stateHash,
+        List<SnapshotMember> members,
+        List<SnapshotFileEntry> files,
+        long createdMillis,
+        String createdBy) {
+    /** Of a state that has never had a key with an end, or a session. */
+    public static final int FORMAT_VERSION_FIRST = 1;
+    /** The same fields; the number keeps programs away that would misread such keys. */
+    public static final int FORMAT_VERSION = 2;
+
+    public static final String FILE_NAME = "MANIFEST.json";
+
+    public SnapshotManifest {
+        Check.argument(
+                formatVersion >= FORMAT_VERSION_FIRST && formatVersion <= FORMAT_VERSION,
+                "format version %s, supported versions are %s to %s",
+                formatVersion,
+                FORMAT_VERSION_FIRST,
+                FORMAT_VERSION);
+        Objects.requireNonNull(clusterId, "cluster ID");
+        Check.argument(epoch >= 0 && index >= 0 && term >= 0, "negative position: %s/%s/%s", epoch, term, index);
+        Check.argument(revision >= 0 && keyCount >= 0 && dataBytes >= 0, "negative count");
+        Check.argument(stateHash != null && stateHash.matches("[0-9a-f]{32}"), "not a state hash: %s", stateHash);
+        members = List.copyOf(members);
+        files = List.copyOf(files);
+        Set<String> names = new HashSet<>();
+        for (SnapshotFileEntry file : files) {
+            Check.argument(names.add(file.name()), "file listed twice: %s", file.name());
+        }
+    }
+
+    public LogPosition position() {
+        return new LogPosition(term, index);
+    }
+
+    /** The same data, described for a group with this cluster id, epoch and members. */
+    public SnapshotManifest within(UUID ofCluster, long ofEpoch, List<SnapshotMember> withMembers) {
+        return new SnapshotManifest(
+                formatVersion,
+                ofCluster,
+                ofEpoch,
+                index,
+                term,
+                revision,
+                stampMillis,
+                keyCount,
+                dataBytes,
+                stateHash,
+                withMembers,
+                files,
+                createdMillis,
+                createdBy);
+    }
+
+    /** Bytes of all files but the manifest itself. */
+    public long sizeBytes() {
+        return files.stream().mapToLong(SnapshotFileEntry::sizeBytes).sum();
+    }
+
+    /** The first difference between this manifest and the state that it describes, if there is one. */
+    public Optional<String> contradiction(StateHeader header) {
+        if (!header.applied().equals(position())) {
+            return Optional.of("the manifest says " + position() + ", but the state is at " + header.applied());
+        }
+        if (header.revision() != revision || header.keyCount() != keyCount || header.dataBytes() != dataBytes) {
+            return Optional.of("revision, key count or data size differ between manifest and state");
+        }
+        if (!header.hash().toHex().equals(stateHash)) {
+            return Optional.of("the manifest says state hash " + stateHash + ", but the state has "
+                    + header.hash().toHex());
+        }
+        return Optional.empty();
+    }
+}

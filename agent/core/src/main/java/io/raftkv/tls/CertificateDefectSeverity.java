@@ -1,0 +1,10 @@
+package io.raftkv.tls;
+
+/** The effect on a start and on {@code --validate}. */
+public enum CertificateDefectSeverity {
+    /** The node does not start. New checks must not use this, or an upgrade could stop a working node. */
+    FATAL,
+    WARNING,
+    /** Not reported, because it is normal for a standalone node, whose clients choose their own CAs and names. */
+    IGNORED
+}

@@ -1,0 +1,210 @@
+package io.raftkv.tls;
+
+import io.raftkv.disk.TextEncodingException;
+import io.raftkv.disk.TextFile;
+import io.raftkv.util.InvariantViolation;
+import io.raftkv.util.Sha256;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.Signature;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Certificates and private keys in PEM (RFC 7468). What stands around the blocks of a file is passed over. Messages
+ * name the file and what would be right.
+ */
+public final class PemFiles {
+    private static final Pattern BLOCK =
+            Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
+    private static final List<String> CERTIFICATES = List.of("CERTIFICATE", "X509 CERTIFICATE", "PKCS7");
+    private static final String ENCRYPTED = "ENCRYPTED";
+    private static final String CONVERT = "convert the key with openssl pkcs8 -topk8 -nocrypt";
+    private static final int LINE_CHARS = 64;
+    private static final List<String> KEY_ALGORITHMS = List.of("RSA", "EC", "Ed25519");
+
+    private PemFiles() {}
+
+    /** Returns a file's certificates in the file's order. {@link CertificateChain} sorts them. */
+    public static List<X509Certificate> certificates(Path file) throws IOException {
+        return certificates(file, TextFile.bytes(file));
+    }
+
+    /** @param saved what the file holds, which may be on another machine */
+    public static List<X509Certificate> certificates(Path file, byte[] saved) throws IOException {
+        List<Block> blocks = blocks(file, saved);
+        List<X509Certificate> certificates = new ArrayList<>();
+        try {
+            if (blocks.isEmpty() && saved.length > 0 && saved[0] == Der.SEQUENCE) {
+                certificates.addAll(parseCertificates(saved));
+            }
+            for (Block block : blocks) {
+                if (CERTIFICATES.contains(block.label())) {
+                    certificates.addAll(
+                            parseCertificates(Base64.getMimeDecoder().decode(block.body())));
+                }
+            }
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            throw new IOException(file + " contains a corrupt certificate: " + e.getMessage(), e);
+        }
+        if (certificates.isEmpty()) {
+            List<String> labels = blocks.stream().map(Block::label).distinct().toList();
+            throw new IOException(file + " contains no PEM certificate"
+                    + (labels.isEmpty() ? "" : ", only: " + String.join(", ", labels)));
+        }
+        return certificates;
+    }
+
+    private static List<X509Certificate> parseCertificates(byte[] der) throws GeneralSecurityException {
+        return CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(der)).stream()
+                .map(X509Certificate.class::cast)
+                .toList();
+    }
+
+    /** The first private key of a file: PKCS #8, or the older forms of RSA (PKCS #1) and EC (SEC 1). */
+    public static PrivateKey privateKey(Path file) throws IOException {
+        for (Block block : blocks(file, TextFile.bytes(file))) {
+            if (!block.label().endsWith("PRIVATE KEY")) {
+                continue;
+            }
+            if (block.text().contains(ENCRYPTED)) {
+                throw new IOException(file + " contains an encrypted key, which the agent cannot decrypt: " + CONVERT);
+            }
+            try {
+                byte[] key = Base64.getMimeDecoder().decode(block.body());
+                return decoded(
+                        file,
+                        switch (block.label()) {
+                            case "RSA PRIVATE KEY" -> Pkcs8.ofRsa(key);
+                            case "EC PRIVATE KEY" -> Pkcs8.ofEc(key);
+                            default -> key;
+                        });
+            } catch (IllegalArgumentException e) {
+                throw new IOException(file + " is corrupt: its key cannot be decoded: " + e.getMessage(), e);
+            }
+        }
+        throw new IOException(file + " contains no private key (BEGIN PRIVATE KEY, PKCS #8); " + CONVERT);
+    }
+
+    /** Returns a message if a block has no END line. The methods above skip such a block. */
+    static Optional<String> truncation(Path file) throws IOException {
+        String text = new String(TextFile.bytes(file), StandardCharsets.ISO_8859_1);
+        return BLOCK.matcher(text).replaceAll("").contains("-----BEGIN")
+                ? Optional.of(file + " is not complete: a block in it has no END line")
+                : Optional.empty();
+    }
+
+    /** Returns the message for a private key that matches none of a file's certificates. */
+    public static String keyMismatch(Path certificate, Path key) {
+        return key + " does not belong to the certificate in " + certificate
+                + ": use the key with which that certificate was requested";
+    }
+
+    public static String text(X509Certificate certificate) {
+        return text("CERTIFICATE", encoded(certificate));
+    }
+
+    public static String text(PrivateKey key) {
+        return text("PRIVATE KEY", key.getEncoded());
+    }
+
+    /** The SHA-256 of a certificate, as {@code openssl x509 -fingerprint -sha256} computes it. */
+    public static String fingerprint(X509Certificate certificate) {
+        return Sha256.of(encoded(certificate));
+    }
+
+    private static String text(String label, byte[] content) {
+        String body = Base64.getMimeEncoder(LINE_CHARS, new byte[] {'\n'}).encodeToString(content);
+        return "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n";
+    }
+
+    private static byte[] encoded(X509Certificate certificate) {
+        try {
+            return certificate.getEncoded();
+        } catch (GeneralSecurityException e) {
+            throw new InvariantViolation("cannot encode the certificate", e);
+        }
+    }
+
+    /** Whether a certificate was made for this key. */
+    public static boolean isPair(X509Certificate certificate, PrivateKey key) {
+        String algorithm = switch (key.getAlgorithm()) {
+            case "RSA" -> "SHA256withRSA";
+            case "EC" -> "SHA256withECDSA";
+            default -> key.getAlgorithm();
+        };
+        byte[] probe = {1, 2, 3};
+        try {
+            Signature signature = Signature.getInstance(algorithm);
+            signature.initSign(key);
+            signature.update(probe);
+            byte[] signed = signature.sign();
+            signature.initVerify(certificate.getPublicKey());
+            signature.update(probe);
+            return signature.verify(signed);
+        } catch (GeneralSecurityException e) {
+            // Keys of different kinds cannot even be compared.
+            return false;
+        }
+    }
+
+    /** Whether one of these authorities signed a certificate. */
+    public static boolean isSigned(X509Certificate certificate, List<X509Certificate> authorities) {
+        for (X509Certificate authority : authorities) {
+            try {
+                certificate.verify(authority.getPublicKey());
+                return true;
+            } catch (GeneralSecurityException e) {
+                // Another one may have signed it.
+                continue;
+            }
+        }
+        return false;
+    }
+
+    private static PrivateKey decoded(Path file, byte[] encoded) throws IOException {
+        for (String algorithm : KEY_ALGORITHMS) {
+            try {
+                return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));
+            } catch (GeneralSecurityException e) {
+                // Another algorithm's key: PKCS #8 names it inside, the JDK wants it named outside.
+                continue;
+            }
+        }
+        throw new IOException(file + " contains a key of an unsupported type; supported types are "
+                + String.join(", ", KEY_ALGORITHMS));
+    }
+
+    private static List<Block> blocks(Path file, byte[] content) throws IOException {
+        ForeignFormats.reject(file, content);
+        String text;
+        try {
+            text = TextFile.decode(file.toString(), content);
+        } catch (TextEncodingException e) {
+            // The blocks are ASCII. Only the notes around them can be in another encoding, and nobody reads those.
+            text = new String(content, StandardCharsets.ISO_8859_1);
+        }
+        // Values copied from JSON or an environment variable have escaped line breaks. Base64 has no backslash.
+        return BLOCK.matcher(text.replace("\\r", "\r").replace("\\n", "\n"))
+                .results()
+                .map(found -> new Block(found.group(1), found.group(2), found.group()))
+                .toList();
+    }
+
+    /**
+     * @param body between the first and the last line
+     * @param text all of it
+     */
+    private record Block(String label, String body, String text) {}
+}

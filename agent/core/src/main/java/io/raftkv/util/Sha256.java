@@ -1,0 +1,36 @@
+package io.raftkv.util;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+
+/** A SHA-256 being computed over what streams by. */
+public final class Sha256 {
+    private final MessageDigest digest = start();
+
+    public static MessageDigest start() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new InvariantViolation("SHA-256 is unavailable", e);
+        }
+    }
+
+    /** 64 lower-case hexadecimal digits. */
+    public static String of(byte[] bytes) {
+        return HexFormat.of().formatHex(start().digest(bytes));
+    }
+
+    public void update(byte[] bytes, int length) {
+        update(bytes, 0, length);
+    }
+
+    public void update(byte[] bytes, int offset, int length) {
+        digest.update(bytes, offset, length);
+    }
+
+    /** 64 lower-case hexadecimal digits; ends the computation. */
+    public String hex() {
+        return HexFormat.of().formatHex(digest.digest());
+    }
+}

@@ -1,6 +1,0 @@
-package io.raftkv.api;
-
-import java.util.List;
-
-/** @param revision after the batch */
-public record BatchResponse(long revision, List<BatchOperationResult> results) {}

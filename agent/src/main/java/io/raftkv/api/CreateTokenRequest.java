@@ -1,6 +1,0 @@
-package io.raftkv.api;
-
-import java.util.List;
-
-/** {@code POST /admin/tokens}. */
-public record CreateTokenRequest(String name, String sha256, List<Grant> grants, Long expiresMs) {}

@@ -1,4 +1,0 @@
-package io.raftkv.api;
-
-/** JWTs with this {@code sub} are refused unless they were issued later; under {@code denied/<name>}. */
-public record JwtRevocation(String name, long beforeMs) {}

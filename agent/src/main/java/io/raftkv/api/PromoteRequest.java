@@ -1,4 +1,0 @@
-package io.raftkv.api;
-
-/** {@code POST /cluster/promote}. */
-public record PromoteRequest(String nodeId) {}

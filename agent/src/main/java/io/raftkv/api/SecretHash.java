@@ -1,4 +1,0 @@
-package io.raftkv.api;
-
-/** @param untilMs {@code null} unless a newer secret replaces it */
-public record SecretHash(String sha256, long sinceMs, Long untilMs) {}

@@ -1,6 +1,0 @@
-package io.raftkv.api;
-
-import java.util.List;
-
-/** @param hasMore if so, pass the last id as {@code after} */
-public record SessionsResponse(List<SessionResponse> sessions, boolean hasMore) {}

@@ -1,4 +1,0 @@
-package io.raftkv.api;
-
-/** The answer to every change of a token. @param revision see {@link TokensResponse} */
-public record TokenChangeResponse(String name, long revision) {}

@@ -1,4 +1,0 @@
-package io.raftkv.api;
-
-/** {@code POST /cluster/transfer}; without a node id, the voter with the newest log is chosen. */
-public record TransferRequest(String nodeId) {}

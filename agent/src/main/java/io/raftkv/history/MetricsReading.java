@@ -1,0 +1,69 @@
+package io.raftkv.history;
+
+import io.raftkv.api.history.HistoryMetric;
+import io.raftkv.api.history.HistoryResolution;
+import io.raftkv.api.history.HistorySample;
+import io.raftkv.metrics.Observations;
+import io.raftkv.node.member.PeerStats;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Everything at one moment.
+ *
+ * @param figures counts since the agent started, and states
+ * @param times what was observed since the agent started
+ */
+record MetricsReading(
+        long nanos,
+        long cpuNanos,
+        Map<HistoryMetric, Long> figures,
+        Map<HistoryMetric, Observations> times,
+        List<PeerStats> peers) {
+    /** Before the agent has counted anything. */
+    static MetricsReading atStart(long nanos) {
+        return new MetricsReading(nanos, Readings.processorNanos(), Map.of(), Map.of(), List.of());
+    }
+
+    /** What happened between an earlier reading and this one. */
+    HistorySample since(MetricsReading earlier, Instant time) {
+        long passed = Math.max(1, nanos - earlier.nanos);
+        return HistorySample.of(time, measure -> switch (measure) {
+            // More than a minute has passed if the process stood still.
+            case SECONDS ->
+                Math.min(
+                        Math.round(passed / 1e9),
+                        HistoryResolution.MINUTE.length().toSeconds());
+            case CPU_PERCENT -> Math.round(100.0 * (cpuNanos - earlier.cpuNanos) / passed);
+            case ROUND_TRIP_MICROS -> TimeUnit.NANOSECONDS.toMicros(slowestRoundTrip(earlier));
+            default ->
+                switch (measure.kind()) {
+                    case COUNT -> figures.get(measure) - earlier.figures.getOrDefault(measure, 0L);
+                    case STATE -> figures.get(measure);
+                    case TIME ->
+                        TimeUnit.NANOSECONDS.toMicros(times.get(measure)
+                                .since(earlier.times.getOrDefault(measure, Observations.NONE))
+                                .percentile(Readings.P99));
+                };
+        });
+    }
+
+    /** The mean of a member's heartbeats, which wait for no disk. */
+    private long slowestRoundTrip(MetricsReading earlier) {
+        long slowest = 0;
+        for (PeerStats peer : peers) {
+            long count = peer.heartbeats();
+            long took = peer.heartbeatNanos();
+            for (PeerStats before : earlier.peers) {
+                if (before.id().equals(peer.id())) {
+                    count -= before.heartbeats();
+                    took -= before.heartbeatNanos();
+                }
+            }
+            slowest = Math.max(slowest, count > 0 ? took / count : 0);
+        }
+        return slowest;
+    }
+}

@@ -1,7 +1,0 @@
-package io.raftkv.http;
-
-public record LoopbackResponse(int status, String body) {
-    public boolean isSuccess() {
-        return status / 100 == 2;
-    }
-}

@@ -1,4 +1,0 @@
-package io.raftkv.http;
-
-/** @param index of the condition. @param revision of its key, 0 if that is absent */
-record UnmetBatchCondition(int index, long revision) {}

@@ -1,0 +1,340 @@
+package io.raftkv.http.endpoint;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.command.LogPosition;
+import io.raftkv.http.Exchange;
+import io.raftkv.http.QueryParameters;
+import io.raftkv.metrics.BackupMetrics;
+import io.raftkv.metrics.RunningBackup;
+import io.raftkv.node.NodeService;
+import io.raftkv.node.OutgoingBackup;
+import io.raftkv.node.ParentBackup;
+import io.raftkv.node.ReadConsistency;
+import io.raftkv.util.Daemon;
+import io.raftkv.util.Sha256;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import org.eclipse.jetty.http.HttpField;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.PreEncodedHttpField;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** {@code GET /admin/backup}: only a few at a time, each on its own thread, which waits for its client. */
+public final class BackupEndpoint implements AutoCloseable {
+    /** Each backup reads the disk as fast as its client accepts data, in competition with normal requests. */
+    static final int STREAMS_MAX = 2;
+
+    static final String NAME = "X-Raftkv-Backup-Name";
+    static final String LAST = "X-Raftkv-Backup-Last-Index";
+    static final String CONTENT_BYTES = "X-Raftkv-Backup-Content-Bytes";
+    /** In the trailer: the digest of every byte of the body. */
+    static final String SHA256 = "X-Raftkv-Backup-SHA256";
+
+    private static final String FROM = "from";
+    private static final String OLDEST = "oldest";
+
+    private static final int STALL_SECONDS = 30;
+    private static final int STALL_SECONDS_MAX = 600;
+    private static final int RATE_MAX = 99_999_999;
+    private static final HttpField GZIP = new PreEncodedHttpField(HttpHeader.CONTENT_TYPE, "application/gzip");
+    private static final Logger LOG = LoggerFactory.getLogger(BackupEndpoint.class);
+
+    private final NodeService node;
+    private final BackupMetrics metrics;
+    private final Semaphore places = new Semaphore(STREAMS_MAX);
+    private final ExecutorService threads = new ThreadPoolExecutor(
+            0, STREAMS_MAX + 1, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), Daemon.named("backup"));
+
+    public BackupEndpoint(NodeService node, BackupMetrics metrics) {
+        this.node = node;
+        this.metrics = metrics;
+    }
+
+    void backup(Exchange exchange) {
+        Source source = source(exchange);
+        long bytesPerSecond = 1024L * exchange.parameters().integer("rate", 0, 0, RATE_MAX);
+        Duration stall =
+                Duration.ofSeconds(exchange.parameters().integer("stall", STALL_SECONDS, 1, STALL_SECONDS_MAX));
+        if (!places.tryAcquire()) {
+            throw new ApiException(ErrorCode.OVERLOADED, "this node is already sending " + STREAMS_MAX + " backups");
+        }
+        try {
+            threads.execute(() -> {
+                try (RunningBackup ignored = metrics.running()) {
+                    serve(exchange, source, stall, bytesPerSecond);
+                } finally {
+                    places.release();
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            places.release();
+            throw new ApiException(ErrorCode.NOT_READY, "this node is stopping");
+        }
+    }
+
+    /** Makes what was asked for; takes its time. */
+    private interface Source {
+        OutgoingBackup prepare() throws IOException;
+    }
+
+    private Source source(Exchange exchange) {
+        ReadConsistency consistency = KeyEndpoints.consistency(exchange);
+        Optional<ParentBackup> continued = ContinuedBackup.of(exchange.parameters());
+        Optional<String> from = exchange.parameters().text(FROM);
+        if (from.isEmpty()) {
+            return () -> node.backup(consistency, continued);
+        }
+        if (!from.get().equals(OLDEST)) {
+            throw QueryParameters.bad("query parameter '" + FROM + "' must be " + OLDEST);
+        }
+        if (continued.isPresent()) {
+            throw QueryParameters.bad("query parameter '" + FROM + "' cannot be used for an incremental backup");
+        }
+        return () -> node.pastBackup(consistency);
+    }
+
+    private void serve(Exchange exchange, Source source, Duration stall, long bytesPerSecond) {
+        try (OutgoingBackup backup = source.prepare()) {
+            exchange.responseHeader(new HttpField(NAME, backup.name()));
+            exchange.responseHeader(
+                    new HttpField(LAST, Long.toString(backup.last().index())));
+            exchange.responseHeader(new HttpField(CONTENT_BYTES, Long.toString(backup.contentBytes())));
+            exchange.responseHeader(new HttpField(HttpHeader.TRAILER, SHA256));
+            exchange.responseHeader(new HttpField(
+                    HttpHeader.CONTENT_DISPOSITION, "attachment; filename=\"" + backup.name() + ".tar.gz\""));
+            Response response = exchange.stream(GZIP);
+            if (response != null) {
+                stream(
+                        exchange,
+                        backup,
+                        response,
+                        new StreamedAnswer(response, exchange::disconnect, stall, bytesPerSecond));
+            }
+        } catch (IOException | RuntimeException e) {
+            // Nothing was sent yet: an answer can still say why.
+            metrics.failed();
+            exchange.fail(e);
+        }
+    }
+
+    private void stream(Exchange exchange, OutgoingBackup backup, Response response, StreamedAnswer body) {
+        long begun = System.nanoTime();
+        MessageDigest digest = Sha256.start();
+        response.setTrailersSupplier(() -> HttpFields.build()
+                .put(SHA256, HexFormat.of().formatHex(copy(digest).digest())));
+        // From here to its end, the body itself limits how long a client may stop reading.
+        long idleMillis = exchange.limitIdleness(0);
+        try {
+            DigestOutputStream digested = new DigestOutputStream(body, digest);
+            backup.writeTo(digested);
+            body.finish();
+        } catch (IOException | RuntimeException e) {
+            metrics.failed();
+            LOG.warn(
+                    "backup interrupted name={} bytes={} request_id={} reason={}",
+                    backup.name(),
+                    body.bytes(),
+                    exchange.requestId(),
+                    e.toString());
+            exchange.streamed(body.bytes());
+            exchange.failed(e);
+            return;
+        } finally {
+            exchange.limitIdleness(idleMillis);
+        }
+        metrics.sent(body.bytes());
+        LOG.info(
+                "backup sent name={} last_index={} bytes={} millis={} request_id={}",
+                backup.name(),
+                backup.last().index(),
+                body.bytes(),
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun),
+                exchange.requestId());
+        exchange.streamed(body.bytes());
+        exchange.succeeded();
+    }
+
+    /** The supplier may be asked more than once. */
+    private static MessageDigest copy(MessageDigest digest) {
+        try {
+            return (MessageDigest) digest.clone();
+        } catch (CloneNotSupportedException e) {
+            throw new IllegalStateException("cannot clone the SHA-256 digest", e);
+        }
+    }
+
+    /** Cancels the backups that are being sent. */
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+
+    /** The query parameters of {@code GET /admin/backup} that name the backup to continue: all of them, or none. */
+    static final class ContinuedBackup {
+        private static final String PARENT = "parent";
+        private static final String CLUSTER_ID = "cluster_id";
+        private static final String EPOCH = "epoch";
+        private static final String AFTER_TERM = "after_term";
+        private static final String AFTER_INDEX = "after_index";
+
+        private static final List<String> NAMES = List.of(PARENT, CLUSTER_ID, EPOCH, AFTER_TERM, AFTER_INDEX);
+
+        private ContinuedBackup() {}
+
+        static Optional<ParentBackup> of(QueryParameters parameters) {
+            List<String> missing = new ArrayList<>(NAMES);
+            missing.removeIf(name -> parameters.text(name).isPresent());
+            if (missing.size() == NAMES.size()) {
+                return Optional.empty();
+            }
+            if (!missing.isEmpty()) {
+                String given = NAMES.stream()
+                        .filter(name -> !missing.contains(name))
+                        .findFirst()
+                        .orElseThrow();
+                throw QueryParameters.bad("query parameter '" + given
+                        + "' is for an incremental backup, which also needs " + String.join(", ", missing));
+            }
+            LogPosition last = new LogPosition(count(parameters, AFTER_TERM), count(parameters, AFTER_INDEX));
+            try {
+                return Optional.of(new ParentBackup(
+                        parameters.text(PARENT).orElseThrow(),
+                        UUID.fromString(parameters.text(CLUSTER_ID).orElseThrow()),
+                        count(parameters, EPOCH),
+                        last));
+            } catch (IllegalArgumentException e) {
+                throw QueryParameters.bad("query parameter 'parent' or 'cluster_id': " + e.getMessage());
+            }
+        }
+
+        private static long count(QueryParameters parameters, String name) {
+            return parameters.count(name).orElseThrow();
+        }
+    }
+
+    /**
+     * The body of an answer whose size nobody knows, written by a thread of its own that may wait for the client. Two
+     * buffers, whatever the size: one fills while the client takes the other.
+     */
+    static final class StreamedAnswer extends OutputStream {
+        static final int CHUNK_BYTES = 64 << 10;
+
+        private final Response response;
+        private final Runnable disconnect;
+        private final Duration stall;
+        private final long bytesPerSecond;
+        private final long startNanos = System.nanoTime();
+        private byte[] filling = new byte[CHUNK_BYTES];
+        private byte[] leaving = new byte[CHUNK_BYTES];
+        private int filled;
+        private long bytes;
+        private CompletableFuture<Void> taken = CompletableFuture.completedFuture(null);
+
+        /**
+         * @param disconnect ends the connection, and with it a write that waits
+         * @param stall a client that does not take {@link #CHUNK_BYTES} in this time is given up
+         * @param bytesPerSecond 0 for as fast as it goes
+         */
+        StreamedAnswer(Response response, Runnable disconnect, Duration stall, long bytesPerSecond) {
+            this.response = response;
+            this.disconnect = disconnect;
+            this.stall = stall;
+            this.bytesPerSecond = bytesPerSecond;
+        }
+
+        long bytes() {
+            return bytes;
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            write(new byte[] {(byte) value}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] source, int offset, int length) throws IOException {
+            int done = 0;
+            while (done < length) {
+                int count = Math.min(length - done, CHUNK_BYTES - filled);
+                System.arraycopy(source, offset + done, filling, filled, count);
+                filled += count;
+                done += count;
+                if (filled == CHUNK_BYTES) {
+                    send(false);
+                }
+            }
+        }
+
+        /** Sends what is left and ends the answer; until then the client can tell that it is not whole. */
+        void finish() throws IOException {
+            send(true);
+            awaitTaken();
+        }
+
+        private void send(boolean last) throws IOException {
+            awaitTaken();
+            pace();
+            byte[] full = filling;
+            filling = leaving;
+            leaving = full;
+            ByteBuffer chunk = ByteBuffer.wrap(full, 0, filled);
+            bytes += filled;
+            filled = 0;
+            CompletableFuture<Void> next = new CompletableFuture<>();
+            taken = next;
+            response.write(last, chunk, Callback.from(() -> next.complete(null), next::completeExceptionally));
+        }
+
+        private void awaitTaken() throws IOException {
+            try {
+                taken.get(stall.toMillis(), TimeUnit.MILLISECONDS);
+            } catch (TimeoutException e) {
+                disconnect.run();
+                throw new IOException("the client has read nothing for " + stall.toSeconds() + " s", e);
+            } catch (ExecutionException e) {
+                throw new IOException(
+                        "the client has disconnected: " + e.getCause().getMessage(), e.getCause());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                disconnect.run();
+                throw new IOException("this node is stopping", e);
+            }
+        }
+
+        private void pace() {
+            if (bytesPerSecond == 0) {
+                return;
+            }
+            long dueNanos = startNanos + (long) (1e9 * bytes / bytesPerSecond);
+            for (long left = dueNanos - System.nanoTime();
+                    left > 0 && !Thread.currentThread().isInterrupted();
+                    left = dueNanos - System.nanoTime()) {
+                LockSupport.parkNanos(left);
+            }
+        }
+    }
+}

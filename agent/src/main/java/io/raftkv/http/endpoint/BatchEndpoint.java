@@ -1,0 +1,169 @@
+package io.raftkv.http.endpoint;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.kv.BatchOperation;
+import io.raftkv.api.kv.BatchOperationResult;
+import io.raftkv.api.kv.BatchRequest;
+import io.raftkv.api.kv.BatchResponse;
+import io.raftkv.command.Bytes;
+import io.raftkv.command.CommandResult;
+import io.raftkv.command.Lifetime;
+import io.raftkv.command.Mutation;
+import io.raftkv.command.MutationResult;
+import io.raftkv.http.Exchange;
+import io.raftkv.node.ListItem;
+import io.raftkv.node.ReadConsistency;
+import io.raftkv.node.write.RequestTrace;
+import io.raftkv.statemachine.StoredValue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** {@code POST /batch}: many changes in one log entry, all or none. */
+public final class BatchEndpoint {
+    private final KvAccess kv;
+    private final int keySizeBytesMax;
+
+    public BatchEndpoint(KvAccess kv, int keySizeBytesMax) {
+        this.kv = kv;
+        this.keySizeBytesMax = keySizeBytesMax;
+    }
+
+    void batch(Exchange exchange) {
+        BatchRequest request = exchange.json(BatchRequest.class);
+        List<Mutation> mutations = mutations(request);
+        BatchConditions conditions = new BatchConditions(request.conditions(), keySizeBytesMax);
+        if (mutations.isEmpty() && conditions.withoutValues().isEmpty()) {
+            throw new ApiException(ErrorCode.BAD_REQUEST, "the batch is empty: it needs operations or conditions");
+        }
+        kv.requireWritable(exchange.caller(), conditions.withoutValues(), mutations);
+        attempt(new Batch(exchange, conditions, mutations, Boolean.TRUE.equals(request.showCurrent())), 1);
+    }
+
+    private record Batch(
+            Exchange exchange, BatchConditions conditions, List<Mutation> mutations, boolean showCurrent) {}
+
+    private void attempt(Batch batch, int attempt) {
+        Exchange exchange = batch.exchange();
+        exchange.answerWhen(batch.conditions().checkable(key -> read(exchange, key)), checkable -> {
+            if (checkable.unmet().isPresent()) {
+                refuse(batch, checkable.unmet().get());
+            } else if (attempt > KeyEndpoints.ATTEMPTS_MAX) {
+                exchange.error(
+                        ErrorCode.OVERLOADED, "a key is changing too fast to compare its value; try again", null);
+            } else if (exchange.handOver()) {
+                exchange.answerWhen(
+                        kv.write(exchange.caller(), checkable.conditions(), batch.mutations(), exchange.trace()),
+                        result -> answer(batch, result, attempt));
+            }
+        });
+    }
+
+    private void answer(Batch batch, CommandResult result, int attempt) {
+        if (!(result instanceof CommandResult.ConditionFailed failed)) {
+            batch.exchange().answerJson(200, response(batch.mutations(), (CommandResult.Written) result));
+            return;
+        }
+        batch.exchange().takeBack();
+        if (batch.conditions().namesValue(failed.index())) {
+            attempt(batch, attempt + 1); // it was written since it was read, but perhaps with the same value
+        } else {
+            refuse(batch, new UnmetBatchCondition(failed.index(), failed.actualRevision()));
+        }
+    }
+
+    private void refuse(Batch batch, UnmetBatchCondition unmet) {
+        Exchange exchange = batch.exchange();
+        String message = batch.conditions().explain(unmet);
+        Bytes key = batch.conditions().key(unmet.index());
+        exchange.answerWhen(
+                batch.showCurrent()
+                        ? read(exchange, key)
+                        : CompletableFuture.completedFuture(Optional.<StoredValue>empty()),
+                found -> exchange.error(
+                        ErrorCode.CONDITION_FAILED,
+                        message,
+                        unmet.revision(),
+                        found.map(now -> ListEndpoint.item(
+                                        new ListItem(key, now.revision(), now.value(), now.end()), kv))
+                                .orElse(null)));
+    }
+
+    /** With a trace of its own, because several run at once. */
+    private CompletableFuture<Optional<StoredValue>> read(Exchange exchange, Bytes key) {
+        return kv.get(exchange.caller(), key, ReadConsistency.LINEARIZABLE, new RequestTrace());
+    }
+
+    private List<Mutation> mutations(BatchRequest request) {
+        List<Mutation> mutations = new ArrayList<>();
+        if (request.operations() == null) {
+            return mutations;
+        }
+        for (BatchOperation operation : request.operations()) {
+            String field = "operations[" + mutations.size() + "]";
+            if (operation == null || operation.op() == null) {
+                throw bad(field + ".op is missing: put or delete");
+            }
+            Bytes key = key(operation.key(), operation.keyEncoding(), field, keySizeBytesMax);
+            Lifetime lifetime = Lifetimes.of(
+                    Optional.ofNullable(operation.ttl()), Optional.ofNullable(operation.session()), field + ".%s");
+            switch (operation.op()) {
+                case "put" -> mutations.add(new Mutation.Put(key, value(operation, field), lifetime));
+                case "delete" -> {
+                    if (operation.value() != null) {
+                        throw bad(field + ".value is not allowed: a delete has no value");
+                    }
+                    if (lifetime != null) {
+                        throw bad(field + " is a delete, and cannot have a TTL or a session");
+                    }
+                    mutations.add(new Mutation.Delete(key));
+                }
+                default -> throw bad(field + ".op must be put or delete");
+            }
+        }
+        return mutations;
+    }
+
+    private static Bytes value(BatchOperation operation, String field) {
+        if (operation.value() == null) {
+            throw bad(field + ".value is missing");
+        }
+        return bytes(operation.value(), operation.encoding(), field + ".value");
+    }
+
+    static Bytes key(String text, String encoding, String field, int keySizeBytesMax) {
+        if (text == null || text.isEmpty()) {
+            throw bad(field + ".key is missing");
+        }
+        Bytes key = bytes(text, encoding, field + ".key");
+        if (key.isEmpty()) {
+            throw bad(field + ".key is empty");
+        }
+        KeySizeLimit.check(key, keySizeBytesMax);
+        return key;
+    }
+
+    static Bytes bytes(String text, String encoding, String field) {
+        try {
+            return TextEncoding.bytes(text, encoding);
+        } catch (IllegalArgumentException e) {
+            throw bad(field + ": encoding " + e.getMessage());
+        }
+    }
+
+    private static ApiException bad(String message) {
+        return new ApiException(ErrorCode.BAD_REQUEST, message);
+    }
+
+    private static BatchResponse response(List<Mutation> mutations, CommandResult.Written written) {
+        List<BatchOperationResult> results = new ArrayList<>(mutations.size());
+        for (int i = 0; i < mutations.size(); i++) {
+            MutationResult result = written.mutations().get(i);
+            results.add(new BatchOperationResult(
+                    mutations.get(i) instanceof Mutation.Put ? "put" : "delete", result.revision(), result.existed()));
+        }
+        return new BatchResponse(written.revision(), results);
+    }
+}

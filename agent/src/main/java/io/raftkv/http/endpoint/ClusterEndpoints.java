@@ -1,0 +1,109 @@
+package io.raftkv.http.endpoint;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.cluster.JoinRequest;
+import io.raftkv.api.cluster.PeerHello;
+import io.raftkv.api.cluster.PromoteRequest;
+import io.raftkv.api.cluster.RemoveRequest;
+import io.raftkv.api.cluster.TransferRequest;
+import io.raftkv.auth.CallerKind;
+import io.raftkv.http.Exchange;
+import io.raftkv.node.member.ClusterService;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** {@code /cluster/*}: who belongs to the cluster, and who leads. */
+public final class ClusterEndpoints {
+    private final ClusterService cluster;
+
+    public ClusterEndpoints(ClusterService cluster) {
+        this.cluster = cluster;
+    }
+
+    void nodes(Exchange exchange) {
+        exchange.answerJson(200, cluster.nodes());
+    }
+
+    void leader(Exchange exchange) {
+        exchange.answerJson(200, cluster.leader());
+    }
+
+    void hello(Exchange exchange) {
+        PeerHello from = exchange.json(PeerHello.class);
+        required(from.nodeId(), "node_id");
+        exchange.answerJson(200, cluster.hello(from, exchange.isFromMember()));
+    }
+
+    void join(Exchange exchange) {
+        JoinRequest request = exchange.json(JoinRequest.class);
+        required(request.nodeId(), "node_id");
+        required(request.addr(), "addr");
+        if (exchange.caller().kind() == CallerKind.TOLERATED && movesMember(request)) {
+            throw new ApiException(
+                    ErrorCode.UNAUTHENTICATED,
+                    "changing a member's address to another host needs an administrator's credentials,"
+                            + " even when auth.anonymous is admin. Remedy: raftkvctl login --host NODE");
+        }
+        OptionalLong lease = LeaseEndpoints.named(exchange);
+        if (exchange.handOver()) {
+            exchange.answerWhen(
+                    cluster.join(request, exchange.isFromMember(), lease), joined -> exchange.answerJson(200, joined));
+        }
+    }
+
+    /** Clients that follow the list of members would take their credentials there. */
+    private boolean movesMember(JoinRequest request) {
+        return hostOf(request.http())
+                .filter(host -> cluster.nodes().nodes().stream()
+                        .anyMatch(member -> member.id().equals(request.nodeId())
+                                && hostOf(member.http())
+                                        .filter(host::equalsIgnoreCase)
+                                        .isEmpty()))
+                .isPresent();
+    }
+
+    private static Optional<String> hostOf(String url) {
+        try {
+            return url == null ? Optional.empty() : Optional.ofNullable(new URI(url).getHost());
+        } catch (URISyntaxException refusedByTheLeader) {
+            return Optional.empty();
+        }
+    }
+
+    void remove(Exchange exchange) {
+        RemoveRequest request = exchange.json(RemoveRequest.class);
+        required(request.nodeId(), "node_id");
+        OptionalLong lease = LeaseEndpoints.named(exchange);
+        if (exchange.handOver()) {
+            exchange.answerWhen(cluster.remove(request, lease), removed -> exchange.answerJson(200, removed));
+        }
+    }
+
+    void promote(Exchange exchange) {
+        PromoteRequest request = exchange.json(PromoteRequest.class);
+        required(request.nodeId(), "node_id");
+        OptionalLong lease = LeaseEndpoints.named(exchange);
+        if (exchange.handOver()) {
+            exchange.answerWhen(cluster.promote(request, lease), promoted -> exchange.answerJson(200, promoted));
+        }
+    }
+
+    void transfer(Exchange exchange) {
+        // The only body that may be omitted: then any voter may become leader.
+        TransferRequest request =
+                exchange.body().length == 0 ? new TransferRequest(null) : exchange.json(TransferRequest.class);
+        OptionalLong lease = LeaseEndpoints.named(exchange);
+        if (exchange.handOver()) {
+            exchange.answerWhen(cluster.transfer(request, lease), moved -> exchange.answerJson(200, moved));
+        }
+    }
+
+    private static void required(String value, String field) {
+        if (value == null || value.isBlank()) {
+            throw new ApiException(ErrorCode.BAD_REQUEST, "field '" + field + "' is missing");
+        }
+    }
+}

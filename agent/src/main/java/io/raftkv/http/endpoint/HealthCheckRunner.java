@@ -1,0 +1,67 @@
+package io.raftkv.http.endpoint;
+
+import io.raftkv.api.Problem;
+import io.raftkv.api.node.HealthResponse;
+import io.raftkv.util.Daemon;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Runs the node's health check on its own thread, and does not wait for it longer than an operator would. A node
+ * that hangs in its own health check is degraded, and the caller learns this within two seconds.
+ */
+public final class HealthCheckRunner implements AutoCloseable {
+    static final long PATIENCE_MILLIS = 1500;
+
+    private final Supplier<HealthResponse> check;
+    private final String stuckStatus;
+    private final ExecutorService thread;
+    private CompletableFuture<HealthResponse> running = CompletableFuture.completedFuture(null);
+
+    /** @param stuckStatus what to report when the check does not return */
+    public HealthCheckRunner(String name, Supplier<HealthResponse> check, String stuckStatus) {
+        this.check = check;
+        this.stuckStatus = stuckStatus;
+        // The queue never has more than one check, because a check is only handed over when the previous one has
+        // finished.
+        this.thread = new ThreadPoolExecutor(
+                1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(1), Daemon.named("http-" + name));
+    }
+
+    /** Callers that arrive during a check share its result, so a check that hangs is started only once. */
+    synchronized CompletableFuture<HealthResponse> ask() {
+        if (running.isDone()) {
+            CompletableFuture<HealthResponse> next = new CompletableFuture<>();
+            thread.execute(() -> run(next));
+            running = next;
+        }
+        return running.copy()
+                .completeOnTimeout(
+                        failed("did not finish within " + PATIENCE_MILLIS + " ms"),
+                        PATIENCE_MILLIS,
+                        TimeUnit.MILLISECONDS);
+    }
+
+    private void run(CompletableFuture<HealthResponse> result) {
+        try {
+            result.complete(check.get());
+        } catch (RuntimeException e) {
+            result.complete(failed("failed: " + e));
+        }
+    }
+
+    private HealthResponse failed(String how) {
+        Problem problem = new Problem(Problem.NO_CHECK, "the node's health check " + how);
+        return HealthResponse.of(stuckStatus, null, List.of(problem), null);
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}

@@ -1,0 +1,407 @@
+package io.raftkv.http.endpoint;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.kv.SessionApi;
+import io.raftkv.command.Bytes;
+import io.raftkv.command.CommandResult;
+import io.raftkv.command.Condition;
+import io.raftkv.command.Mutation;
+import io.raftkv.command.MutationResult;
+import io.raftkv.http.ApiHeaders;
+import io.raftkv.http.Exchange;
+import io.raftkv.http.PercentEncoding;
+import io.raftkv.http.QueryParameters;
+import io.raftkv.http.RouteTable;
+import io.raftkv.node.ReadConsistency;
+import io.raftkv.statemachine.ExpiryKind;
+import io.raftkv.statemachine.KeyEnd;
+import io.raftkv.statemachine.StoredValue;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.eclipse.jetty.http.HttpField;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
+
+/** {@code /keys/{key}}: one value, as raw bytes. */
+public final class KeyEndpoints {
+    /** How often a write is repeated if its key changed between reading the revision and writing. */
+    static final int ATTEMPTS_MAX = 8;
+
+    private final KvAccess kv;
+    private final SelectorTurns turns;
+    private final WaitingPuts waitingPuts;
+    private final int keySizeBytesMax;
+
+    public KeyEndpoints(KvAccess kv, SelectorTurns turns, int keySizeBytesMax) {
+        this.kv = kv;
+        this.turns = turns;
+        this.waitingPuts = new WaitingPuts(kv, turns);
+        this.keySizeBytesMax = keySizeBytesMax;
+    }
+
+    void get(Exchange exchange) {
+        Bytes key = key(exchange);
+        ReadConsistency consistency = consistency(exchange);
+        Preconditions preconditions = Preconditions.of(exchange.request().getHeaders());
+        HttpField type = contentType(exchange);
+        Optional<Duration> patience = exchange.parameters().patience();
+        Consumer<Optional<StoredValue>> answer = found -> answer(exchange, preconditions, type, found);
+        if (patience.isEmpty()) {
+            exchange.answerWhen(kv.get(exchange.caller(), key, consistency, exchange.trace()), answer);
+        } else if (consistency == ReadConsistency.STALE) {
+            throw QueryParameters.bad("query parameter 'wait' cannot be combined with consistency=stale: a partitioned"
+                    + " node would report that nothing has changed");
+        } else {
+            new KeyWait(exchange, kv, turns, key, preconditions::isNothingNew, answer).begin(patience.get());
+        }
+    }
+
+    private void answer(Exchange exchange, Preconditions preconditions, HttpField type, Optional<StoredValue> found) {
+        long revision = found.map(StoredValue::revision).orElse(0L);
+        if (!preconditions.ifMatchHolds(revision)) {
+            conditionFailed(exchange, revision);
+        } else if (found.isEmpty()) {
+            exchange.error(ErrorCode.KEY_NOT_FOUND, "no such key", null);
+        } else {
+            if (found.get().end() != null) {
+                exchange.responseHeader(header(found.get().end()));
+            }
+            if (preconditions.ifNoneMatchHolds(revision)) {
+                exchange.answer(200, type, found.get().value().unsafeArray(), ApiHeaders.etag(revision));
+            } else {
+                exchange.answer(304, null, Exchange.EMPTY, ApiHeaders.etag(revision));
+            }
+        }
+    }
+
+    private HttpField header(KeyEnd end) {
+        return end.kind() == ExpiryKind.SESSION
+                ? new HttpField(SessionApi.SESSION, Long.toString(end.number()))
+                : new HttpField(SessionApi.EXPIRES_IN, Long.toString((kv.millisUntil(end.number()) + 999) / 1000));
+    }
+
+    /** No type that a browser would run or show as a page can be asked for. */
+    private static HttpField contentType(Exchange exchange) {
+        Optional<String> type = exchange.parameters().text("type");
+        if (type.isPresent() && !type.get().equals("json")) {
+            throw QueryParameters.bad("query parameter 'type' must be json");
+        }
+        return type.isPresent() ? Exchange.JSON : Exchange.BINARY;
+    }
+
+    void put(Exchange exchange) {
+        if (exchange.header(HttpHeader.CONTENT_RANGE) != null) {
+            throw new ApiException(
+                    ErrorCode.BAD_REQUEST, "a value can only be replaced as a whole: Content-Range is not allowed");
+        }
+        requirePlainBody(exchange);
+        Bytes key = key(exchange);
+        Mutation put = new Mutation.Put(key, Bytes.wrap(exchange.body()), Lifetimes.of(exchange.parameters()));
+        Runnable write = () -> write(
+                exchange,
+                key,
+                put,
+                written -> exchange.answer(201, null, Exchange.EMPTY, ApiHeaders.etag(written.revision())));
+        Optional<Duration> patience = exchange.parameters().patience();
+        // One that waits already comes here again if this node was elected while it was on its way to the leader.
+        if (patience.isEmpty() || exchange.isWaiting()) {
+            write.run();
+            return;
+        }
+        List<Condition> absent = List.of(new Condition.RevisionIs(key, 0));
+        if (!Preconditions.of(exchange.request().getHeaders()).asConditions(key).equals(Optional.of(absent))) {
+            throw QueryParameters.bad(
+                    "query parameter 'wait' needs the header If-None-Match: * and no other condition: a PUT can"
+                            + " wait only until its key is deleted");
+        }
+        kv.requireWritable(exchange.caller(), absent, List.of(put));
+        waitingPuts.add(exchange, key, patience.get(), write);
+    }
+
+    /** Of these, the value would be the wrapping. A plain form stays: {@code curl --data} says that it sends one. */
+    private static void requirePlainBody(Exchange exchange) {
+        String type = exchange.header(HttpHeader.CONTENT_TYPE);
+        String encoding = exchange.header(HttpHeader.CONTENT_ENCODING);
+        if (type != null && type.strip().toLowerCase(Locale.ROOT).startsWith("multipart/form-data")) {
+            throw new ApiException(
+                    ErrorCode.UNSUPPORTED_BODY,
+                    "the body is a form, and the form encoding would be stored as the value: send the"
+                            + " raw file, as curl -T FILE does");
+        }
+        if (encoding != null && !encoding.strip().equalsIgnoreCase("identity")) {
+            throw new ApiException(
+                    ErrorCode.UNSUPPORTED_BODY,
+                    "the body has a Content-Encoding and would be stored without decoding: send it"
+                            + " unencoded, or omit the header to store the encoded bytes");
+        }
+    }
+
+    void delete(Exchange exchange) {
+        Bytes key = key(exchange);
+        write(exchange, key, new Mutation.Delete(key), written -> exchange.answer(204, null, Exchange.EMPTY));
+    }
+
+    private void write(Exchange exchange, Bytes key, Mutation mutation, Consumer<MutationResult> onWritten) {
+        Preconditions preconditions = Preconditions.of(exchange.request().getHeaders());
+        Optional<List<Condition>> conditions = preconditions.asConditions(key);
+        List<Mutation> mutations = List.of(mutation);
+        if (conditions.isPresent()) {
+            if (!exchange.handOver()) {
+                return;
+            }
+            exchange.answerWhen(kv.write(exchange.caller(), conditions.get(), mutations, exchange.trace()), result -> {
+                if (result instanceof CommandResult.ConditionFailed failed) {
+                    conditionFailed(exchange, failed.actualRevision());
+                } else {
+                    onWritten.accept(written(result));
+                }
+            });
+            return;
+        }
+        exchange.answerWhen(
+                kv.get(exchange.caller(), key, ReadConsistency.LINEARIZABLE, exchange.trace()),
+                found -> writeAt(
+                        new ConditionalWrite(exchange, key, mutations, preconditions, onWritten),
+                        found.map(StoredValue::revision).orElse(0L),
+                        1));
+    }
+
+    /** A condition such as "one of these revisions" becomes "exactly the current one", if that is one of them. */
+    private void writeAt(ConditionalWrite write, long revision, int attempt) {
+        Exchange exchange = write.exchange();
+        if (!write.preconditions().hold(revision)) {
+            conditionFailed(exchange, revision);
+            return;
+        }
+        if (attempt > ATTEMPTS_MAX) {
+            exchange.error(
+                    ErrorCode.OVERLOADED, "the key is changing too fast to check this condition; try again", null);
+            return;
+        }
+        if (!exchange.handOver()) {
+            return;
+        }
+        exchange.answerWhen(
+                kv.write(
+                        exchange.caller(),
+                        List.of(new Condition.RevisionIs(write.key(), revision)),
+                        write.mutations(),
+                        exchange.trace()),
+                result -> {
+                    if (result instanceof CommandResult.ConditionFailed failed) {
+                        exchange.takeBack();
+                        writeAt(write, failed.actualRevision(), attempt + 1);
+                    } else {
+                        write.onWritten().accept(written(result));
+                    }
+                });
+    }
+
+    private record ConditionalWrite(
+            Exchange exchange,
+            Bytes key,
+            List<Mutation> mutations,
+            Preconditions preconditions,
+            Consumer<MutationResult> onWritten) {}
+
+    private static MutationResult written(CommandResult result) {
+        return ((CommandResult.Written) result).mutations().get(0);
+    }
+
+    private static void conditionFailed(Exchange exchange, long revision) {
+        if (exchange.goesOnWaiting()) {
+            return;
+        }
+        exchange.error(
+                ErrorCode.CONDITION_FAILED,
+                revision == 0
+                        ? "the condition is not met: the key does not exist"
+                        : "the condition is not met: the key has revision " + revision,
+                revision);
+    }
+
+    static ReadConsistency consistency(Exchange exchange) {
+        Optional<String> wanted = exchange.parameters().text("consistency");
+        if (wanted.isEmpty() || wanted.get().equals("linearizable")) {
+            return ReadConsistency.LINEARIZABLE;
+        }
+        if (wanted.get().equals("stale")) {
+            return ReadConsistency.STALE;
+        }
+        throw QueryParameters.bad("query parameter 'consistency' must be linearizable or stale");
+    }
+
+    private Bytes key(Exchange exchange) {
+        String path = exchange.target().path();
+        Bytes key;
+        try {
+            key = PercentEncoding.decode(path, RouteTable.KEY_PREFIX.length(), path.length(), false);
+        } catch (IllegalArgumentException e) {
+            throw new ApiException(ErrorCode.BAD_REQUEST, "the key in the path is not valid: " + e.getMessage());
+        }
+        if (key.isEmpty()) {
+            throw new ApiException(ErrorCode.BAD_REQUEST, "the key is empty: /keys/{key}");
+        }
+        KeySizeLimit.check(key, keySizeBytesMax);
+        return key;
+    }
+
+    /** The conditions of one request on the current revision of its key; both headers must agree when both are sent. */
+    record Preconditions(Optional<EntityTags> ifMatch, Optional<EntityTags> ifNoneMatch) {
+        private static final Preconditions NONE = new Preconditions(Optional.empty(), Optional.empty());
+
+        static Preconditions of(HttpFields headers) {
+            Optional<EntityTags> ifMatch = tags(headers, HttpHeader.IF_MATCH);
+            Optional<EntityTags> ifNoneMatch = tags(headers, HttpHeader.IF_NONE_MATCH);
+            return ifMatch.isEmpty() && ifNoneMatch.isEmpty() ? NONE : new Preconditions(ifMatch, ifNoneMatch);
+        }
+
+        private static Optional<EntityTags> tags(HttpFields headers, HttpHeader header) {
+            if (!headers.contains(header)) {
+                return Optional.empty();
+            }
+            return Optional.of(EntityTags.parse(header.asString(), String.join(",", headers.getValuesList(header))));
+        }
+
+        boolean isNone() {
+            return ifMatch.isEmpty() && ifNoneMatch.isEmpty();
+        }
+
+        /** @param revision the key's, 0 when it is absent */
+        boolean hold(long revision) {
+            return ifMatchHolds(revision) && ifNoneMatchHolds(revision);
+        }
+
+        /** Whether a read would say what its client knows: 304, or 404 to one that names no revision. */
+        boolean isNothingNew(long revision) {
+            return ifMatchHolds(revision) && (revision == 0 ? ifNoneMatch.isEmpty() : !ifNoneMatchHolds(revision));
+        }
+
+        boolean ifMatchHolds(long revision) {
+            return ifMatch.map(tags -> revision != 0 && (tags.any() || tags.matchStrongly(revision)))
+                    .orElse(true);
+        }
+
+        boolean ifNoneMatchHolds(long revision) {
+            return ifNoneMatch
+                    .map(tags -> revision == 0 || !tags.any() && !tags.matchWeakly(revision))
+                    .orElse(true);
+        }
+
+        /** The same condition in a form that the state machine can check, if there is one. */
+        Optional<List<Condition>> asConditions(Bytes key) {
+            if (isNone()) {
+                return Optional.of(List.of());
+            }
+            if (ifNoneMatch.isEmpty()) {
+                EntityTags tags = ifMatch.get();
+                if (tags.any()) {
+                    return Optional.of(List.of(new Condition.Exists(key)));
+                }
+                if (tags.tags().size() == 1
+                        && !tags.tags().get(0).weak()
+                        && tags.tags().get(0).revision() != 0) {
+                    return Optional.of(List.of(
+                            new Condition.RevisionIs(key, tags.tags().get(0).revision())));
+                }
+                return Optional.empty();
+            }
+            return ifMatch.isEmpty() && ifNoneMatch.get().any()
+                    ? Optional.of(List.of(new Condition.RevisionIs(key, 0)))
+                    : Optional.empty();
+        }
+    }
+
+    /**
+     * The value of {@code If-Match} or {@code If-None-Match} (RFC 9110, section 13.1): {@code *} or a list of entity
+     * tags. Our tags are decimal revisions; others are valid and match nothing.
+     */
+    record EntityTags(boolean any, List<KeyEndpoints.EntityTags.Tag> tags) {
+        private static final EntityTags ANY = new EntityTags(true, List.of());
+        private static final int TAGS_MAX = 64;
+
+        EntityTags {
+            tags = List.copyOf(tags);
+        }
+
+        /** @param revision 0 if the tag is not one of ours */
+        record Tag(boolean weak, long revision) {}
+
+        /** Whether a tag equals {@code revision} and neither is weak; ours never are. */
+        boolean matchStrongly(long revision) {
+            return tags.stream().anyMatch(tag -> !tag.weak() && tag.revision() == revision);
+        }
+
+        /** Whether a tag equals {@code revision}, weak or not. */
+        boolean matchWeakly(long revision) {
+            return tags.stream().anyMatch(tag -> tag.revision() == revision);
+        }
+
+        /** @throws ApiException BAD_REQUEST for what is no list of entity tags */
+        static EntityTags parse(String header, String value) {
+            String text = value.trim();
+            if (text.equals("*")) {
+                return ANY;
+            }
+            List<Tag> tags = new ArrayList<>(1);
+            int i = 0;
+            while (i < text.length()) {
+                char c = text.charAt(i);
+                if (c == ',' || c == ' ' || c == '\t') {
+                    i++;
+                    continue;
+                }
+                boolean weak = text.startsWith("W/", i);
+                int open = weak ? i + 2 : i;
+                int close = open < text.length() && text.charAt(open) == '"' ? text.indexOf('"', open + 1) : -1;
+                boolean quotedStar = close == open + 2 && text.charAt(open + 1) == '*';
+                if (close < 0 || quotedStar || tags.size() == TAGS_MAX || !endsAt(text, close + 1)) {
+                    throw malformed(header);
+                }
+                tags.add(new Tag(weak, revision(text, open + 1, close)));
+                i = close + 1;
+            }
+            if (tags.isEmpty()) {
+                throw malformed(header);
+            }
+            return new EntityTags(false, tags);
+        }
+
+        private static boolean endsAt(String text, int next) {
+            int i = next;
+            while (i < text.length() && (text.charAt(i) == ' ' || text.charAt(i) == '\t')) {
+                i++;
+            }
+            return i == text.length() || text.charAt(i) == ',';
+        }
+
+        private static long revision(String text, int start, int end) {
+            // No sign and no leading zero, so each revision has exactly one tag.
+            if (end - start < 1 || end - start > 19 || text.charAt(start) == '0') {
+                return 0;
+            }
+            for (int i = start; i < end; i++) {
+                if (text.charAt(i) < '0' || text.charAt(i) > '9') {
+                    return 0;
+                }
+            }
+            try {
+                return Long.parseLong(text, start, end, 10);
+            } catch (NumberFormatException e) {
+                return 0;
+            }
+        }
+
+        private static ApiException malformed(String header) {
+            return new ApiException(
+                    ErrorCode.BAD_REQUEST,
+                    "header " + header + " must be * without quotes, or a list of quoted entity tags: " + header
+                            + ": \"12\"");
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.raftkv.http.endpoint;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.cluster.LeaseRequest;
+import io.raftkv.http.ApiHeaders;
+import io.raftkv.http.Exchange;
+import io.raftkv.node.cluster.LeaseService;
+import java.util.OptionalLong;
+
+/** {@code /admin/lease}: who may change the cluster. */
+public final class LeaseEndpoints {
+
+    private final LeaseService leases;
+
+    public LeaseEndpoints(LeaseService leases) {
+        this.leases = leases;
+    }
+
+    void current(Exchange exchange) {
+        exchange.answerJson(200, leases.current());
+    }
+
+    void acquire(Exchange exchange) {
+        LeaseRequest request = exchange.json(LeaseRequest.class);
+        if (exchange.handOver()) {
+            exchange.answerWhen(leases.acquire(request), given -> exchange.answerJson(200, given));
+        }
+    }
+
+    void renew(Exchange exchange) {
+        long lease = required(exchange);
+        if (exchange.handOver()) {
+            exchange.answerWhen(leases.renew(lease), renewed -> exchange.answerJson(200, renewed));
+        }
+    }
+
+    void release(Exchange exchange) {
+        long lease = required(exchange);
+        if (exchange.handOver()) {
+            exchange.answerWhen(leases.release(lease), released -> exchange.answerJson(200, released));
+        }
+    }
+
+    private static long required(Exchange exchange) {
+        return named(exchange)
+                .orElseThrow(
+                        () -> new ApiException(ErrorCode.BAD_REQUEST, "header " + ApiHeaders.LEASE + " is missing"));
+    }
+
+    /** The lease that a request names, empty when it names none. */
+    static OptionalLong named(Exchange exchange) {
+        String text = exchange.request().getHeaders().get(ApiHeaders.LEASE);
+        if (text == null) {
+            return OptionalLong.empty();
+        }
+        try {
+            return OptionalLong.of(Long.parseLong(text));
+        } catch (NumberFormatException e) {
+            throw new ApiException(ErrorCode.BAD_REQUEST, "header " + ApiHeaders.LEASE + " must be a lease number");
+        }
+    }
+}

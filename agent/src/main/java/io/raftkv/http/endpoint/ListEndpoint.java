@@ -1,0 +1,202 @@
+package io.raftkv.http.endpoint;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.raftkv.api.Json;
+import io.raftkv.command.Bytes;
+import io.raftkv.http.Exchange;
+import io.raftkv.http.PercentEncoding;
+import io.raftkv.http.QueryParameters;
+import io.raftkv.node.ListItem;
+import io.raftkv.node.ListPage;
+import io.raftkv.node.ListQuery;
+import io.raftkv.node.ReadConsistency;
+import io.raftkv.statemachine.ExpiryKind;
+import io.raftkv.statemachine.KeyRange;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+
+/** {@code GET /keys}: keys in order, page by page. */
+public final class ListEndpoint {
+    static final int LIMIT_DEFAULT = 1000;
+    static final int LIMIT_MAX = 10_000;
+    public static final long PAGE_BYTES_MAX = 8 << 20;
+
+    private final KvAccess kv;
+
+    public ListEndpoint(KvAccess kv) {
+        this.kv = kv;
+    }
+
+    void list(Exchange exchange) {
+        QueryParameters parameters = exchange.parameters();
+        boolean reverse = parameters.flag("reverse");
+        boolean values = parameters.flag("values");
+        int limit = parameters.integer("limit", LIMIT_DEFAULT, 1, LIMIT_MAX);
+        KeyRange range = range(parameters, reverse);
+        ReadConsistency consistency = KeyEndpoints.consistency(exchange);
+        if (range.end() != null && range.start().compareTo(range.end()) >= 0) {
+            exchange.answer(200, Exchange.JSON, page(new ListPage(List.of(), false, 0), reverse, values));
+            return;
+        }
+        exchange.answerWhen(
+                kv.list(exchange.caller(), new ListQuery(range, reverse, limit, values, PAGE_BYTES_MAX), consistency),
+                page -> exchange.answer(200, Exchange.JSON, page(page, reverse, values)));
+    }
+
+    /** What {@code prefix}, {@code start} and {@code end} select together. */
+    static KeyRange range(QueryParameters parameters) {
+        return KeyRange.prefix(parameters.bytes("prefix").orElse(Bytes.EMPTY))
+                .intersect(new KeyRange(
+                        parameters.bytes("start").orElse(Bytes.EMPTY),
+                        parameters.bytes("end").filter(end -> !end.isEmpty()).orElse(null)));
+    }
+
+    private static KeyRange range(QueryParameters parameters, boolean reverse) {
+        KeyRange range = range(parameters);
+        Optional<String> cursor = parameters.text("cursor").filter(text -> !text.isEmpty());
+        if (cursor.isEmpty()) {
+            return range;
+        }
+        Cursor from;
+        try {
+            from = Cursor.decode(cursor.get());
+        } catch (IllegalArgumentException e) {
+            throw QueryParameters.bad("query parameter 'cursor' is not one that this route returned");
+        }
+        if (from.reverse() != reverse) {
+            throw QueryParameters.bad("query parameter 'cursor' belongs to a listing in the other direction");
+        }
+        return range.intersect(
+                reverse
+                        ? new KeyRange(Bytes.EMPTY, from.lastKey())
+                        : new KeyRange(from.lastKey().successor(), null));
+    }
+
+    /**
+     * The page as JSON. It ends when the JSON reaches {@link #PAGE_BYTES_MAX}, even if the values themselves are
+     * smaller: control characters take six bytes each.
+     */
+    private byte[] page(ListPage page, boolean reverse, boolean values) {
+        List<ListItem> items = page.items();
+        List<Integer> percentEncoded = new ArrayList<>();
+        ByteArrayOutputStream out = new ByteArrayOutputStream(64 + 32 * items.size());
+        int written = 0;
+        try (JsonGenerator json = Json.mapper().createGenerator(out)) {
+            json.writeStartObject();
+            json.writeArrayFieldStart("keys");
+            while (written < items.size() && out.size() <= PAGE_BYTES_MAX) {
+                ListItem item = items.get(written);
+                if (values) {
+                    writeItem(json, item, kv);
+                } else if (!writeName(json, item.key())) {
+                    percentEncoded.add(written);
+                }
+                written++;
+            }
+            json.writeEndArray();
+            json.writeNumberField("count", written);
+            boolean hasMore = page.hasMore() || written < items.size();
+            json.writeBooleanField("has_more", hasMore);
+            if (hasMore) {
+                json.writeStringField(
+                        "next_cursor",
+                        new Cursor(reverse, items.get(written - 1).key()).encode());
+            }
+            if (page.revision() > 0) { // no state was read for a range that cannot hold a key
+                json.writeNumberField("revision", page.revision());
+            }
+            if (!percentEncoded.isEmpty()) {
+                json.writeArrayFieldStart("percent_encoded");
+                for (int index : percentEncoded) {
+                    json.writeNumber(index);
+                }
+                json.writeEndArray();
+            }
+            json.writeEndObject();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return out.toByteArray();
+    }
+
+    /** @return whether the key is text; other keys are percent-encoded */
+    private static boolean writeName(JsonGenerator json, Bytes key) throws IOException {
+        Optional<String> text = TextEncoding.text(key);
+        json.writeString(text.isPresent() ? text.get() : PercentEncoding.encode(key));
+        return text.isPresent();
+    }
+
+    /** One key as an object, as a page with values has it. */
+    static String item(ListItem item, KvAccess kv) {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator json = Json.mapper().createGenerator(text)) {
+            writeItem(json, item, kv);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return text.toString();
+    }
+
+    private static void writeItem(JsonGenerator json, ListItem item, KvAccess kv) throws IOException {
+        json.writeStartObject();
+        Optional<String> key = TextEncoding.text(item.key());
+        json.writeStringField("key", key.isPresent() ? key.get() : TextEncoding.base64(item.key()));
+        if (key.isEmpty()) {
+            json.writeStringField("key_encoding", TextEncoding.BASE64);
+        }
+        Optional<String> value = TextEncoding.text(item.value());
+        json.writeStringField("value", value.isPresent() ? value.get() : TextEncoding.base64(item.value()));
+        json.writeStringField("encoding", value.isPresent() ? TextEncoding.UTF8 : TextEncoding.BASE64);
+        json.writeNumberField("revision", item.revision());
+        if (item.end() != null && item.end().kind() == ExpiryKind.DEADLINE) {
+            json.writeNumberField("expires_in_ms", kv.millisUntil(item.end().number()));
+        } else if (item.end() != null) {
+            json.writeStringField("session", Long.toString(item.end().number()));
+        }
+        json.writeEndObject();
+    }
+
+    /**
+     * Where a page ended. Opaque to clients: version, direction, the last key, and a checksum, in Base64 for URLs. It
+     * holds no snapshot, so a page taken later sees the keys of later.
+     */
+    record Cursor(boolean reverse, Bytes lastKey) {
+        private static final byte VERSION = 1;
+        private static final int HEADER_BYTES = 2;
+
+        String encode() {
+            ByteBuffer buffer = ByteBuffer.allocate(HEADER_BYTES + lastKey.length() + Integer.BYTES);
+            buffer.put(VERSION).put((byte) (reverse ? 1 : 0)).put(lastKey.unsafeArray());
+            buffer.putInt(checksum(buffer.array(), buffer.position()));
+            return Base64.getUrlEncoder().withoutPadding().encodeToString(buffer.array());
+        }
+
+        /** @throws IllegalArgumentException unless {@code text} is a whole cursor of this version */
+        static Cursor decode(String text) {
+            byte[] bytes = Base64.getUrlDecoder().decode(text);
+            int keyEnd = bytes.length - Integer.BYTES;
+            if (keyEnd <= HEADER_BYTES
+                    || bytes[0] != VERSION
+                    || ByteBuffer.wrap(bytes).getInt(keyEnd) != checksum(bytes, keyEnd)) {
+                throw new IllegalArgumentException("not a cursor");
+            }
+            byte[] key = new byte[keyEnd - HEADER_BYTES];
+            System.arraycopy(bytes, HEADER_BYTES, key, 0, key.length);
+            return new Cursor(bytes[1] == 1, Bytes.wrap(key));
+        }
+
+        private static int checksum(byte[] bytes, int length) {
+            CRC32C crc = new CRC32C();
+            crc.update(bytes, 0, length);
+            return (int) crc.getValue();
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package io.raftkv.http.endpoint;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.access.CreateTokenRequest;
+import io.raftkv.api.access.RotateTokenRequest;
+import io.raftkv.api.access.StoredToken;
+import io.raftkv.api.access.TokenChangeResponse;
+import io.raftkv.api.access.WhoAmIResponse;
+import io.raftkv.auth.Caller;
+import io.raftkv.auth.CallerKind;
+import io.raftkv.http.Exchange;
+import io.raftkv.http.QueryParameters;
+import io.raftkv.node.token.TokenService;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** {@code /admin/tokens} and {@code /whoami}. */
+public final class TokenEndpoints {
+    /** A token that nobody has used for this long may expire without a warning. */
+    private static final Duration IN_USE = Duration.ofDays(30);
+
+    private final TokenService tokens;
+
+    public TokenEndpoints(TokenService tokens) {
+        this.tokens = tokens;
+    }
+
+    void whoAmI(Exchange exchange) {
+        Caller caller = exchange.caller();
+        CallerKind proof = caller.kind() == CallerKind.TOLERATED ? CallerKind.NONE : caller.kind();
+        String kind = proof.name().toLowerCase(Locale.ROOT);
+        exchange.answerJson(
+                200,
+                new WhoAmIResponse(caller.name(), kind, caller.grants(), caller.expiresMillis(), caller.superseded()));
+    }
+
+    void list(Exchange exchange) {
+        exchange.answerJson(200, tokens.list(exchange.parameters().flag("hashes")));
+    }
+
+    void create(Exchange exchange) {
+        CreateTokenRequest request = exchange.json(CreateTokenRequest.class);
+        requireAccessControl(exchange);
+        change(exchange, () -> tokens.create(request, exchange.caller().name()));
+    }
+
+    void rotate(Exchange exchange) {
+        RotateTokenRequest request = exchange.json(RotateTokenRequest.class);
+        requireAccessControl(exchange);
+        change(exchange, () -> tokens.rotate(request));
+    }
+
+    void revoke(Exchange exchange) {
+        String name = exchange.parameters()
+                .text("name")
+                .orElseThrow(() -> QueryParameters.bad("query parameter 'name' is missing"));
+        boolean jwt = exchange.parameters().flag("jwt");
+        if (jwt) {
+            requireAccessControl(exchange);
+        }
+        change(exchange, () -> jwt ? tokens.deny(name) : tokens.revoke(name));
+    }
+
+    /**
+     * Else a stranger could leave a token in an open cluster, and keep it when the cluster is closed. To revoke one leaves
+     * nothing behind, and is the way back to a version without tokens.
+     */
+    private static void requireAccessControl(Exchange exchange) {
+        if (exchange.caller().kind() == CallerKind.NONE) {
+            throw new ApiException(
+                    ErrorCode.CONFLICT,
+                    "authentication is disabled, so all requests are allowed and tokens have no effect."
+                            + " Remedy: enable authentication first (raftkvctl runbook show tokens)");
+        }
+    }
+
+    private static void change(Exchange exchange, Supplier<CompletableFuture<TokenChangeResponse>> change) {
+        if (exchange.caller().kind() == CallerKind.TOLERATED) {
+            throw new ApiException(
+                    ErrorCode.UNAUTHENTICATED,
+                    "changing tokens needs an administrator's credentials, even when auth.anonymous is"
+                            + " admin. Remedy: raftkvctl login --host NODE");
+        }
+        if (exchange.handOver()) {
+            exchange.answerWhen(change.get(), changed -> exchange.answerJson(200, changed));
+        }
+    }
+
+    /** When the first of the tokens that this node's clients use will expire, in seconds since 1970; 0 for none. */
+    public long firstExpirySeconds() {
+        long usedSince = System.currentTimeMillis() - IN_USE.toMillis();
+        return tokens.list(false).tokens().stream()
+                        .filter(token -> token.expiresMs() != null
+                                && token.lastUsedMs() != null
+                                && token.lastUsedMs() > usedSince)
+                        .mapToLong(StoredToken::expiresMs)
+                        .min()
+                        .orElse(0)
+                / 1000;
+    }
+}

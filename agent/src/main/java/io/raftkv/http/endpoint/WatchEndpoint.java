@@ -1,0 +1,110 @@
+package io.raftkv.http.endpoint;
+
+import io.raftkv.api.ErrorCode;
+import io.raftkv.command.Bytes;
+import io.raftkv.http.Exchange;
+import io.raftkv.http.QueryParameters;
+import io.raftkv.metrics.WatchMetrics;
+import io.raftkv.node.watch.Receiver;
+import io.raftkv.node.watch.WatchDelivery;
+import io.raftkv.node.watch.WatchRequest;
+import io.raftkv.node.watch.WatchSpec;
+import io.raftkv.node.watch.WatchSubscription;
+import io.raftkv.node.watch.WatchTermination;
+import io.raftkv.statemachine.KeyRange;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** {@code GET /watch}: a stream of changes, or with {@code wait} a long poll. Always served by the node that is asked. */
+public final class WatchEndpoint {
+    static final String STOPPING = "this node is stopping: use another one";
+
+    private final KvAccess kv;
+    private final SelectorTurns turns;
+    private final WatchMetrics metrics;
+    private final int keySizeBytesMax;
+
+    public WatchEndpoint(KvAccess kv, SelectorTurns turns, WatchMetrics metrics, int keySizeBytesMax) {
+        this.kv = kv;
+        this.turns = turns;
+        this.metrics = metrics;
+        this.keySizeBytesMax = keySizeBytesMax;
+    }
+
+    void watch(Exchange exchange) {
+        QueryParameters parameters = exchange.parameters();
+        Optional<Duration> patience = parameters.patience();
+        boolean values = parameters.text("values").isEmpty() || parameters.flag("values");
+        WatchRequest request = new WatchRequest(
+                new WatchSpec(range(parameters), values, patience.isPresent() ? WatchJson.OBJECT : WatchJson.LINES),
+                parameters.count("after"),
+                parameters.flag("initial"),
+                patience);
+        if (patience.isPresent()) {
+            WatchSubscription subscription = kv.watch(exchange.caller(), request, new LongPoll(exchange));
+            exchange.onImpatience(subscription::hurry);
+        } else {
+            WatchStream stream = new WatchStream(exchange, turns, metrics);
+            WatchSubscription subscription = kv.watch(exchange.caller(), request, stream);
+            exchange.onImpatience(() -> stream.clientLeft(subscription));
+        }
+    }
+
+    private KeyRange range(QueryParameters parameters) {
+        Optional<Bytes> key = parameters.bytes("key");
+        if (key.isEmpty()) {
+            KeyRange range = ListEndpoint.range(parameters);
+            if (range.end() != null && range.start().compareTo(range.end()) >= 0) {
+                throw QueryParameters.bad("query parameters 'prefix', 'start' and 'end' leave no key to watch");
+            }
+            return range;
+        }
+        if (Stream.of("prefix", "start", "end")
+                .anyMatch(name -> parameters.bytes(name).isPresent())) {
+            throw QueryParameters.bad("query parameter 'key' cannot be combined with 'prefix', 'start' or 'end'");
+        }
+        if (key.get().isEmpty()) {
+            throw QueryParameters.bad("query parameter 'key' is empty; leave it out to watch every key");
+        }
+        KeySizeLimit.check(key.get(), keySizeBytesMax);
+        return KeyRange.only(key.get());
+    }
+
+    /** Its one delivery is an ordinary answer, with the limits of those. */
+    private final class LongPoll implements Receiver {
+        private final Exchange exchange;
+
+        LongPoll(Exchange exchange) {
+            this.exchange = exchange;
+        }
+
+        @Override
+        public boolean isAllowed() {
+            return exchange.isStillAllowed();
+        }
+
+        @Override
+        public void send(WatchDelivery delivery, WatchSubscription subscription) {
+            turns.execute(exchange, () -> {
+                exchange.answer(200, Exchange.JSON, delivery.bytes());
+                metrics.sent(delivery.changes(), delivery.dueNanos());
+                subscription.close();
+            });
+        }
+
+        @Override
+        public void end(WatchTermination ending, WatchSubscription subscription) {
+            turns.execute(exchange, () -> {
+                exchange.error(ending.code(), ending.message(), ending.oldest());
+                subscription.close();
+            });
+        }
+
+        /** Its answer is in line already, unless the node is stopping. */
+        @Override
+        public void disconnect() {
+            turns.execute(exchange, () -> exchange.error(ErrorCode.DRAINING, STOPPING, null));
+        }
+    }
+}

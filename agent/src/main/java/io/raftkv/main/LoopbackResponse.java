@@ -1,0 +1,7 @@
+package io.raftkv.main;
+
+public record LoopbackResponse(int status, String body) {
+    public boolean isSuccess() {
+        return status / 100 == 2;
+    }
+}

@@ -1,0 +1,145 @@
+package io.raftkv.node.bootstrap;
+
+import io.raftkv.command.LogPosition;
+import io.raftkv.disk.Disk;
+import io.raftkv.raft.TermAndVoteFile;
+import io.raftkv.snapshot.SnapshotStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * For when a majority is lost for good: makes one surviving member the only voter of a new epoch, with all the data on
+ * its disk. Data that only the lost members had acknowledged is lost.
+ *
+ * <p>The caller holds the {@link DirectoryLock}. Snapshots and log are not changed; the two files that are replaced are
+ * first copied to {@code set-aside/}. A crash at any point leaves either the member of the old epoch or the founder of
+ * the new one. In both cases, you can run the recovery again.
+ */
+public final class ForcedRecovery {
+    private final Disk disk;
+    private final DataDirectory directory;
+    private final DirectoryReading reading;
+    private final Optional<EpochTransition> refounding;
+    private final LogPosition last;
+    private final Instant now;
+
+    private ForcedRecovery(
+            Disk disk,
+            DataDirectory directory,
+            DirectoryReading reading,
+            Optional<EpochTransition> refounding,
+            LogPosition last,
+            Instant now) {
+        this.disk = disk;
+        this.directory = directory;
+        this.reading = reading;
+        this.refounding = refounding;
+        this.last = last;
+        this.now = now;
+    }
+
+    /**
+     * Examines a stopped node and decides. Changes nothing.
+     *
+     * @throws StartRefusedException if the cluster must not, or cannot, continue from this node
+     */
+    public static ForcedRecovery of(Disk disk, Path dataDirectory, Instant now)
+            throws StartRefusedException, IOException {
+        DataDirectory directory = new DataDirectory(dataDirectory);
+        SnapshotStore store = new SnapshotStore(disk, dataDirectory);
+        Inspection found = Inspection.of(disk, directory, store, Optional.empty());
+        DirectoryReading reading = DirectoryReading.of(directory, store.found(), found);
+        requireMember(reading);
+        LogPosition last = last(found);
+        Identity was = found.identity().orElseThrow();
+        requireNotFenced(was);
+        if (reading.isLoneVoter()) {
+            return new ForcedRecovery(disk, directory, reading, Optional.empty(), last, now);
+        }
+        if (last.index() == 0) {
+            throw new StartRefusedException(
+                    was.nodeId() + " has neither a snapshot nor log entries, so the recovered cluster would be empty",
+                    "recover the member with the newest data; raftkv-agent offline inspect shows each"
+                            + " member's last index");
+        }
+        EpochTransition refounding = EpochTransition.of(found, was.nodeId(), was.address(), was.raftEnabled(), now);
+        return new ForcedRecovery(disk, directory, reading, Optional.of(refounding), last, now);
+    }
+
+    public DirectoryReading reading() {
+        return reading;
+    }
+
+    /** The last entry in snapshot and log: the state that the new epoch starts with. */
+    public LogPosition last() {
+        return last;
+    }
+
+    /** The epoch that is opened; empty when this node is already the only voter and there is nothing to do. */
+    public Optional<Long> newEpoch() {
+        return refounding.map(opened -> opened.next().epoch());
+    }
+
+    /**
+     * Carries it out; durable when this returns.
+     *
+     * @return where the replaced files are kept
+     * @throws IOException if the disk failed; run it again once the disk works
+     */
+    public Path carryOut() throws IOException {
+        EpochTransition decided = refounding.orElseThrow(() -> new IllegalStateException("there is nothing to do"));
+        Path kept = new SetAside(disk, directory, now)
+                .copy(List.of(
+                        directory.raft().resolve(IdentityFile.FILE_NAME),
+                        directory.raft().resolve(TermAndVoteFile.FILE_NAME)));
+        decided.write(disk, directory);
+        return kept;
+    }
+
+    private static void requireMember(DirectoryReading reading) throws StartRefusedException {
+        if (reading.refusal().isPresent()) {
+            throw new StartRefusedException(
+                    "this node would not start, so the cluster cannot continue from it: "
+                            + reading.refusal().get().reason(),
+                    "recover another member. If there is none, restore a backup, or bootstrap a new"
+                            + " epoch from the intact data here: move raft/ away and start with raft.bootstrap:"
+                            + " true (rules 3 and 7 of start-rules.md in the documentation of raftkv-agent)");
+        }
+        if (reading.identity().isEmpty()) {
+            throw new StartRefusedException(
+                    reading.path() + " does not belong to a member: " + reading.raftText(),
+                    "if there is a snapshot or a log here, start the agent with raft.bootstrap: true. It"
+                            + " bootstraps a new epoch from them");
+        }
+    }
+
+    private static void requireNotFenced(Identity was) throws StartRefusedException {
+        FenceRecord fence = was.fence();
+        if (fence == null) {
+            return;
+        }
+        String told = " (reported by " + fence.toldBy() + ")";
+        String reason = switch (fence.kind()) {
+            case REMOVED -> was.nodeId() + " was removed from the cluster" + told;
+            case SUPERSEDED -> "the cluster continued without " + was.nodeId() + " in epoch " + fence.epoch() + told;
+            case OLD_COPY -> "this is a stale copy of the data directory of " + was.nodeId() + told;
+            case OTHER_INSTANCE -> "this data directory of " + was.nodeId() + " was replaced by another" + told;
+        };
+        throw new StartRefusedException(
+                reason + ". Other members have newer data",
+                "recover one of them. If all of them are permanently lost, move raft/ away and start"
+                        + " with raft.bootstrap: true; the node first checks whether any of them is still alive");
+    }
+
+    private static LogPosition last(Inspection found) {
+        long ofLog = found.log().map(LogFacts::lastIndex).orElse(0L);
+        return found.snapshot()
+                .map(snapshot -> snapshot.manifest().position())
+                .filter(position -> position.index() > ofLog)
+                .orElseGet(() ->
+                        new LogPosition(found.log().map(LogFacts::lastTerm).orElse(0L), ofLog));
+    }
+}

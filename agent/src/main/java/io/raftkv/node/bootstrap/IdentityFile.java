@@ -1,0 +1,111 @@
+package io.raftkv.node.bootstrap;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftkv.api.Json;
+import io.raftkv.disk.AtomicFile;
+import io.raftkv.disk.Disk;
+import io.raftkv.util.Checksum;
+import java.io.CharConversionException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * {@code raft/identity}: JSON with a checksum, so that a file that is half written, edited or mixed from two copies is
+ * recognized. Safe for any thread.
+ */
+public final class IdentityFile implements FenceMemory {
+    public static final String FILE_NAME = "identity";
+
+    private static final int FORMAT_VERSION = 1;
+    private static final ObjectMapper MAPPER = Json.mapper();
+
+    private final AtomicFile file;
+
+    public IdentityFile(Disk disk, Path raftDirectory) {
+        this.file = new AtomicFile(disk, raftDirectory.resolve(FILE_NAME));
+    }
+
+    /** @return empty when there is no such file */
+    public synchronized Optional<Identity> read() throws CorruptIdentityException, IOException {
+        Optional<byte[]> content = file.read();
+        return content.isEmpty() ? Optional.empty() : Optional.of(parse(content.get()));
+    }
+
+    /**
+     * Whether this is still the file of the process that raised the boot counter to this.
+     *
+     * @throws IOException if it cannot be read, or is damaged
+     */
+    public boolean isOf(String instanceId, long bootCounter) throws IOException {
+        Optional<byte[]> content = file.look();
+        if (content.isEmpty()) {
+            return false;
+        }
+        try {
+            Identity found = parse(content.get());
+            return found.instanceId().equals(instanceId) && found.bootCounter() == bootCounter;
+        } catch (CorruptIdentityException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private Identity parse(byte[] content) throws CorruptIdentityException, IOException {
+        try {
+            Stored stored = MAPPER.readValue(content, Stored.class);
+            if (stored == null || stored.identity() == null || stored.formatVersion() != FORMAT_VERSION) {
+                throw new CorruptIdentityException(file.path() + " is not an identity of format " + FORMAT_VERSION);
+            }
+            String expected = checksum(stored.identity());
+            if (!expected.equals(stored.crc32c())) {
+                throw new CorruptIdentityException(
+                        file.path() + " is corrupt: its checksum is " + stored.crc32c() + ", computed " + expected);
+            }
+            return stored.identity();
+        } catch (JsonProcessingException e) {
+            throw new CorruptIdentityException(file.path() + " cannot be read: " + e.getOriginalMessage());
+        } catch (CharConversionException e) {
+            // Bytes that are not text in any encoding, for example zeros.
+            throw new CorruptIdentityException(file.path() + " cannot be read: " + e.getMessage());
+        }
+    }
+
+    /** Replaces the identity; durable when this returns. A failure is final: the node must stop. */
+    public synchronized void write(Identity identity) throws IOException {
+        Stored stored = new Stored(FORMAT_VERSION, checksum(identity), identity);
+        String json = MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(stored) + "\n";
+        file.write(json.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Override
+    public synchronized void fence(FenceReason kind, long byEpoch, String toldBy) throws IOException {
+        change(identity -> identity.fenced(new FenceRecord(kind, byEpoch, toldBy)));
+    }
+
+    @Override
+    public synchronized void ahead(List<HigherEpochMember> members) throws IOException {
+        change(identity -> identity.seenAhead(members));
+    }
+
+    /** A directory that was deleted meanwhile can start nobody, so it has nothing to remember. */
+    private void change(UnaryOperator<Identity> change) throws IOException {
+        try {
+            Optional<Identity> present = read();
+            if (present.isPresent()) {
+                write(change.apply(present.get()));
+            }
+        } catch (CorruptIdentityException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private static String checksum(Identity identity) throws JsonProcessingException {
+        return Checksum.of(MAPPER.writeValueAsBytes(identity));
+    }
+
+    private record Stored(int formatVersion, String crc32c, Identity identity) {}
+}

@@ -1,0 +1,66 @@
+package io.raftkv.node.bootstrap;
+
+import io.raftkv.config.AgentConfig;
+import io.raftkv.raft.PeerAddress;
+import io.raftkv.snapshot.PublishedSnapshot;
+import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.snapshot.SnapshotMember;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The members that the data on disk names, and where to ask them, before any state is built. A snapshot has their HTTP
+ * addresses. The log after it has only the Raft addresses of later members, so their agents are tried on that host
+ * under this node's own HTTP port.
+ */
+final class MembersOnDisk {
+    private MembersOnDisk() {}
+
+    /** Base URLs of the others. */
+    static Set<String> urls(AgentConfig config, Inspection found) {
+        Optional<SnapshotManifest> snapshot = found.snapshot().map(PublishedSnapshot::manifest);
+        // The question carries the cluster token, and a nonvoter may be no more than an address that an operator typed.
+        boolean guessNonvoters = config.auth().clusterTokens().isEmpty();
+        Set<String> urls = new LinkedHashSet<>();
+        Set<String> named = new HashSet<>(Set.of(config.raft().advertiseAddr()));
+        for (SnapshotMember member : snapshot.map(SnapshotManifest::members).orElse(List.of())) {
+            named.add(member.address());
+            if (isSelf(config, member)) {
+                continue;
+            }
+            if (!member.http().isEmpty()) {
+                urls.add(member.http());
+            } else if (guessNonvoters || member.suffrage().equals(StoredMembership.VOTER)) {
+                urls.add(derived(config, member.address()));
+            }
+        }
+        long snapshotIndex = snapshot.map(SnapshotManifest::index).orElse(0L);
+        found.log()
+                .flatMap(LogFacts::configuration)
+                .filter(logged -> logged.index() > snapshotIndex)
+                .ifPresent(logged -> Stream.concat(
+                                logged.members().voters().stream(),
+                                guessNonvoters ? logged.members().nonvoters().stream() : Stream.empty())
+                        .map(PeerAddress::toString)
+                        .filter(named::add)
+                        .map(address -> derived(config, address))
+                        .forEach(urls::add));
+        urls.remove(config.server().advertiseHttp());
+        return urls;
+    }
+
+    private static boolean isSelf(AgentConfig config, SnapshotMember member) {
+        return member.id().equals(config.raft().nodeId())
+                && member.address().equals(config.raft().advertiseAddr());
+    }
+
+    private static String derived(AgentConfig config, String address) {
+        String host = address.substring(0, address.lastIndexOf(':'));
+        return config.tls().scheme() + "://" + host + ":"
+                + config.server().httpAddr().port();
+    }
+}

@@ -1,0 +1,254 @@
+package io.raftkv.node.bootstrap;
+
+import io.raftkv.node.bootstrap.StartDecision.Found;
+import io.raftkv.node.bootstrap.StartDecision.Found.Basis;
+import io.raftkv.node.bootstrap.StartDecision.Found.Log;
+import io.raftkv.node.bootstrap.StartDecision.Join;
+import io.raftkv.node.bootstrap.StartDecision.Refound;
+import io.raftkv.node.bootstrap.StartDecision.Refuse;
+import io.raftkv.node.bootstrap.StartDecision.Resume;
+import java.nio.file.Path;
+
+/**
+ * The start rules. They decide what a start does, from the files found, the configuration and the answers of others.
+ * Pure; the table and the reasons are in {@code agent/docs/start-rules.md}. The choice among several snapshots (rule 8)
+ * comes earlier: here, only the chosen one counts.
+ */
+final class StartRules {
+    private final FilesFound files;
+    private final StartSettings settings;
+    private final BootstrapCheckResult answers;
+    private final String nodeId;
+
+    private StartRules(FilesFound files, StartSettings settings, BootstrapCheckResult answers, String nodeId) {
+        this.files = files;
+        this.settings = settings;
+        this.answers = answers;
+        this.nodeId = nodeId;
+    }
+
+    /** @param nodeId for the remedies, which are commands that can be typed */
+    static StartDecision decide(FilesFound files, StartSettings settings, BootstrapCheckResult answers, String nodeId) {
+        return new StartRules(files, settings, answers, nodeId).decision();
+    }
+
+    private StartDecision decision() {
+        if (files.halfMoved()) {
+            return interruptedRestore();
+        }
+        return switch (files.raft()) {
+            case DAMAGED -> forgottenVote();
+            case WHOLE -> noneReadable() ? unreadableSnapshots() : asMember();
+            case ABSENT -> noneReadable() ? unreadableSnapshots() : asNewcomer();
+        };
+    }
+
+    private boolean noneReadable() {
+        return files.snapshots() == SnapshotDirStatus.INVALID;
+    }
+
+    private StartDecision asMember() {
+        return switch (files.wal()) {
+            case CONTIGUOUS -> asMemberWithItsLog();
+            case ABSENT ->
+                refuseMember(
+                        "raft/ exists, but this member's log (*.wal) is missing, including entries that"
+                                + " the node has acknowledged; " + files.snapshotsText(),
+                        "data that is not in the snapshot is lost");
+            case FOREIGN, DAMAGED, NOT_CONTIGUOUS ->
+                refuseMember(
+                        "the log of this member cannot be used: " + files.walText() + "; " + files.snapshotsText(),
+                        "entries after the snapshot are lost");
+        };
+    }
+
+    private StartDecision asMemberWithItsLog() {
+        return switch (files.situation()) {
+            case UNCHANGED -> new Resume("rule 1: raft/ is intact, this node is a member; " + files.raftText());
+            case CHANGED_ALONE ->
+                new Refound("rule 9: " + files.raftText() + "; this node is the only voter and starts a new epoch");
+            case CHANGED_AMONG_OTHERS ->
+                new Refuse(
+                        1,
+                        files.raftText() + ". The other voters know this node by its old settings",
+                        "revert the configuration. To move the node, " + ReplaceRemedy.of(nodeId));
+        };
+    }
+
+    private StartDecision asNewcomer() {
+        if (settings.bootstrap() || !settings.raftEnabled()) {
+            return asFounder();
+        }
+        if (settings.joinAddrSet()) {
+            return new Join(
+                    "rule 4: no raft/, and join_addr is set: this node joins as a new member" + whatIsSetAside());
+        }
+        return new Refuse(
+                5,
+                "raft is enabled, but this node is not a member yet (no raft/), and its configuration"
+                        + " does not say whether to bootstrap a cluster or join one",
+                "to bootstrap a cluster, set raft.bootstrap: true on exactly one node. To join one, set"
+                        + " raft.join_addr. To run this node standalone, set raft.enabled: false");
+    }
+
+    private StartDecision asFounder() {
+        if (files.halfJoined()) {
+            return halfJoined();
+        }
+        return switch (answers.finding()) {
+            case MEMBER, ADDRESSED ->
+                new Refuse(
+                        3,
+                        answers.text() + ", so bootstrapping here would create a second cluster",
+                        ReplaceRemedy.of(nodeId)
+                                + ". To restore a backup alongside that cluster: raftkvctl restore run"
+                                + " --new-cluster-id. To replace that cluster, use raftkvctl restore run, which"
+                                + " stops its nodes");
+            case STRANGER ->
+                settings.raftEnabled()
+                        ? new Join("rule 3: " + answers.text() + ": this node joins instead of bootstrapping"
+                                + whatIsSetAside())
+                        : founding();
+            case UNSURE ->
+                settings.raftEnabled()
+                        ? new Join("rule 3: " + answers.text()
+                                + ": this node sends a join request to that cluster's leader instead of"
+                                + " bootstrapping (to restore a backup here, stop every node of that cluster and"
+                                + " delete the file \"joining\")"
+                                + whatIsSetAside())
+                        : new Refuse(
+                                3,
+                                answers.text() + ", and this node may be one of them",
+                                "wait until that member is ready (raftkvctl status), then start this node again");
+            case NOTHING -> founding();
+        };
+    }
+
+    /**
+     * That cluster may already count on this node, and the data here may be the beginning of that cluster's data. An
+     * epoch founded on it would fence the cluster.
+     */
+    private StartDecision halfJoined() {
+        boolean somebodyToAsk = switch (answers.finding()) {
+            case MEMBER, STRANGER, UNSURE -> true;
+            case ADDRESSED -> settings.joinAddrSet();
+            case NOTHING -> false;
+        };
+        if (settings.raftEnabled() && somebodyToAsk) {
+            return new Join("rule 4: this node resumes an interrupted join; " + answers.text() + whatIsSetAside());
+        }
+        return new Refuse(
+                4,
+                "this node has asked to join a cluster (the file \"joining\" in the data directory says"
+                        + " so) and may already be a member, so it does not bootstrap a second cluster",
+                "start it again when a member named in raft.join_addr can be reached. If that cluster is"
+                        + " permanently lost, or never accepted this node, delete the file \"joining\" first");
+    }
+
+    private StartDecision founding() {
+        if (files.snapshots() != SnapshotDirStatus.ABSENT) {
+            return new Found(
+                    Basis.SNAPSHOT,
+                    log(),
+                    "rule 3: this node bootstraps a new epoch from a snapshot; " + files.snapshotsText() + "; "
+                            + logText());
+        }
+        return switch (files.wal()) {
+            case ABSENT ->
+                files.movedAway()
+                        .map(StartRules::emptyRestore)
+                        .orElseGet(() -> new Found(
+                                Basis.EMPTY, Log.NONE_FOUND, "rule 3: this node bootstraps an empty cluster"));
+            case CONTIGUOUS ->
+                new Found(
+                        Basis.EMPTY,
+                        Log.REPLAYED,
+                        "rule 7: this node bootstraps a new epoch from its log; " + logText());
+            case FOREIGN, DAMAGED, NOT_CONTIGUOUS ->
+                new Refuse(
+                        6,
+                        "there is no snapshot, and the log cannot be used without one: " + files.walText()
+                                + ". A node never bootstraps an empty cluster next to data that it cannot read",
+                        "put a snapshot back into snapshots/, or restore a backup. To start empty anyway, move *.wal"
+                                + " away");
+        };
+    }
+
+    /** The original runbook's script leaves this behind if its archive has a different layout from what it expects. */
+    private static StartDecision emptyRestore(Path movedAway) {
+        return new Refuse(
+                6,
+                "there is neither a snapshot nor a log here, but " + movedAway
+                        + " holds data of this node. This can happen when a restore had no files to copy. A node"
+                        + " never bootstraps an empty cluster next to data that was moved away",
+                "restore the backup with raftkvctl restore run, or copy its snapshots/ here. To go back to the old data, move"
+                        + " the content of " + movedAway.getFileName()
+                        + " back here. To start empty anyway, rename that directory"
+                        + " so that its name has no .backup. in it");
+    }
+
+    private static StartDecision interruptedRestore() {
+        return new Refuse(
+                10,
+                "a restore was interrupted while it moved files of this directory: some are still here, the others are in"
+                        + " set-aside/moving/",
+                "on the machine where the restore was started, run raftkvctl op list --unfinished, then"
+                        + " op resume or op abort. To undo it manually: move everything in set-aside/moving/ back"
+                        + " into the data directory, then remove set-aside/moving/");
+    }
+
+    private Log log() {
+        return switch (files.wal()) {
+            case ABSENT -> Log.NONE_FOUND;
+            case CONTIGUOUS -> Log.REPLAYED;
+            case FOREIGN, DAMAGED, NOT_CONTIGUOUS -> Log.SET_ASIDE;
+        };
+    }
+
+    private String logText() {
+        return switch (files.wal()) {
+            case ABSENT -> "no log found";
+            case CONTIGUOUS -> "rule 7: the log continues it and is replayed, " + files.walText();
+            case FOREIGN, DAMAGED, NOT_CONTIGUOUS ->
+                "rule 7: the log does not continue it and is set aside: " + files.walText();
+        };
+    }
+
+    private String whatIsSetAside() {
+        boolean snapshots = files.snapshots() != SnapshotDirStatus.ABSENT;
+        boolean log = files.wal() != WalFilesStatus.ABSENT;
+        if (!snapshots && !log) {
+            return "";
+        }
+        return "; set aside, because the cluster has its own data: "
+                + (snapshots ? "snapshots/" : "")
+                + (snapshots && log ? " and " : "")
+                + (log ? "*.wal" : "");
+    }
+
+    private StartDecision forgottenVote() {
+        return new Refuse(
+                2,
+                "raft/ is corrupt: " + files.raftText() + ". A node that has lost its vote must not vote again",
+                "in a cluster, " + ReplaceRemedy.of(nodeId)
+                        + ". To bootstrap a new epoch from snapshots/ instead (raft.bootstrap: true or"
+                        + " raft.enabled: false), move raft/ away; see start-rules.md");
+    }
+
+    private StartDecision unreadableSnapshots() {
+        return new Refuse(
+                6,
+                "snapshots/ is not empty, but nothing in it can be used: " + files.snapshotsText(),
+                "restore a backup over it. In a cluster, " + ReplaceRemedy.of(nodeId)
+                        + ". If you need nothing from snapshots/, move it away");
+    }
+
+    private StartDecision refuseMember(String reason, String consequence) {
+        return new Refuse(
+                1,
+                reason,
+                "in a cluster, " + ReplaceRemedy.of(nodeId)
+                        + ". If the node runs standalone, move raft/ away too and start it: it bootstraps a new"
+                        + " epoch from snapshots/ (" + consequence + ")");
+    }
+}

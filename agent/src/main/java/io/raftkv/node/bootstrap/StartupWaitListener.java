@@ -1,0 +1,18 @@
+package io.raftkv.node.bootstrap;
+
+import java.io.IOException;
+
+/** Is told when a start waits for other nodes, and for what, so that this node can say so to anybody who asks. */
+@FunctionalInterface
+public interface StartupWaitListener {
+    /** Tells nobody. */
+    StartupWaitListener UNHEARD = (state, reason) -> {};
+
+    /**
+     * Called at the beginning and again whenever the reason may have changed.
+     *
+     * @throws IOException if it cannot be told, which ends the start
+     * @throws InterruptedException if the process is to end
+     */
+    void on(StartupWaitState state, String reason) throws IOException, InterruptedException;
+}

@@ -1,0 +1,51 @@
+package io.raftkv.node.bootstrap;
+
+import io.raftkv.raft.GroupConfiguration;
+import io.raftkv.raft.Membership;
+import io.raftkv.raft.PeerAddress;
+import io.raftkv.snapshot.SnapshotManifest;
+import java.util.List;
+import java.util.Optional;
+
+/** The members of a node's group, as far as its own disk knows. */
+final class StoredMembership {
+    static final String VOTER = "Voter";
+
+    private StoredMembership() {}
+
+    /** Empty for a node that joined and has not received anything yet. */
+    static GroupConfiguration of(Identity identity, Optional<LogFacts> log, Optional<SnapshotManifest> snapshot) {
+        long snapshotIndex = snapshot.map(SnapshotManifest::index).orElse(0L);
+        Optional<LoggedConfiguration> logged = log.filter(facts -> facts.lastIndex() >= snapshotIndex)
+                .flatMap(LogFacts::configuration)
+                .filter(found -> found.index() > identity.foundingIndex());
+        if (logged.isPresent()) {
+            return logged.get().members();
+        }
+        if (snapshot.isPresent() && snapshotIndex > identity.foundingIndex()) {
+            return GroupConfiguration.stable(membership(snapshot.get()));
+        }
+        // Nothing was logged since the epoch was opened, and an epoch starts with its founder as the only member.
+        List<PeerAddress> voters = identity.isFounder() ? List.of(PeerAddress.parse(identity.address())) : List.of();
+        return GroupConfiguration.stable(new Membership(voters, List.of()));
+    }
+
+    /** Whether a member is the only voter of its group, as far as its own disk knows. */
+    static boolean isLoneVoter(Identity identity, Optional<LogFacts> log, Optional<SnapshotManifest> snapshot) {
+        GroupConfiguration members = of(identity, log, snapshot);
+        List<PeerAddress> self = List.of(PeerAddress.parse(identity.address()));
+        return members.voters().equals(self)
+                && (members.oldVoters().isEmpty() || members.oldVoters().equals(self));
+    }
+
+    private static Membership membership(SnapshotManifest snapshot) {
+        return new Membership(addresses(snapshot, true), addresses(snapshot, false));
+    }
+
+    private static List<PeerAddress> addresses(SnapshotManifest snapshot, boolean voters) {
+        return snapshot.members().stream()
+                .filter(member -> member.suffrage().equals(VOTER) == voters)
+                .map(member -> PeerAddress.parse(member.address()))
+                .toList();
+    }
+}

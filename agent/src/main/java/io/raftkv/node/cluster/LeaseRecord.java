@@ -1,0 +1,23 @@
+package io.raftkv.node.cluster;
+
+import io.raftkv.command.Bytes;
+import io.raftkv.command.Condition;
+import io.raftkv.command.Mutation;
+import io.raftkv.node.cluster.OperationLeases.OperationLease;
+
+/** The record of the {@link OperationLease}. */
+public final class LeaseRecord extends SingleRecordCache<OperationLease> {
+    private static final Bytes KEY = Bytes.utf8("lease");
+
+    public LeaseRecord() {
+        super(KEY, OperationLease.class, OperationLease.NONE);
+    }
+
+    public static Mutation put(OperationLease lease) {
+        return new Mutation.Put(KEY, SystemRecords.encode(lease));
+    }
+
+    static Condition unchanged(VersionedRecord<OperationLease> since) {
+        return new Condition.RevisionIs(KEY, since.revision());
+    }
+}

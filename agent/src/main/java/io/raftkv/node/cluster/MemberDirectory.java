@@ -1,0 +1,114 @@
+package io.raftkv.node.cluster;
+
+import io.raftkv.command.Bytes;
+import io.raftkv.command.Mutation;
+import io.raftkv.command.Space;
+import io.raftkv.statemachine.KeyRange;
+import io.raftkv.statemachine.KeySpaceReader;
+import io.raftkv.statemachine.StoredValue;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * The member records and tombstones of the state, as applied on this node. Readers see an immutable copy and never
+ * wait; the apply thread replaces it.
+ */
+public final class MemberDirectory implements SystemRecords {
+    private static final String MEMBER_PREFIX = "member/";
+    private static final String TOMBSTONE_PREFIX = "tombstone/";
+
+    private volatile MemberRecords contents = new MemberRecords(Map.of(), Map.of());
+
+    public MemberRecords contents() {
+        return contents;
+    }
+
+    /** Ids of the members that have a vote or are about to get one. */
+    public Set<String> voters() {
+        return contents.members().values().stream()
+                .map(VersionedRecord::value)
+                .filter(member -> member.intent() != MemberIntent.NONVOTER)
+                .map(MemberRecord::nodeId)
+                .collect(Collectors.toSet());
+    }
+
+    /** Whether the join of this very data directory, or the removal that followed it, has been applied here. */
+    public boolean records(NodeIdentity self) {
+        MemberRecords now = contents;
+        VersionedRecord<MemberRecord> member = now.members().get(self.nodeId());
+        VersionedRecord<MemberTombstone> tombstone = now.tombstones().get(self.nodeId());
+        return member != null && self.instanceId().equals(member.value().instanceId())
+                || tombstone != null
+                        && self.instanceId().equals(tombstone.value().instanceId());
+    }
+
+    @Override
+    public synchronized void load(KeySpaceReader reader) {
+        Map<String, VersionedRecord<MemberRecord>> members = new TreeMap<>();
+        Map<String, VersionedRecord<MemberTombstone>> tombstones = new TreeMap<>();
+        reader.scan(Space.SYSTEM, KeyRange.prefix(Bytes.utf8(MEMBER_PREFIX)), false, (key, value) -> {
+            members.put(idOf(key, MEMBER_PREFIX), SystemRecords.decode(value, MemberRecord.class));
+            return true;
+        });
+        reader.scan(Space.SYSTEM, KeyRange.prefix(Bytes.utf8(TOMBSTONE_PREFIX)), false, (key, value) -> {
+            tombstones.put(idOf(key, TOMBSTONE_PREFIX), SystemRecords.decode(value, MemberTombstone.class));
+            return true;
+        });
+        contents = new MemberRecords(members, tombstones);
+    }
+
+    @Override
+    public synchronized void applied(Bytes key, StoredValue value) {
+        if (isMemberKey(key)) {
+            Map<String, VersionedRecord<MemberRecord>> members = new TreeMap<>(contents.members());
+            follow(idOf(key, MEMBER_PREFIX), value, MemberRecord.class, members);
+            contents = new MemberRecords(members, contents.tombstones());
+        } else if (key.startsWith(Bytes.utf8(TOMBSTONE_PREFIX))) {
+            Map<String, VersionedRecord<MemberTombstone>> tombstones = new TreeMap<>(contents.tombstones());
+            follow(idOf(key, TOMBSTONE_PREFIX), value, MemberTombstone.class, tombstones);
+            contents = new MemberRecords(contents.members(), tombstones);
+        }
+    }
+
+    public static Mutation put(MemberRecord member) {
+        return new Mutation.Put(memberKey(member.nodeId()), SystemRecords.encode(member));
+    }
+
+    public static Mutation put(MemberTombstone tombstone) {
+        return new Mutation.Put(tombstoneKey(tombstone.nodeId()), SystemRecords.encode(tombstone));
+    }
+
+    public static Mutation delete(String nodeId) {
+        return new Mutation.Delete(memberKey(nodeId));
+    }
+
+    public static Mutation lift(String nodeId) {
+        return new Mutation.Delete(tombstoneKey(nodeId));
+    }
+
+    public static Bytes memberKey(String nodeId) {
+        return Bytes.utf8(MEMBER_PREFIX + nodeId);
+    }
+
+    public static boolean isMemberKey(Bytes key) {
+        return key.startsWith(Bytes.utf8(MEMBER_PREFIX));
+    }
+
+    static Bytes tombstoneKey(String nodeId) {
+        return Bytes.utf8(TOMBSTONE_PREFIX + nodeId);
+    }
+
+    private static <T> void follow(String id, StoredValue value, Class<T> type, Map<String, VersionedRecord<T>> into) {
+        if (value == null) {
+            into.remove(id);
+        } else {
+            into.put(id, SystemRecords.decode(value, type));
+        }
+    }
+
+    private static String idOf(Bytes key, String prefix) {
+        return key.toUtf8().substring(prefix.length());
+    }
+}

@@ -1,0 +1,41 @@
+package io.raftkv.node.cluster;
+
+import io.raftkv.command.Bytes;
+import io.raftkv.command.Space;
+import io.raftkv.statemachine.KeySpaceReader;
+import io.raftkv.statemachine.StoredValue;
+
+/** A record that there is only one of. Reads see what this node has applied, and never wait. */
+public abstract class SingleRecordCache<T> implements SystemRecords {
+    private final Bytes recordKey;
+    private final Class<T> type;
+    private final VersionedRecord<T> absent;
+    private volatile VersionedRecord<T> current;
+
+    public SingleRecordCache(Bytes recordKey, Class<T> type, T absent) {
+        this.recordKey = recordKey;
+        this.type = type;
+        this.absent = new VersionedRecord<>(absent, 0);
+        this.current = this.absent;
+    }
+
+    public VersionedRecord<T> current() {
+        return current;
+    }
+
+    @Override
+    public void load(KeySpaceReader reader) {
+        follow(reader.get(Space.SYSTEM, recordKey));
+    }
+
+    @Override
+    public void applied(Bytes key, StoredValue value) {
+        if (key.equals(recordKey)) {
+            follow(value);
+        }
+    }
+
+    private void follow(StoredValue value) {
+        current = value == null ? absent : SystemRecords.decode(value, type);
+    }
+}

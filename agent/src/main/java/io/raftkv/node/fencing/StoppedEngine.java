@@ -1,0 +1,92 @@
+package io.raftkv.node.fencing;
+
+import io.raftkv.command.CommandGroup;
+import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.EngineStatus;
+import io.raftkv.raft.Membership;
+import io.raftkv.raft.PeerAddress;
+import io.raftkv.raft.PeerProgress;
+import io.raftkv.raft.ProposalRejectedException;
+import io.raftkv.raft.ProposalRejectionReason;
+import io.raftkv.raft.ProposalResult;
+import io.raftkv.raft.RaftEngine;
+import io.raftkv.snapshot.SnapshotManifest;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Replaces the engine in a node that must not take part. It neither votes nor accepts entries. */
+public final class StoppedEngine implements RaftEngine {
+    private final long appliedIndex;
+    private final long lastLogIndex;
+
+    /**
+     * @param appliedIndex what the state of this node holds
+     * @param lastLogIndex where its log ends
+     */
+    public StoppedEngine(long appliedIndex, long lastLogIndex) {
+        this.appliedIndex = appliedIndex;
+        this.lastLogIndex = lastLogIndex;
+    }
+
+    @Override
+    public EngineStatus status() {
+        return new EngineStatus(
+                EngineRole.INACTIVE,
+                Optional.empty(),
+                0,
+                appliedIndex,
+                appliedIndex,
+                lastLogIndex,
+                new Membership(List.of(), List.of()));
+    }
+
+    @Override
+    public Map<PeerAddress, PeerProgress> progress() {
+        return Map.of();
+    }
+
+    @Override
+    public CompletableFuture<ProposalResult> propose(CommandGroup group) {
+        return refused();
+    }
+
+    @Override
+    public CompletableFuture<Long> readIndex() {
+        return refused();
+    }
+
+    @Override
+    public CompletableFuture<Void> addNonvoter(PeerAddress peer) {
+        return refused();
+    }
+
+    @Override
+    public CompletableFuture<Void> addVoter(PeerAddress peer) {
+        return refused();
+    }
+
+    @Override
+    public CompletableFuture<Void> remove(PeerAddress peer) {
+        return refused();
+    }
+
+    @Override
+    public CompletableFuture<Void> transferLeadership(PeerAddress to) {
+        return refused();
+    }
+
+    @Override
+    public CompletableFuture<SnapshotManifest> snapshot() {
+        return refused();
+    }
+
+    @Override
+    public void close() {}
+
+    private static <T> CompletableFuture<T> refused() {
+        return CompletableFuture.failedFuture(new ProposalRejectedException(
+                ProposalRejectionReason.STOPPED, "this node's Raft engine is not running"));
+    }
+}

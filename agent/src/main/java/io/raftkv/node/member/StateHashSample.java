@@ -1,4 +1,0 @@
-package io.raftkv.node.member;
-
-/** A hash and the applied index that it belongs to. */
-public record StateHashSample(long index, String hash) {}

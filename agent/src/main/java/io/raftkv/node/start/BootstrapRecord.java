@@ -1,4 +1,0 @@
-package io.raftkv.node.start;
-
-/** @param index last index of the log when the epoch was founded, 0 for an empty one */
-public record BootstrapRecord(long epoch, long index) {}

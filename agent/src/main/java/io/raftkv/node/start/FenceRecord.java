@@ -1,7 +1,0 @@
-package io.raftkv.node.start;
-
-/**
- * @param epoch the one in which the cluster continued, for {@link FenceReason#SUPERSEDED}
- * @param toldBy node id of the member that said so
- */
-public record FenceRecord(FenceReason kind, long epoch, String toldBy) {}

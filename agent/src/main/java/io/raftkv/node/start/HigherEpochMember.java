@@ -1,4 +1,0 @@
-package io.raftkv.node.start;
-
-/** A member, by node id, and the epoch that it was seen in. */
-public record HigherEpochMember(String nodeId, long epoch) {}

@@ -1,9 +1,0 @@
-package io.raftkv.node.start;
-
-/** The directory {@code raft/}. */
-enum RaftDirStatus {
-    ABSENT,
-    WHOLE,
-    /** It exists, but identity, term or vote is missing or damaged. */
-    DAMAGED
-}

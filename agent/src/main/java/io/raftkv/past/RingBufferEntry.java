@@ -1,6 +1,0 @@
-package io.raftkv.past;
-
-import java.nio.ByteBuffer;
-
-/** @param number unsigned, 32 bits */
-record RingBufferEntry(long number, ByteBuffer content) {}

@@ -1,8 +1,0 @@
-/**
- * What a node remembers of itself: its figures by the minute and by the hour, and its events.
- *
- * <p>{@link io.raftkv.past.Chronicle} keeps it while the agent runs, from {@link io.raftkv.past.Readings} and {@link
- * io.raftkv.past.Conditions}. {@link io.raftkv.past.Past} is its files, also those of a stopped node. Nothing depends on them:
- * they are never forced, and a node serves without them. The format is in {@code docs/formats/history.md}.
- */
-package io.raftkv.past;

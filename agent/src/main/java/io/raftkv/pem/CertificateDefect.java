@@ -1,8 +1,0 @@
-package io.raftkv.pem;
-
-/**
- * A reason why peers may reject a port's certificate.
- *
- * @param message names the file, the cause and the remedy
- */
-public record CertificateDefect(CertificateDefectKind kind, CertificateDefectSeverity severity, String message) {}

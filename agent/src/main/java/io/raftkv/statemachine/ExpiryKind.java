@@ -1,0 +1,47 @@
+package io.raftkv.statemachine;
+
+import io.raftkv.command.Bytes;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/** The two kinds, and their indexes. */
+public enum ExpiryKind {
+    DEADLINE(1, "due/"),
+    SESSION(2, "of/");
+
+    private final byte code;
+    final String prefix;
+
+    ExpiryKind(int code, String prefix) {
+        this.code = (byte) code;
+        this.prefix = prefix;
+    }
+
+    /** The whole index. */
+    public KeyRange index() {
+        return KeyRange.prefix(Bytes.utf8(prefix));
+    }
+
+    /** The end that an entry of this index stands for. */
+    public KeyEnd endOf(Bytes entry) {
+        return new KeyEnd(this, ByteBuffer.wrap(entry.unsafeArray()).getLong(prefix.length()));
+    }
+
+    /** The key that an entry of this index stands for. */
+    public Bytes keyOf(Bytes entry) {
+        return Bytes.wrap(Arrays.copyOfRange(entry.unsafeArray(), prefix.length() + Long.BYTES, entry.length()));
+    }
+
+    byte code() {
+        return code;
+    }
+
+    static ExpiryKind ofCode(byte code) {
+        for (ExpiryKind kind : values()) {
+            if (kind.code == code) {
+                return kind;
+            }
+        }
+        throw new KeySpaceFailure("a stored value has an unknown expiry type " + code, null);
+    }
+}

@@ -1,0 +1,16 @@
+package io.raftkv.statemachine;
+
+import io.raftkv.command.Bytes;
+import io.raftkv.command.Space;
+import java.util.Comparator;
+
+/** A key in its space. */
+public record SpaceKey(Space space, Bytes key) implements Comparable<SpaceKey> {
+    private static final Comparator<SpaceKey> ORDER =
+            Comparator.comparing(SpaceKey::space).thenComparing(SpaceKey::key);
+
+    @Override
+    public int compareTo(SpaceKey other) {
+        return ORDER.compare(this, other);
+    }
+}

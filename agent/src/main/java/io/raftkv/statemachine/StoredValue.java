@@ -1,0 +1,53 @@
+package io.raftkv.statemachine;
+
+import io.raftkv.command.Bytes;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * A value as the key space holds it, with the revision at which it was last put.
+ *
+ * @param end {@code null} for a key that stays until it is deleted
+ */
+public record StoredValue(long revision, Bytes value, KeyEnd end) {
+    /** The top bit of the revision says that an end follows. So other values are stored and hashed as in version 1. */
+    private static final long HAS_END = Long.MIN_VALUE;
+
+    private static final int END_BYTES = 1 + Long.BYTES;
+
+    public StoredValue(long revision, Bytes value) {
+        this(revision, value, null);
+    }
+
+    /** As {@code agent/docs/formats/state.md} describes it. */
+    public byte[] encode() {
+        return putHead(ByteBuffer.allocate(headBytes() + value.length()))
+                .put(value.unsafeArray())
+                .array();
+    }
+
+    /** @throws KeySpaceFailure if the bytes are too short for what comes before the value */
+    public static StoredValue decode(byte[] bytes) {
+        boolean hasEnd = bytes.length > 0 && bytes[0] < 0;
+        int headBytes = Long.BYTES + (hasEnd ? END_BYTES : 0);
+        if (bytes.length < headBytes) {
+            throw new KeySpaceFailure("a stored value of " + bytes.length + " bytes has no revision", null);
+        }
+        ByteBuffer head = ByteBuffer.wrap(bytes);
+        return new StoredValue(
+                head.getLong() & ~HAS_END,
+                Bytes.wrap(Arrays.copyOfRange(bytes, headBytes, bytes.length)),
+                hasEnd ? new KeyEnd(ExpiryKind.ofCode(head.get()), head.getLong()) : null);
+    }
+
+    /** Of what comes before the value. */
+    int headBytes() {
+        return Long.BYTES + (end == null ? 0 : END_BYTES);
+    }
+
+    ByteBuffer putHead(ByteBuffer target) {
+        return end == null
+                ? target.putLong(revision)
+                : target.putLong(revision | HAS_END).put(end.kind().code()).putLong(end.number());
+    }
+}

@@ -1,0 +1,67 @@
+package io.raftkv.datadir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkv.api.AgentExitCode;
+import io.raftkv.api.OfflineException;
+import io.raftkv.disk.Mount;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A data directory that is a volume of its own, as {@code /var/lib/raftkv} often is: no rename moves it. Needs root.
+ */
+final class MountedDirectoryIT extends DataMovesContract {
+    private Mount mount;
+
+    @Override
+    Closeable make(Path dataDirectory) {
+        mount = Mount.of(dataDirectory);
+        return () -> mount.close();
+    }
+
+    @Test
+    void shouldKeepTheOldDataOnItsOwnFileSystem() throws IOException {
+        Files.createDirectory(data.resolve("lost+found"));
+        restore(moved());
+        assertThat(aside).isEqualTo(data.resolve("set-aside/data.backup.20260109-123045"));
+        assertThat(data.resolve("lost+found")).as("belongs to the file system").exists();
+        assertThat(data.resolve("LOCK")).as("keeps agents out all the while").exists();
+        assertThat(aside.resolve("lost+found")).doesNotExist();
+        assertThat(data.resolve("set-aside/moving")).doesNotExist();
+    }
+
+    @Test
+    void shouldSetAsideAnEmptyVolume() throws IOException {
+        Files.delete(data.resolve("deep/.er"));
+        Files.delete(data.resolve("deep"));
+        Files.delete(data.resolve("before"));
+        moved().move(DataMove.SET_ASIDE);
+        assertThat(moved().isSetAside()).isTrue();
+        assertThat(aside).isEmptyDirectory();
+        moved().move(DataMove.PUT_BACK);
+        assertThat(besideTheData()).isEmpty();
+    }
+
+    /** After a reboot: what is under the mount point is another disk. */
+    @Test
+    void shouldNotGoOnWhileItIsNotMounted() throws IOException {
+        unpack(moved());
+        mount.close();
+        try {
+            assertThatThrownBy(() -> moved().move(DataMove.PUT_IN_PLACE))
+                    .hasMessageContaining(data + " was a separate file system")
+                    .isInstanceOfSatisfying(
+                            OfflineException.class,
+                            e -> assertThat(e.exitCode()).isEqualTo(AgentExitCode.REFUSED));
+        } finally {
+            mount = Mount.of(data);
+        }
+        moved().move(DataMove.PUT_IN_PLACE);
+        assertThat(aside.resolve("before")).hasContent("x");
+    }
+}

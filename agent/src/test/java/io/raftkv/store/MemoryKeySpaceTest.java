@@ -1,8 +1,0 @@
-package io.raftkv.store;
-
-class MemoryKeySpaceTest extends KeySpaceContract {
-    @Override
-    protected KeySpace open() {
-        return new MemoryKeySpace();
-    }
-}

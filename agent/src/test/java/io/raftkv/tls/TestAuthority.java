@@ -1,0 +1,50 @@
+package io.raftkv.tls;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/** A CA for a test, and certificates for loopback. */
+public record TestAuthority(IssuedCertificate own) {
+    public static final String MEMBER = "member.raftkv";
+
+    public static TestAuthority named(String name) {
+        return new TestAuthority(days(-9, 900).authority(name));
+    }
+
+    /** Counted from now. */
+    public static CertificateMaker days(int from, int until) {
+        Instant now = Instant.now();
+        return new CertificateMaker(now.plus(Duration.ofDays(from)), now.plus(Duration.ofDays(until)));
+    }
+
+    public String pem() {
+        return PemFiles.text(own.certificate());
+    }
+
+    public IssuedCertificate member() {
+        return member(-1, 30);
+    }
+
+    public IssuedCertificate member(int fromDay, int untilDay) {
+        return days(fromDay, untilDay).node(own, "node", List.of("127.0.0.1", MEMBER));
+    }
+
+    public IssuedCertificate server(String... hosts) {
+        return days(-1, 30).node(own, "server", List.of(hosts));
+    }
+
+    public IssuedCertificate client(String name) {
+        return days(-1, 30).client(own, name);
+    }
+
+    /** At once. */
+    public static Path put(Path file, String text) throws IOException {
+        Path next = Files.writeString(file.resolveSibling(file.getFileName() + ".next"), text);
+        return Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    }
+}

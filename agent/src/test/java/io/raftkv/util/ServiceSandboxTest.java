@@ -1,0 +1,29 @@
+package io.raftkv.util;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class ServiceSandboxTest {
+    private static final Map<String, String> SERVICE = Map.of("STATE_DIRECTORY", "/var/lib/raftkv");
+    private static final IOException READ_ONLY = new IOException("/srv/audit/audit.log: Read-only file system");
+
+    @Test
+    void shouldNameTheDropInForAPlaceOutsideTheServicesOwn() {
+        assertThat(ServiceSandbox.remedy(Path.of("/srv/audit"), READ_ONLY, SERVICE))
+                .hasValueSatisfying(remedy -> assertThat(remedy).contains("ReadWritePaths=/srv/audit "));
+    }
+
+    @Test
+    void shouldLeaveOtherFailuresToTheDisk() {
+        assertThat(ServiceSandbox.remedy(Path.of("/var/lib/raftkv/audit"), READ_ONLY, SERVICE))
+                .isEmpty();
+        assertThat(ServiceSandbox.remedy(Path.of("/srv/audit"), READ_ONLY, Map.of()))
+                .isEmpty();
+        assertThat(ServiceSandbox.remedy(Path.of("/srv/audit"), new IOException("No space left on device"), SERVICE))
+                .isEmpty();
+    }
+}

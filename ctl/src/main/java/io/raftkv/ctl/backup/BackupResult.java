@@ -1,7 +1,0 @@
-package io.raftkv.ctl.backup;
-
-import io.raftkv.backup.VerifiedBackup;
-import io.raftkv.backup.WrittenArchive;
-
-/** A verified archive. */
-record BackupResult(WrittenArchive created, VerifiedBackup verified) {}

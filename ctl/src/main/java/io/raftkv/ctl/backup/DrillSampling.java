@@ -1,8 +1,0 @@
-package io.raftkv.ctl.backup;
-
-/**
- * How many values to look at.
- *
- * @param seed of the choice among all keys
- */
-public record DrillSampling(int size, long seed) {}

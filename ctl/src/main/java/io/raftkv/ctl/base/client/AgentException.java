@@ -1,0 +1,100 @@
+package io.raftkv.ctl.base.client;
+
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.RequestEffect;
+import io.raftkv.ctl.base.output.CtlException;
+
+/** An agent answered with an error. */
+public final class AgentException extends CtlException {
+    private static final long serialVersionUID = 1L;
+
+    private final ErrorCode errorCode;
+
+    AgentException(ErrorCode errorCode, String message) {
+        super(ExitCode.of(errorCode), message, remedyFor(errorCode));
+        this.errorCode = errorCode;
+    }
+
+    public ErrorCode errorCode() {
+        return errorCode;
+    }
+
+    @Override
+    public String code() {
+        return errorCode.name();
+    }
+
+    /** Whether another endpoint, or this one a moment later, may accept what was refused. */
+    public boolean isWorthRepeating() {
+        return errorCode.effect() == RequestEffect.NONE
+                && switch (errorCode) {
+                    case RATE_LIMITED, OVERLOADED, NOT_READY, DRAINING, SUPERSEDED, NO_LEADER, TIMEOUT -> true;
+                    case BAD_REQUEST,
+                            UNAUTHENTICATED,
+                            FORBIDDEN,
+                            KEY_NOT_FOUND,
+                            NODE_NOT_FOUND,
+                            TOKEN_NOT_FOUND,
+                            UNKNOWN_PATH,
+                            METHOD_NOT_ALLOWED,
+                            CONFLICT,
+                            QUORUM_AT_RISK,
+                            NO_CONTINUATION,
+                            LEASE_HELD,
+                            LEASE_LOST,
+                            SESSION_LOST,
+                            NOT_SUPPORTED,
+                            COMPACTED,
+                            CONDITION_FAILED,
+                            TOO_LARGE,
+                            UNSUPPORTED_BODY,
+                            INTERNAL,
+                            OUTCOME_UNKNOWN,
+                            NO_SPACE -> false;
+                };
+    }
+
+    /** @return {@code null} if there is nothing to add to the agent's own message */
+    private static String remedyFor(ErrorCode code) {
+        return switch (code) {
+            case UNAUTHENTICATED ->
+                "raftkvctl login, or provide a token with --token-file FILE or RAFTKVCTL_TOKEN_FILE";
+            case FORBIDDEN -> "use a token whose role permits this request";
+            case TOKEN_NOT_FOUND -> "raftkvctl token list; for a JWT, add --jwt";
+            case NO_LEADER -> "raftkvctl status   # shows which members are down";
+            case NO_SPACE ->
+                "free disk space on the node, or delete keys (raftkvctl kv delete --prefix PREFIX);"
+                        + " writes then resume automatically";
+            case LEASE_HELD -> "raftkvctl lease show; once that operation has ended, retry this one";
+            case LEASE_LOST -> "another operation acquired the lease; check what it changed before you continue";
+            case OUTCOME_UNKNOWN -> "the change may have been applied; check before you retry";
+            case SUPERSEDED -> Readmission.of("ID");
+            case UNKNOWN_PATH -> "this agent does not support the request; compare the versions: raftkvctl version";
+            case BAD_REQUEST,
+                    KEY_NOT_FOUND,
+                    NODE_NOT_FOUND,
+                    METHOD_NOT_ALLOWED,
+                    CONFLICT,
+                    QUORUM_AT_RISK,
+                    NO_CONTINUATION,
+                    SESSION_LOST,
+                    NOT_SUPPORTED,
+                    COMPACTED,
+                    CONDITION_FAILED,
+                    TOO_LARGE,
+                    UNSUPPORTED_BODY,
+                    RATE_LIMITED,
+                    INTERNAL,
+                    OVERLOADED,
+                    NOT_READY,
+                    DRAINING,
+                    TIMEOUT -> null;
+        };
+    }
+
+    /** Checks whether the agent rejected a particular key or value, so that other writes may still succeed. */
+    public boolean concernsOneKey() {
+        return errorCode() == ErrorCode.TOO_LARGE || errorCode() == ErrorCode.BAD_REQUEST;
+    }
+}

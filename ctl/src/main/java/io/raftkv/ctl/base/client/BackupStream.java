@@ -1,0 +1,76 @@
+package io.raftkv.ctl.base.client;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.SocketTimeoutException;
+import java.util.function.LongConsumer;
+
+/** A backup on its way from an agent. */
+public final class BackupStream implements Closeable {
+    private static final int BUFFER_BYTES = 256 << 10;
+
+    private final Endpoint endpoint;
+    private final StreamedReply reply;
+
+    BackupStream(Endpoint endpoint, StreamedReply reply) {
+        this.endpoint = endpoint;
+        this.reply = reply;
+    }
+
+    /** Bytes before compression; the archive has hardly more, and often fewer. */
+    public long contentBytes() {
+        try {
+            return Long.parseLong(
+                    reply.head().header("x-raftkv-backup-content-bytes").orElse("0"));
+        } catch (NumberFormatException e) {
+            return 0;
+        }
+    }
+
+    /**
+     * Copies the whole archive; {@link #requireArrived} tells whether it is the one that was sent.
+     *
+     * @throws BackupTransferException if the agent or the way to it failed before the end; what was copied is worth nothing
+     * @throws IOException from {@code target}
+     */
+    public void copyTo(OutputStream target, LongConsumer progress) throws IOException {
+        byte[] buffer = new byte[BUFFER_BYTES];
+        long done = 0;
+        for (int count = next(buffer); count >= 0; count = next(buffer)) {
+            target.write(buffer, 0, count);
+            done += count;
+            progress.accept(done);
+        }
+    }
+
+    /**
+     * Compares what was copied with the agent's own digest, where that has arrived: a proxy may drop it.
+     *
+     * @throws BackupTransferException if it is something else
+     */
+    public void requireArrived(String sha256) throws BackupTransferException {
+        String sent = reply.trailers().get("x-raftkv-backup-sha256");
+        if (sent != null && !sent.equals(sha256)) {
+            throw new BackupTransferException(
+                    "the backup from " + endpoint + " was corrupted in transit (checksum mismatch)", null);
+        }
+    }
+
+    private int next(byte[] buffer) throws BackupTransferException {
+        try {
+            InputStream body = reply.body();
+            return body.read(buffer);
+        } catch (SocketTimeoutException e) {
+            throw new BackupTransferException("the backup transfer from " + endpoint + " stalled", e);
+        } catch (IOException e) {
+            throw new BackupTransferException("the backup from " + endpoint + " was cut off: " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        reply.connection().close();
+    }
+}

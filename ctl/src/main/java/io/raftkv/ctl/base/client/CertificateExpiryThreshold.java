@@ -1,0 +1,20 @@
+package io.raftkv.ctl.base.client;
+
+/**
+ * How close to its expiry a certificate is reported. Each threshold is capped at a share of the validity period.
+ * All shares are below one third, at which step-ca and cert-manager renew by default.
+ */
+public enum CertificateExpiryThreshold {
+    NOTICE(60, 4),
+    /** The alert {@code CertificateExpiresSoon} uses the same values. */
+    WARNING(14, 6),
+    CRITICAL(2, 12);
+
+    final int days;
+    final int validityDivisor;
+
+    CertificateExpiryThreshold(int days, int validityDivisor) {
+        this.days = days;
+        this.validityDivisor = validityDivisor;
+    }
+}

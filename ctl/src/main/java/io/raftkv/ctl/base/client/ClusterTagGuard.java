@@ -1,0 +1,59 @@
+package io.raftkv.ctl.base.client;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CtlException;
+import java.util.Optional;
+
+/** Checks the cluster tag of every answer, so that no command mixes two clusters, or two epochs of one. */
+final class ClusterTagGuard {
+    private final Optional<String> expectedClusterId;
+    private final boolean followsEpochs;
+    private ClusterTag seen;
+    private Endpoint seenAt;
+
+    ClusterTagGuard(Optional<String> expectedClusterId) {
+        this(expectedClusterId, false);
+    }
+
+    private ClusterTagGuard(Optional<String> expectedClusterId, boolean followsEpochs) {
+        this.expectedClusterId = expectedClusterId;
+        this.followsEpochs = followsEpochs;
+    }
+
+    /** For what outlasts a restore: it goes on to a later epoch of its cluster, and never back. */
+    static ClusterTagGuard followingEpochs(Optional<String> expectedClusterId) {
+        return new ClusterTagGuard(expectedClusterId, true);
+    }
+
+    synchronized Optional<ClusterTag> seen() {
+        return Optional.ofNullable(seen);
+    }
+
+    /** @throws CtlException if the answer comes from elsewhere than the ones before it */
+    synchronized void check(Endpoint endpoint, HttpReply reply) {
+        Optional<ClusterTag> tag = reply.header(ClusterTag.HEADER).flatMap(ClusterTag::parse);
+        if (tag.isEmpty()) {
+            return;
+        }
+        if (expectedClusterId.isPresent()
+                && !expectedClusterId.get().equals(tag.get().clusterId())) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    endpoint + " belongs to cluster " + tag.get().clusterId() + ", but the context expects "
+                            + expectedClusterId.get(),
+                    "check --context; if you intentionally bootstrapped a new cluster, change"
+                            + " cluster_id in the context");
+        }
+        if (seen == null || (followsEpochs && tag.get().follows(seen))) {
+            seen = tag.get();
+            seenAt = endpoint;
+        }
+        if (!seen.equals(tag.get())) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "the endpoints belong to different clusters or epochs: " + seenAt + " reports " + seen + ", "
+                            + endpoint + " reports " + tag.get() + " (cluster ID/epoch)",
+                    "choose one of them with --endpoints");
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package io.raftkv.ctl.base.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
+import io.raftkv.ctl.base.context.ClientTlsFiles;
+import io.raftkv.ctl.base.context.RepositoryAddress;
+import io.raftkv.ctl.base.output.CtlException;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A Prometheus server, as far as its HTTP API tells what it watches. It changes nothing there. */
+public final class PrometheusClient implements Closeable {
+    private static final Pattern URL = Pattern.compile("(?:((?i)https?)://)?(?:(.*)@)?([^/@]+?)(?::(\\d{1,5}))?(/.*)?");
+    private static final String EXAMPLE = "--prometheus https://HOST:PORT/PATH";
+
+    private final Endpoint endpoint;
+    /** Where its API begins, when it is not at the root of its host. */
+    private final String path;
+
+    private final Map<String, String> headers;
+    private final SocketTransport transport;
+    private final Requests requests;
+    private final Duration timeout;
+
+    /** @param url as a browser takes it, also with a path and with {@code user:password@}; or only a host or a port */
+    public PrometheusClient(String url, ClientTlsFiles tls, Duration timeout) {
+        this(url, Optional.empty(), tls, timeout);
+    }
+
+    /** @param login {@code user:password}, in place of that in the URL */
+    public PrometheusClient(String url, Optional<String> login, ClientTlsFiles tls, Duration timeout) {
+        Matcher parts = URL.matcher(url.strip().replaceFirst("^:?(\\d{1,5})$", "localhost:$1"));
+        if (!parts.matches()) {
+            // Without the text, which may hold a password.
+            throw new CtlException(ExitCode.USAGE, "invalid Prometheus URL", EXAMPLE);
+        }
+        String scheme = parts.group(1) == null ? "http" : parts.group(1);
+        String port = parts.group(4) != null
+                ? parts.group(4)
+                : parts.group(1) == null ? "9090" : scheme.equalsIgnoreCase("https") ? "443" : "80";
+        this.endpoint = Endpoint.parse(scheme + "://" + parts.group(3) + ":" + port);
+        this.path = parts.group(5) == null ? "" : parts.group(5).replaceAll("/+$", "");
+        this.headers = login.or(() -> Optional.ofNullable(parts.group(2)).map(PrometheusClient::decoded))
+                .map(text -> Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8)))
+                .map(text -> Map.of("Authorization", "Basic " + text))
+                .orElse(Map.of());
+        this.transport = new SocketTransport(TlsSockets.withSystemAuthorities(tls));
+        this.requests =
+                new Requests(List.of(endpoint), transport, new ClusterTagGuard(Optional.empty()), Optional.empty());
+        this.timeout = timeout;
+    }
+
+    private static String decoded(String text) {
+        try {
+            return RepositoryAddress.decoded(text);
+        } catch (IllegalArgumentException e) {
+            throw new CtlException(ExitCode.USAGE, "a percent sign in a URL must be encoded as %25", EXAMPLE, e);
+        }
+    }
+
+    /** Without a password. */
+    public String url() {
+        return endpoint + path;
+    }
+
+    /** Each target that is being scraped, with {@code labels}, {@code scrapeUrl}, {@code health}, {@code lastError}. */
+    public List<JsonNode> targets() {
+        return items(data("/api/v1/targets?state=active").path("activeTargets"));
+    }
+
+    /** Each alerting rule, with {@code name}, {@code query}, {@code health}, {@code lastError}. */
+    public List<JsonNode> alertingRules() {
+        return items(data("/api/v1/rules?type=alert").path("groups")).stream()
+                .flatMap(group -> items(group.path("rules")).stream())
+                .toList();
+    }
+
+    /** The samples of an expression at this moment, each with {@code metric} and {@code value}. */
+    public List<JsonNode> query(String expression) {
+        String encoded = URLEncoder.encode(expression, StandardCharsets.UTF_8);
+        return items(data("/api/v1/query?query=" + encoded).path("result"));
+    }
+
+    /** The series of an expression over time, each with {@code metric} and {@code values}. */
+    public List<JsonNode> query(String expression, Instant since, Instant until, Duration step) {
+        return items(data("/api/v1/query_range?query=" + URLEncoder.encode(expression, StandardCharsets.UTF_8)
+                        + "&start=" + since.getEpochSecond() + "&end=" + until.getEpochSecond() + "&step="
+                        + step.toSeconds())
+                .path("result"));
+    }
+
+    /** The host and port at which one of the {@link #targets} is scraped. */
+    public static String addressOf(JsonNode target) {
+        String url = target.path("scrapeUrl").asText().replaceFirst("(?<=[^:/])/.*", "");
+        try {
+            return Endpoint.parse(url).authority();
+        } catch (CtlException notOfAnAgent) {
+            return url;
+        }
+    }
+
+    private JsonNode data(String target) {
+        JsonNode answer;
+        try {
+            HttpReply reply = requests.send(new HttpCall("GET", path + target, headers, new byte[0]), timeout);
+            answer = Json.mapper().readTree(reply.body());
+        } catch (IOException notJson) {
+            answer = MissingNode.getInstance();
+        } catch (CtlException e) {
+            throw ofPrometheus(e);
+        }
+        if (!"success".equals(answer.path("status").asText())) {
+            throw new CtlException(ExitCode.FAILURE, url() + " did not return a Prometheus API response", EXAMPLE);
+        }
+        return answer.path("data");
+    }
+
+    /** The remedies that come with it are about agents. */
+    private CtlException ofPrometheus(CtlException e) {
+        if (Requests.isMistrust(e)) {
+            return new CtlException(
+                    e.exitCode(),
+                    "Prometheus: " + e.getMessage(),
+                    "check that the Prometheus certificate matches the host name; if it uses its own CA,"
+                            + " put that CA and the cluster's CA into one file: --ca FILE",
+                    e.getCause());
+        }
+        return e.exitCode() == ExitCode.ACCESS_DENIED
+                ? new CtlException(
+                        e.exitCode(),
+                        url() + (headers.isEmpty() ? " requires authentication" : " rejected the credentials"),
+                        "--login-file FILE, where FILE contains USER:PASSWORD",
+                        e)
+                : new CtlException(
+                        e.exitCode(),
+                        "Prometheus at " + url() + ": " + e.getMessage(),
+                        "check that Prometheus is running at this address and path: " + EXAMPLE,
+                        e);
+    }
+
+    private static List<JsonNode> items(JsonNode array) {
+        List<JsonNode> items = new ArrayList<>();
+        array.forEach(items::add);
+        return items;
+    }
+
+    @Override
+    public void close() {
+        transport.close();
+    }
+}

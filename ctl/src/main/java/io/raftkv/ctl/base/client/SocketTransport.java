@@ -1,0 +1,316 @@
+package io.raftkv.ctl.base.client;
+
+import io.raftkv.api.RequestEffect;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import javax.net.SocketFactory;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
+
+/**
+ * HTTP/1.1 over plain sockets. The JDK's {@code java.net.http} costs about half a second at the start of a process,
+ * and {@code HttpURLConnection} repeats requests that failed.
+ * This repeats none. Safe for many threads.
+ */
+final class SocketTransport implements Closeable {
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+
+    private final TlsConnector tls;
+    /** By URL: to hash a record, Java first has to put code together, which takes longer than a request. */
+    private final Map<String, Deque<HttpConnection>> idle = new HashMap<>();
+
+    private boolean closed;
+
+    /** @param tls made on first use of an {@code https} endpoint */
+    SocketTransport(TlsSockets tls) {
+        this(tls::over);
+    }
+
+    SocketTransport(TlsConnector tls) {
+        this.tls = tls;
+    }
+
+    /**
+     * @param timeout for everything: connect, send, receive
+     * @throws TransportException if there is no answer; tells whether the request may have had an effect
+     */
+    HttpReply send(Endpoint endpoint, HttpCall call, Duration timeout) throws TransportException {
+        Deadline deadline = Deadline.in(timeout);
+        HttpConnection connection = takeIdle(endpoint);
+        if (connection == null) {
+            connection = connect(endpoint, deadline);
+        }
+        try {
+            HttpReply reply = exchange(connection, endpoint, call, deadline);
+            giveBack(endpoint, connection);
+            return reply;
+        } catch (IOException e) {
+            connection.close();
+            throw failure(endpoint, e);
+        }
+    }
+
+    /**
+     * The same for an answer that may be large: its body comes as it is read.
+     *
+     * @param timeout until the body begins
+     * @param stall for each piece of the body
+     */
+    StreamedReply stream(Endpoint endpoint, HttpCall call, Duration timeout, Duration stall) throws TransportException {
+        Deadline deadline = Deadline.in(timeout);
+        HttpConnection connection = connect(endpoint, deadline);
+        try {
+            connection.write(endpoint, call, deadline);
+            return connection.stream(deadline, stall);
+        } catch (IOException e) {
+            connection.close();
+            throw failure(endpoint, e);
+        }
+    }
+
+    /** Of a connection that stood. */
+    private static TransportException failure(Endpoint endpoint, IOException e) {
+        if (e instanceof SSLHandshakeException refused) {
+            return new TlsHandshakeException(endpoint, refused);
+        }
+        boolean late = e instanceof SocketTimeoutException;
+        String message =
+                late ? endpoint + " did not respond in time" : "connection to " + endpoint + " lost: " + e.getMessage();
+        return new TransportException(RequestEffect.UNKNOWN, late, message, e);
+    }
+
+    /** An agent may refuse a body before it has read all of it: then writing fails, and the answer is already there. */
+    private static HttpReply exchange(HttpConnection connection, Endpoint endpoint, HttpCall call, Deadline deadline)
+            throws IOException {
+        try {
+            connection.write(endpoint, call, deadline);
+        } catch (SocketTimeoutException unread) {
+            throw unread;
+        } catch (IOException writing) {
+            try {
+                return connection.read(call, deadline);
+            } catch (IOException reading) {
+                writing.addSuppressed(reading);
+                throw writing;
+            }
+        }
+        return connection.read(call, deadline);
+    }
+
+    private HttpConnection connect(Endpoint endpoint, Deadline deadline) throws TransportException {
+        try {
+            return open(endpoint, deadline);
+        } catch (UnknownHostException e) {
+            throw new TransportException(RequestEffect.NONE, false, endpoint + ": unknown host " + endpoint.host(), e);
+        } catch (SocketTimeoutException e) {
+            throw new TransportException(
+                    RequestEffect.NONE, true, endpoint + " is unreachable: the connection timed out", e);
+        } catch (SSLException e) {
+            throw new TlsHandshakeException(endpoint, e);
+        } catch (IOException e) {
+            throw new TransportException(RequestEffect.NONE, false, endpoint + " is unreachable: " + e.getMessage(), e);
+        }
+    }
+
+    private HttpConnection open(Endpoint endpoint, Deadline deadline) throws IOException {
+        IOException last = null;
+        for (InetAddress address : InetAddress.getAllByName(endpoint.socketHost())) {
+            Socket socket = SocketFactory.getDefault().createSocket();
+            try {
+                socket.setTcpNoDelay(true);
+                int millis = (int) Math.min(CONNECT_TIMEOUT.toMillis(), deadline.leftMillis());
+                socket.connect(new InetSocketAddress(address, endpoint.port()), millis);
+                socket.setSoTimeout(deadline.leftMillis());
+                return new HttpConnection(
+                        socket, endpoint.secure() ? tls.over(socket, endpoint.socketHost(), endpoint.port()) : socket);
+            } catch (IOException e) {
+                socket.close();
+                last = e;
+            }
+        }
+        throw last;
+    }
+
+    private synchronized HttpConnection takeIdle(Endpoint endpoint) {
+        Deque<HttpConnection> connections = idle.get(endpoint.toString());
+        while (connections != null && !connections.isEmpty()) {
+            HttpConnection connection = connections.pop();
+            if (!connection.isStale()) {
+                return connection;
+            }
+            connection.close();
+        }
+        return null;
+    }
+
+    private synchronized void giveBack(Endpoint endpoint, HttpConnection connection) {
+        Deque<HttpConnection> connections = idle.computeIfAbsent(endpoint.toString(), unused -> new ArrayDeque<>());
+        if (closed || !connection.isReusable()) {
+            connection.close();
+            return;
+        }
+        connections.push(connection);
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        idle.values().forEach(connections -> connections.forEach(HttpConnection::close));
+        idle.clear();
+    }
+
+    /** One HTTP/1.1 connection, used by one request at a time. */
+    static final class HttpConnection implements Closeable {
+        private static final int STALE_CHECK_AFTER_MILLIS = 200;
+        /** So much fits into the smallest send buffer, whether or not the other side reads. */
+        private static final int BUFFERED_BYTES = 2048;
+
+        private final Socket wire;
+        private final Socket socket;
+        private final HttpReader reader;
+        private long lastUsedNanos = System.nanoTime();
+        private long writtenBytes;
+
+        /** @param socket over {@code wire}: the same, or TLS */
+        HttpConnection(Socket wire, Socket socket) throws IOException {
+            this.wire = wire;
+            this.socket = socket;
+            this.reader = new HttpReader(socket.getInputStream());
+        }
+
+        /** @throws SocketTimeoutException if the other side did not take all of it before the deadline */
+        void write(Endpoint endpoint, HttpCall call, Deadline deadline) throws IOException {
+            StringBuilder head = new StringBuilder(256);
+            head.append(call.method()).append(' ').append(call.target()).append(" HTTP/1.1\r\n");
+            head.append("Host: ").append(endpoint.authority()).append("\r\n");
+            head.append("User-Agent: " + AgentClient.PROGRAM + "\r\n");
+            for (Map.Entry<String, String> header : call.headers().entrySet()) {
+                head.append(header.getKey())
+                        .append(": ")
+                        .append(header.getValue())
+                        .append("\r\n");
+            }
+            if (call.body().length > 0 || !call.isRead()) {
+                head.append("Content-Length: ").append(call.body().length).append("\r\n");
+            }
+            head.append("\r\n");
+            // one write, one packet where it fits: two would meet Nagle and delayed acknowledgement
+            ByteArrayOutputStream message = new ByteArrayOutputStream(head.length() + call.body().length);
+            message.writeBytes(head.toString().getBytes(StandardCharsets.ISO_8859_1));
+            message.writeBytes(call.body());
+            writtenBytes += message.size();
+            if (writtenBytes <= BUFFERED_BYTES) {
+                send(message); // most commands end here, and start no thread for a timer
+            } else {
+                sendInTime(message, deadline);
+            }
+        }
+
+        private void send(ByteArrayOutputStream message) throws IOException {
+            OutputStream out = socket.getOutputStream();
+            message.writeTo(out);
+            out.flush();
+        }
+
+        /** No timeout of a socket bounds a write: whoever does not read would hold it for ever. */
+        private void sendInTime(ByteArrayOutputStream message, Deadline deadline) throws IOException {
+            CompletableFuture<Void> written = new CompletableFuture<>();
+            CompletableFuture<Void> unused = written.orTimeout(deadline.leftMillis(), TimeUnit.MILLISECONDS)
+                    .whenComplete((done, late) -> cutIf(late != null));
+            try {
+                send(message);
+            } catch (IOException e) {
+                if (!written.complete(null)) {
+                    throw unread(e);
+                }
+                throw e;
+            }
+            if (!written.complete(null)) {
+                throw unread(null);
+            }
+        }
+
+        private static SocketTimeoutException unread(IOException cause) {
+            SocketTimeoutException late = new SocketTimeoutException("timed out sending the request");
+            late.initCause(cause);
+            return late;
+        }
+
+        /** The wire itself: closing TLS would wait for the write that hangs. */
+        private void cutIf(boolean late) {
+            if (late) {
+                try {
+                    wire.close();
+                } catch (IOException e) {
+                    // the write ends all the same
+                }
+            }
+        }
+
+        HttpReply read(HttpCall call, Deadline deadline) throws IOException {
+            HttpReply reply =
+                    reader.read(call.method().equals("HEAD"), () -> socket.setSoTimeout(deadline.leftMillis()));
+            lastUsedNanos = System.nanoTime();
+            return reply;
+        }
+
+        /** Reads the head; a body of a success is left to be read, with {@code stall} for each piece. */
+        StreamedReply stream(Deadline deadline, Duration stall) throws IOException {
+            HttpReply head = reader.head(() -> socket.setSoTimeout(deadline.leftMillis()));
+            boolean chunked = "chunked".equalsIgnoreCase(head.headers().get("transfer-encoding"));
+            if (!head.isSuccess() || !chunked) {
+                HttpReply whole = reader.whole(head, () -> socket.setSoTimeout(deadline.leftMillis()));
+                return new StreamedReply(whole, new ByteArrayInputStream(whole.body()), this);
+            }
+            socket.setSoTimeout((int) stall.toMillis());
+            return new StreamedReply(head, new ChunkedResponseStream(reader), this);
+        }
+
+        boolean isReusable() {
+            return reader.isReusable();
+        }
+
+        /** Whether the agent closed it while it lay idle; asked before a request is entrusted to it. */
+        boolean isStale() {
+            if (System.nanoTime() - lastUsedNanos < STALE_CHECK_AFTER_MILLIS * 1_000_000L) {
+                return false;
+            }
+            try {
+                socket.setSoTimeout(1);
+                InputStream in = socket.getInputStream();
+                in.read();
+                return true; // end of stream, or bytes nobody asked for
+            } catch (SocketTimeoutException e) {
+                return false;
+            } catch (IOException e) {
+                return true;
+            }
+        }
+
+        @Override
+        public void close() {
+            try {
+                socket.close();
+            } catch (IOException e) {
+                // nothing depends on how a connection ends that is not used any more
+            }
+        }
+    }
+}

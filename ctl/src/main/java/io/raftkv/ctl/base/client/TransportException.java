@@ -1,0 +1,30 @@
+package io.raftkv.ctl.base.client;
+
+import io.raftkv.api.RequestEffect;
+import java.io.IOException;
+
+/** No answer came. {@link RequestEffect#NONE} when the request certainly never reached an agent. */
+class TransportException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    private final RequestEffect effect;
+    private final boolean timeout;
+
+    TransportException(RequestEffect effect, boolean timeout, String message, Throwable cause) {
+        super(message, cause);
+        this.effect = effect;
+        this.timeout = timeout;
+    }
+
+    RequestEffect effect() {
+        return effect;
+    }
+
+    boolean isTimeout() {
+        return timeout;
+    }
+
+    String remedy() {
+        return "check that the agent is running, and check --endpoints and --context";
+    }
+}

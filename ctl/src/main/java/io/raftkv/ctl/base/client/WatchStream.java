@@ -1,0 +1,69 @@
+package io.raftkv.ctl.base.client;
+
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Json;
+import io.raftkv.api.kv.WatchChange;
+import io.raftkv.api.kv.WatchLine;
+import java.io.BufferedReader;
+import java.io.Closeable;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/** {@code GET /watch} on one agent, from bookmark to bookmark. */
+public final class WatchStream implements Closeable {
+    /** An agent sends a bookmark every 15 seconds, and says within 11 more that it cannot. */
+    static final Duration SILENCE_MAX = Duration.ofSeconds(30);
+
+    private final StreamedReply reply;
+    private final BufferedReader lines;
+    private final BooleanSupplier refreshToken;
+
+    /** @param refreshToken returns whether a new token is available for the next stream */
+    WatchStream(StreamedReply reply, BooleanSupplier refreshToken) {
+        this.refreshToken = refreshToken;
+        this.reply = reply;
+        this.lines = new BufferedReader(new InputStreamReader(reply.body(), StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Waits for the next one. What has come of an incomplete one is dropped.
+     *
+     * @throws AgentException if the agent ends the stream
+     * @throws IOException if the connection is lost, or silent for too long
+     */
+    public WatchBookmark next() throws IOException {
+        List<WatchChange> changes = new ArrayList<>();
+        boolean reset = false;
+        for (String text = lines.readLine(); text != null; text = lines.readLine()) {
+            WatchLine line = Json.mapper().readValue(text, WatchLine.class);
+            if (ErrorCode.UNAUTHENTICATED.name().equals(line.end()) && refreshToken.getAsBoolean()) {
+                throw new EOFException("the token was rotated");
+            }
+            if (line.end() != null) {
+                throw new AgentException(Requests.codeOf(line.end(), ErrorCode.NOT_READY), line.error());
+            }
+            if (Boolean.TRUE.equals(line.reset())) {
+                reset = true;
+                changes.clear();
+            }
+            if (line.changes() != null) {
+                changes.addAll(line.changes());
+            }
+            if (line.revision() != null) {
+                return new WatchBookmark(line.revision(), reset, changes);
+            }
+        }
+        throw new EOFException("the connection was closed");
+    }
+
+    @Override
+    public void close() throws IOException {
+        reply.connection().close();
+    }
+}

@@ -1,0 +1,51 @@
+package io.raftkv.ctl.base.cluster;
+
+import io.raftkv.api.cluster.LeaderResponse;
+import io.raftkv.api.cluster.LeaseRequest;
+import io.raftkv.api.cluster.LeaseResponse;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.cluster.HeldLease.LeaseHolder;
+import io.raftkv.ctl.base.output.CtlException;
+import java.time.Duration;
+
+/** The lease as it stands, whoever holds it. */
+public final class CurrentLease {
+    private static final String BREAKING = "lease break";
+
+    private CurrentLease() {}
+
+    /** From the leader if one is known: only the leader can tell when the lease expires. */
+    public static LeaseResponse read(AgentClient client) {
+        try {
+            LeaderResponse leader = client.leader();
+            if (leader.leaderHttp() != null && !leader.leaderHttp().isEmpty()) {
+                return client.at(leader.leaderHttp()).lease();
+            }
+        } catch (CtlException leaderDoesNotAnswer) {
+            // Every other agent has the record as well.
+        }
+        return client.lease();
+    }
+
+    /** For people. */
+    public static String until(LeaseResponse lease) {
+        if (lease.expiresInMs() == null) {
+            return "unknown, because no leader is reachable";
+        }
+        long seconds = Duration.ofMillis(lease.expiresInMs()).toSeconds();
+        return lease.expiresInMs() == 0
+                ? "the lease has expired, so the next operation can acquire it"
+                : "the lease expires in " + seconds + "s unless its holder renews it";
+    }
+
+    /**
+     * Ends exactly this lease: its number never holds again, and every change that names it is refused.
+     *
+     * @throws CtlException exit code 9 when it has changed hands meanwhile
+     */
+    public static void end(AgentClient client, LeaseResponse lease) {
+        LeaseRequest over = new LeaseRequest(LeaseHolder.self(), BREAKING, HeldLease.TTL.toMillis(), lease.lease());
+        long taken = client.acquireLease(over).lease();
+        client.underLease(taken).releaseLease();
+    }
+}

@@ -1,0 +1,34 @@
+package io.raftkv.ctl.base.cluster;
+
+import io.raftkv.ctl.base.journal.ProgressListener;
+import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.journal.UndoResult;
+import java.io.IOException;
+
+/** A step with no way back. */
+public record IrreversibleStep(Step step, String reason) implements Step {
+    @Override
+    public String name() {
+        return step.name();
+    }
+
+    @Override
+    public boolean isProven() throws IOException {
+        return step.isProven();
+    }
+
+    @Override
+    public void requireReady() throws IOException {
+        step.requireReady();
+    }
+
+    @Override
+    public void act(ProgressListener listener) throws IOException {
+        step.act(listener);
+    }
+
+    @Override
+    public UndoResult undo(ProgressListener listener) {
+        return UndoResult.impossible(reason);
+    }
+}

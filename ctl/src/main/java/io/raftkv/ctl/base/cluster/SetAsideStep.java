@@ -1,0 +1,44 @@
+package io.raftkv.ctl.base.cluster;
+
+import io.raftkv.ctl.base.journal.ProgressListener;
+import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.journal.UndoResult;
+import io.raftkv.datadir.DataMove;
+import io.raftkv.datadir.DataPlace;
+import io.raftkv.datadir.MovedData;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Sets the data of a node aside. Its machine, or somebody, may have started the service again since it was stopped.
+ *
+ * @param restarts whether the service is started again when this is taken back
+ */
+public record SetAsideStep(String name, Cluster cluster, Node node, DataPlace place, boolean restarts) implements Step {
+    private MovedData data() {
+        return node.data(place);
+    }
+
+    @Override
+    public boolean isProven() throws IOException {
+        return data().isSetAside();
+    }
+
+    @Override
+    public void act(ProgressListener listener) throws IOException {
+        node.service().stop(cluster.patience().stop());
+        data().move(DataMove.SET_ASIDE);
+    }
+
+    @Override
+    public UndoResult undo(ProgressListener listener) throws IOException {
+        node.service().stop(cluster.patience().stop());
+        Optional<Path> kept = data().move(DataMove.KEEP);
+        data().move(DataMove.PUT_BACK);
+        if (restarts) {
+            node.service().start(cluster.patience().start());
+        }
+        return NodeSteps.undone(kept);
+    }
+}

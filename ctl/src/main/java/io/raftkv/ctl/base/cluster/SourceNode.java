@@ -1,0 +1,143 @@
+package io.raftkv.ctl.base.cluster;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CtlException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * The node to take data from: by role and applied index, never by name.
+ *
+ * @param why in words, for the person who reads along
+ */
+public record SourceNode(NodeStatus node, String why) {
+    /** How long a node may take for the snapshot that is asked of it, unless its operator says otherwise. */
+    public static final Duration SNAPSHOT_WITHIN = Duration.ofMinutes(10);
+
+    /**
+     * The caught-up follower with the highest applied index, so that the leader is spared; else the leader.
+     *
+     * @throws CtlException {@link ExitCode#NO_LEADER} if nodes answer but none leads: then nobody can tell which of
+     *     them has every acknowledged write
+     */
+    public static SourceNode choose(ClusterStatus status) {
+        return chooseIfAny(status, node -> true).orElseThrow(() -> nothingToChoose(status));
+    }
+
+    private static CtlException nothingToChoose(ClusterStatus status) {
+        Optional<CtlException> denied = status.nodes().stream()
+                .filter(node -> node.appliedIndex() == null && node.refusal() != null)
+                .map(NodeStatus::refusal)
+                .filter(refusal -> refusal.exitCode() == ExitCode.ACCESS_DENIED)
+                .findFirst();
+        if (denied.isPresent()) {
+            return new CtlException(
+                    ExitCode.ACCESS_DENIED,
+                    "access to the nodes' replication status was denied: " + reasons(status),
+                    denied.get().remedy().orElse(null),
+                    denied.get());
+        }
+        if (!status.hasLeader() && status.nodes().stream().anyMatch(NodeStatus::isUp)) {
+            return new CtlException(
+                    ExitCode.NO_LEADER,
+                    "the cluster has no leader, so it is unknown which node has every acknowledged write",
+                    "raftkvctl status shows which nodes are down; to use one node's data anyway, specify"
+                            + " --node ID (for a backup, also --stale)");
+        }
+        return new CtlException(
+                ExitCode.REFUSED,
+                "no suitable source node: " + reasons(status),
+                "raftkvctl status; to choose a node: --node ID");
+    }
+
+    /** Why each of them does not do, with its address. */
+    private static String reasons(ClusterStatus status) {
+        String words = status.nodes().stream()
+                .map(node -> reason(node, Objects.toString(node.http(), node.id())))
+                .collect(Collectors.joining("; "));
+        return words.isEmpty() ? "no nodes are known" : words;
+    }
+
+    private static String reason(NodeStatus node, String address) {
+        if (node.refusal() != null) {
+            String why = node.refusal().getMessage();
+            return why.contains(address) ? why : address + ": " + why;
+        }
+        if (!node.isUp()) {
+            return address + ": " + (node.reasons().isEmpty() ? "no response" : String.join(", ", node.reasons()));
+        }
+        return address + ": " + (node.lag() == null ? "not caught up" : node.lag() + " entries behind the leader");
+    }
+
+    public static boolean isAnyIn(ClusterStatus status) {
+        return chooseIfAny(status, node -> true).isPresent();
+    }
+
+    private static Optional<SourceNode> chooseIfAny(ClusterStatus status, Predicate<NodeStatus> usable) {
+        List<NodeStatus> candidates = status.nodes().stream()
+                .filter(node -> node.isUp() && node.appliedIndex() != null)
+                .filter(usable)
+                .toList();
+        Optional<NodeStatus> follower = candidates.stream()
+                .filter(node -> !node.id().equals(status.leader()))
+                .filter(NodeStatus::isCaughtUp)
+                .max(Comparator.comparingLong(NodeStatus::appliedIndex));
+        if (follower.isPresent()) {
+            return Optional.of(new SourceNode(
+                    follower.get(),
+                    follower.get().role() + ", lag " + follower.get().lag()));
+        }
+        return candidates.stream()
+                .filter(node -> node.id().equals(status.leader()))
+                .findFirst()
+                .map(node -> new SourceNode(node, "leader; no follower is caught up and reachable"));
+    }
+
+    /** The chosen one, then the others that would do, for when it fails on the way; the leader last. */
+    public static List<SourceNode> inOrder(ClusterStatus status) {
+        List<SourceNode> order = new ArrayList<>();
+        Set<String> taken = new HashSet<>();
+        Predicate<NodeStatus> untaken = node -> !taken.contains(node.id());
+        SourceNode next = choose(status);
+        while (next != null) {
+            order.add(next);
+            taken.add(next.node().id());
+            next = chooseIfAny(status, untaken).orElse(null);
+        }
+        return order;
+    }
+
+    /**
+     * Those that answer, whoever leads: the one first that has applied most.
+     *
+     * @throws CtlException if there is none
+     */
+    public static List<SourceNode> furthestFirst(ClusterStatus status) {
+        List<SourceNode> order = status.nodes().stream()
+                .filter(node -> node.isUp() && node.appliedIndex() != null)
+                .sorted(Comparator.comparingLong(NodeStatus::appliedIndex).reversed())
+                .map(node -> new SourceNode(node, "up to index " + node.appliedIndex() + ", " + node.role()))
+                .toList();
+        if (order.isEmpty()) {
+            throw nothingToChoose(status);
+        }
+        return order;
+    }
+
+    /** @throws CtlException if that node is not there or down */
+    public static SourceNode named(ClusterStatus status, String id) {
+        NodeStatus node = status.require(id);
+        if (!node.isUp()) {
+            throw new CtlException(ExitCode.REFUSED, id + " is down: " + String.join("; ", node.reasons()));
+        }
+        return new SourceNode(node, "as requested, " + node.role());
+    }
+}

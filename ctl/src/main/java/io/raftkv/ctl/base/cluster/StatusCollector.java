@@ -1,0 +1,221 @@
+package io.raftkv.ctl.base.cluster;
+
+import io.raftkv.api.Problem;
+import io.raftkv.api.Quorum;
+import io.raftkv.api.cluster.NodeView;
+import io.raftkv.api.cluster.NodesResponse;
+import io.raftkv.api.node.DiskStats;
+import io.raftkv.api.node.HealthResponse;
+import io.raftkv.api.node.StatsResponse;
+import io.raftkv.ctl.base.client.ClusterTag;
+import io.raftkv.ctl.base.client.EarlierAgents;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.context.NodeEntry;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/** Puts the answers of all nodes together. */
+final class StatusCollector {
+    private final Context context;
+    private final List<NodeProbeResult> probes;
+    private final Map<String, NodeProbeResult> byNode = new HashMap<>();
+    private final Optional<NodeProbeResult> authority;
+
+    StatusCollector(Context context, List<NodeProbeResult> probes) {
+        this.context = context;
+        this.probes = probes;
+        for (NodeProbeResult probe : probes) {
+            probe.nodeId().ifPresent(id -> byNode.put(id, probe));
+        }
+        authority = authority();
+    }
+
+    ClusterStatus collect() {
+        Optional<StatsResponse> leading = authority.flatMap(NodeProbeResult::stats);
+        String leader = leading.map(stats -> stats.raft().leader())
+                .or(() -> authority.flatMap(NodeProbeResult::nodes).flatMap(StatusCollector::leaderOf))
+                .orElse("");
+        Optional<Long> leaderApplied = Optional.ofNullable(byNode.get(leader))
+                .flatMap(NodeProbeResult::stats)
+                .map(stats -> stats.raft().appliedIndex());
+        List<NodeStatus> nodes = nodes(leaderApplied);
+        Optional<ClusterTag> tag = authority.flatMap(NodeProbeResult::tag);
+        int voters = (int) nodes.stream().filter(NodeStatus::isVoter).count();
+        ClusterStatus undiagnosed = new ClusterStatus(
+                context.name(),
+                tag.map(ClusterTag::clusterId).orElse(null),
+                tag.map(ClusterTag::epoch).orElse(null),
+                ClusterVerdict.HEALTHY,
+                leader,
+                leading.map(stats -> stats.raft().term()).orElse(null),
+                voters,
+                tolerates(new Quorum(voters), leader, nodes),
+                nodes,
+                List.of());
+        return Diagnosis.of(undiagnosed, authority.isPresent());
+    }
+
+    /** While a node leads there is a majority, also where it is only just so because others are behind. */
+    private static int tolerates(Quorum quorum, String leader, List<NodeStatus> nodes) {
+        boolean led = nodes.stream().anyMatch(node -> node.id().equals(leader) && node.leads());
+        return led
+                ? Math.max(
+                        0,
+                        quorum.spare(nodes.stream().filter(NodeStatus::isAble).count()))
+                : quorum.spare(nodes.stream().filter(NodeStatus::votes).count());
+    }
+
+    /**
+     * Whose word counts: the node that leads in the highest epoch and term, else one that at least answered. Of two
+     * clusters in one epoch, the one with more nodes is meant.
+     */
+    private Optional<NodeProbeResult> authority() {
+        return probes.stream()
+                .filter(probe -> probe.failure().isEmpty())
+                .max(Comparator.<NodeProbeResult>comparingLong(
+                                probe -> probe.tag().map(ClusterTag::epoch).orElse(0L))
+                        .thenComparingLong(probe -> probes.stream()
+                                .filter(other -> other.tag().equals(probe.tag()))
+                                .count())
+                        .thenComparing(StatusCollector::leads)
+                        .thenComparingLong(probe ->
+                                probe.stats().map(stats -> stats.raft().term()).orElse(0L)));
+    }
+
+    /** Who keeps its figures to itself still lists the members, and itself as their leader. */
+    private static boolean leads(NodeProbeResult probe) {
+        return probe.stats()
+                .map(stats -> "Leader".equalsIgnoreCase(stats.raft().state()))
+                .orElseGet(() -> probe.nodes()
+                        .flatMap(StatusCollector::leaderOf)
+                        .filter(leader -> probe.nodeId().filter(leader::equals).isPresent())
+                        .isPresent());
+    }
+
+    private static Optional<String> leaderOf(NodesResponse nodes) {
+        return nodes.nodes().stream()
+                .filter(node -> "leader".equals(node.role()))
+                .map(NodeView::id)
+                .findFirst();
+    }
+
+    private List<NodeStatus> nodes(Optional<Long> leaderApplied) {
+        Map<String, NodeStatus> collected = new LinkedHashMap<>();
+        for (NodeView member : authority
+                .flatMap(NodeProbeResult::nodes)
+                .map(NodesResponse::nodes)
+                .orElse(List.of())) {
+            collected.put(member.id(), status(member, leaderApplied));
+        }
+        for (NodeEntry entry : context.nodes()) {
+            collected.computeIfAbsent(entry.id(), id -> stranger(id, entry.http()));
+        }
+        for (NodeProbeResult probe : probes) {
+            if (probe.nodeId().isPresent()) {
+                collected.computeIfAbsent(probe.nodeId().get(), id -> stranger(id, probe.endpoint()));
+            } else if (collected.values().stream()
+                    .noneMatch(node -> probe.endpoint().equals(node.http()))) {
+                collected.put(probe.endpoint(), stranger(probe.endpoint(), probe.endpoint()));
+            }
+        }
+        return List.copyOf(collected.values());
+    }
+
+    /** An agent that the cluster does not list as a member, or that could not be asked. */
+    private NodeStatus stranger(String id, String http) {
+        return status(new NodeView(id, null, null, http, null, null, null, null, null), Optional.empty());
+    }
+
+    private NodeStatus status(NodeView member, Optional<Long> leaderApplied) {
+        Optional<NodeProbeResult> probe = Optional.ofNullable(byNode.get(member.id()))
+                .or(() -> probes.stream()
+                        .filter(each -> each.endpoint().equals(member.http()))
+                        .findFirst());
+        Optional<StatsResponse> stats = probe.flatMap(NodeProbeResult::stats);
+        Optional<HealthResponse> health = probe.flatMap(NodeProbeResult::health);
+        Long applied = stats.map(each -> each.raft().appliedIndex()).orElse(null);
+        Long lag = applied != null && leaderApplied.isPresent()
+                ? Long.valueOf(Math.max(0, leaderApplied.get() - applied))
+                : member.lag();
+        List<Problem> problems =
+                new ArrayList<>(health.map(EarlierAgents::problems).orElse(List.of()));
+        probe.flatMap(NodeProbeResult::failure).ifPresent(why -> problems.add(new Problem("NO_ANSWER", why)));
+        return new NodeStatus(
+                member.id(),
+                role(member, stats),
+                member.suffrage(),
+                state(member, health, stats),
+                stats.map(each -> each.node().version()).orElse(member.version()),
+                applied,
+                lag,
+                stats.map(each -> each.wal().sizeBytes()).orElse(null),
+                stats.map(each -> each.wal().segments()).orElse(null),
+                stats.map(each -> usedPercent(each.disk())).orElse(null),
+                stats.map(each -> each.disk().freeBytes()).orElse(null),
+                stats.map(each -> each.disk().reserveBytes()).orElse(null),
+                stats.map(each -> each.store().keyCount()).orElse(null),
+                stats.map(each -> each.snapshot().lastIndex()).orElse(null),
+                stats.map(each -> each.node().uptimeSeconds()).orElse(null),
+                stats.map(each -> each.node().bootId()).orElse(null),
+                stats.map(each -> each.node().draining()).orElse(null),
+                votes(member, probe),
+                answersLeader(member, health),
+                member.address(),
+                member.http(),
+                probe.flatMap(NodeProbeResult::tag).map(ClusterTag::toString).orElse(null),
+                problems,
+                probe.flatMap(NodeProbeResult::refusal).orElse(null));
+    }
+
+    /**
+     * Who is fenced, or belongs to another epoch, answers and votes for nobody. Agents say so themselves, except those
+     * of version 1.0.0: such a one votes as long as the leader hears it. That counts for the others, too: a voter may
+     * be cut off.
+     */
+    private boolean votes(NodeView member, Optional<NodeProbeResult> probe) {
+        Optional<HealthResponse> health = probe.flatMap(NodeProbeResult::health);
+        Optional<ClusterTag> cluster = authority.flatMap(NodeProbeResult::tag);
+        return "Voter".equals(member.suffrage())
+                && health.filter(own -> !Boolean.FALSE.equals(own.votes())).isPresent()
+                && answersLeader(member, health)
+                && probe.flatMap(NodeProbeResult::tag).equals(cluster);
+    }
+
+    /** A member is up or down as far as the agent knows that lists it, and only a leader calls one down. */
+    private static boolean answersLeader(NodeView member, Optional<HealthResponse> health) {
+        return "up".equals(member.status()) || !"down".equals(member.status()) && health.isPresent();
+    }
+
+    private static String role(NodeView member, Optional<StatsResponse> stats) {
+        return stats.map(each -> each.raft().state().toLowerCase(Locale.ROOT))
+                .orElse(member.role() == null ? "-" : member.role());
+    }
+
+    private static String state(NodeView member, Optional<HealthResponse> health, Optional<StatsResponse> stats) {
+        if (health.isEmpty()) {
+            return "down";
+        }
+        if (member.suffrage() == null) {
+            return "no member";
+        }
+        if ("promoting".equals(member.status()) || "joining".equals(member.status())) {
+            return member.status();
+        }
+        if (!"healthy".equals(health.get().status())) {
+            return "degraded";
+        }
+        return stats.map(each -> each.node().draining()).orElse(false) ? "drained" : "up";
+    }
+
+    private static Integer usedPercent(DiskStats disk) {
+        return disk.totalBytes() <= 0
+                ? null
+                : (int) Math.round(100.0 * (disk.totalBytes() - disk.freeBytes()) / disk.totalBytes());
+    }
+}

@@ -1,0 +1,98 @@
+package io.raftkv.ctl.base.context;
+
+import io.raftkv.util.Check;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * One cluster, as the operator named it.
+ *
+ * @param isProtected changes then need the context's name, typed
+ * @param clusterId when set, an agent of any other cluster is refused
+ * @param endpoints base URLs, tried in this order; never empty
+ * @param tokenFile file with the bearer token
+ * @param nodes inventory; may be empty or incomplete
+ * @param prometheus the server that watches this cluster
+ */
+public record Context(
+        String name,
+        boolean isProtected,
+        Optional<String> clusterId,
+        List<String> endpoints,
+        Optional<Path> tokenFile,
+        ClientTlsFiles tls,
+        List<NodeEntry> nodes,
+        Optional<PrometheusEndpoint> prometheus) {
+    /** The context of an agent on this machine, when nothing else is configured. */
+    public static final Context LOCAL = of("local", List.of("http://localhost:8080"));
+
+    public Context {
+        Check.argument(name.matches("[A-Za-z0-9][A-Za-z0-9._-]*"), "'%s' is not a valid name for a context", name);
+        endpoints = List.copyOf(endpoints);
+        nodes = List.copyOf(nodes);
+        Check.argument(!endpoints.isEmpty(), "context %s has no endpoints", name);
+        Check.argument(
+                prometheus.filter(PrometheusEndpoint::hasPassword).isEmpty(),
+                "context %s has a password in its Prometheus URL; put USER:PASSWORD into a login file",
+                name);
+        clusterId = clusterId.map(Context::clusterId);
+        Set<String> ids = new HashSet<>();
+        nodes.forEach(node -> Check.argument(ids.add(node.id()), "context %s has two nodes '%s'", name, node.id()));
+    }
+
+    /** The id of a cluster as agents write it, in small letters. Any other text stays as it is. */
+    public static String clusterId(String written) {
+        String id = written.strip();
+        return id.matches("[0-9A-Fa-f-]{36}") ? id.toLowerCase(Locale.ROOT) : id;
+    }
+
+    /** The addresses in a text that separates them by commas. */
+    public static List<String> endpointsIn(String text) {
+        return Arrays.stream(text.split(","))
+                .map(String::strip)
+                .filter(url -> !url.isEmpty())
+                .toList();
+    }
+
+    public static Context of(String name, List<String> endpoints) {
+        return new Context(
+                name,
+                false,
+                Optional.empty(),
+                endpoints,
+                Optional.empty(),
+                ClientTlsFiles.NONE,
+                List.of(),
+                Optional.empty());
+    }
+
+    public Context withEndpoints(List<String> urls) {
+        return new Context(name, isProtected, clusterId, urls, tokenFile, tls, nodes, prometheus);
+    }
+
+    /** The same machines, whichever cluster is on them. */
+    public Context ofAnyCluster() {
+        return new Context(name, isProtected, Optional.empty(), endpoints, tokenFile, tls, nodes, prometheus);
+    }
+
+    public Context withTls(ClientTlsFiles files) {
+        return new Context(name, isProtected, clusterId, endpoints, tokenFile, files, nodes, prometheus);
+    }
+
+    public Context withTokenFile(Path file) {
+        return new Context(name, isProtected, clusterId, endpoints, Optional.of(file), tls, nodes, prometheus);
+    }
+
+    public Context withNodes(List<NodeEntry> entries) {
+        return new Context(name, isProtected, clusterId, endpoints, tokenFile, tls, entries, prometheus);
+    }
+
+    public Optional<NodeEntry> node(String id) {
+        return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
+    }
+}

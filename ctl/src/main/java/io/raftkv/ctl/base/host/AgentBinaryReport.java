@@ -1,0 +1,54 @@
+package io.raftkv.ctl.base.host;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.raftkv.api.Json;
+import io.raftkv.api.node.BinaryFormats;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * What a program says of itself.
+ *
+ * @param problems why it would not start with the configuration that the node has, in its own words; empty when it
+ *     would
+ */
+public record AgentBinaryReport(BinaryFormats program, List<String> problems) {
+    /** Of version 1.0.0, which cannot say what it reads and writes. */
+    private static final Pattern VERSION_LINE = Pattern.compile("raftkv-agent (\\S+) revision=(\\S+) .*");
+
+    /** Versions 1.0 and 1.1 let the JVM write among their output, as it does of a class archive of another Java. */
+    private static final Pattern OF_THE_JVM = Pattern.compile("\\[[0-9.,]+s]\\[(warning|error) *].*");
+
+    private static final Map<String, Integer> FIRST_FORMATS =
+            Map.of("wal", 1, "snapshot", 1, "command", 1, "backup", 2, "protocol", 1);
+
+    public AgentBinaryReport {
+        problems = List.copyOf(problems);
+    }
+
+    /** @param output what it says of itself, and a line for each problem */
+    public static AgentBinaryReport parse(String node, List<String> output) {
+        List<String> lines =
+                output.stream().filter(OF_THE_JVM.asMatchPredicate().negate()).toList();
+        String first = lines.isEmpty() ? output.stream().findFirst().orElse("") : lines.get(0);
+        List<String> problems = lines.stream().skip(1).toList();
+        Matcher version = VERSION_LINE.matcher(first);
+        if (version.matches()) {
+            return new AgentBinaryReport(
+                    new BinaryFormats(version.group(1), version.group(2), FIRST_FORMATS, FIRST_FORMATS, Map.of()),
+                    problems);
+        }
+        try {
+            return new AgentBinaryReport(Json.mapper().readValue(first, BinaryFormats.class), problems);
+        } catch (JsonProcessingException e) {
+            throw new HostException(
+                    HostProblem.HOST_COMMAND_FAILED,
+                    node + ": the new binary does not run on the host"
+                            + (first.isEmpty() ? "" : "; its output: " + first),
+                    "it needs Java 17 or later: java -version",
+                    e);
+        }
+    }
+}

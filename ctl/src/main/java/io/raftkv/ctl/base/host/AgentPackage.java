@@ -1,0 +1,102 @@
+package io.raftkv.ctl.base.host;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CtlException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * What an operator gives to be installed as the agent: told apart by its content, because downloads get other names.
+ *
+ * @param path absolute
+ */
+public record AgentPackage(Path path, AgentPackage.Kind kind) {
+    /** In which form it comes. */
+    public enum Kind {
+        DEB("!<arch>\ndebian"),
+        RPM("\u00ed\u00ab\u00ee\u00db"),
+        /** One executable file, {@code kvstore}. */
+        FILE("#!"),
+        /** A distribution directory, as the build leaves it in {@code agent/target/dist}, or an archive of one. */
+        TREE("\u001f\u008b");
+
+        private final byte[] start;
+
+        Kind(String start) {
+            this.start = start.getBytes(StandardCharsets.ISO_8859_1);
+        }
+
+        private boolean begins(byte[] bytes) {
+            return bytes.length >= start.length && Arrays.equals(start, 0, start.length, bytes, 0, start.length);
+        }
+
+        String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    private static final int START_BYTES = 16;
+
+    /** @throws CtlException when it is nothing that an agent can be installed from */
+    public static AgentPackage of(Path given) throws IOException {
+        Path path = given.toAbsolutePath().normalize();
+        if (Files.isDirectory(path)) {
+            if (Files.isExecutable(path.resolve("bin/raftkv-agent")) && Files.isDirectory(path.resolve("lib"))) {
+                return new AgentPackage(path, Kind.TREE);
+            }
+            throw unknown(given);
+        }
+        byte[] start;
+        try (InputStream in = Files.newInputStream(path)) {
+            start = in.readNBytes(START_BYTES);
+        }
+        return Arrays.stream(Kind.values())
+                .filter(kind -> kind.begins(start))
+                .findFirst()
+                .map(kind -> new AgentPackage(path, kind))
+                .orElseThrow(() -> unknown(given));
+    }
+
+    private static CtlException unknown(Path given) {
+        return new CtlException(
+                ExitCode.USAGE,
+                given + " is not a raftkv-agent package",
+                "specify a .deb or .rpm package, the single-file binary kvstore, or a distribution"
+                        + " directory (agent/target/dist)");
+    }
+
+    public String name() {
+        return path.getFileName().toString();
+    }
+
+    /** Its bytes as they travel: a directory as an archive, whose paths are those of an installation. */
+    CopySource source() {
+        return Files.isDirectory(path) ? this::archive : CopySource.of(path);
+    }
+
+    /** Twice the same bytes: a copy is checked by its hash. */
+    private InputStream archive() throws IOException {
+        List<String> command = List.of(
+                "tar",
+                "--create",
+                "--gzip",
+                "--sort=name",
+                "--owner=0",
+                "--group=0",
+                "--exclude=*.jsa",
+                "--exclude=*.aot",
+                "--exclude=*.classes",
+                "--transform=s,^\\.,usr/lib/raftkv-agent,",
+                "--directory=" + path,
+                ".");
+        ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
+        builder.environment().put("GZIP", "-n");
+        return builder.start().getInputStream();
+    }
+}

@@ -1,0 +1,141 @@
+package io.raftkv.ctl.base.host;
+
+import io.raftkv.util.Daemon;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** One process on this machine, with bounds on its run time and on how much of its error output is kept. */
+public final class ChildProcess {
+    private static final int ERROR_BYTES_MAX = 64 << 10;
+    private static final int BUFFER_BYTES = 16 << 10;
+    private static final Duration KILL_GRACE = Duration.ofMillis(500);
+    /** How long to read after the process has ended: a child that it left behind may keep the pipe open forever. */
+    private static final Duration DRAIN_MAX = Duration.ofSeconds(2);
+
+    private final Process process;
+    private final BoundedOutputStream errors = new BoundedOutputStream(ERROR_BYTES_MAX);
+    private volatile Throwable outputFailure;
+
+    private ChildProcess(Process process) {
+        this.process = process;
+    }
+
+    /**
+     * @param output see {@link CommandRunner#run}
+     * @return empty when time ran out; the process and its children are gone then, unless they belong to another user
+     * @throws IOException when the program cannot be started
+     */
+    static Optional<CommandExit> run(List<String> arguments, CommandInput input, OutputStream output, Duration timeout)
+            throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(DetachedSession.of(arguments));
+        CommandLocale.putInto(builder.environment());
+        ChildProcess child = new ChildProcess(builder.start());
+        Thread stop = new Thread(child::kill, "stop child process");
+        Runtime.getRuntime().addShutdownHook(stop);
+        try {
+            return child.finish(input, output, timeout);
+        } finally {
+            child.kill();
+            forget(stop);
+        }
+    }
+
+    private static void forget(Thread hook) {
+        try {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException ending) {
+            // the hook is running
+        }
+    }
+
+    private Optional<CommandExit> finish(CommandInput input, OutputStream output, Duration timeout) {
+        Thread feeder = Daemon.start("feed child process", () -> feed(input));
+        Thread reader = Daemon.start("read child process", () -> pump(process.getInputStream(), output, true));
+        Thread errorReader =
+                Daemon.start("read errors child process", () -> pump(process.getErrorStream(), errors, false));
+        try {
+            boolean ended = process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            if (!ended) {
+                kill();
+            }
+            feeder.interrupt();
+            reader.join(DRAIN_MAX.toMillis());
+            errorReader.join(DRAIN_MAX.toMillis());
+            rethrow();
+            return ended ? Optional.of(new CommandExit(process.exitValue(), errors.redactedText())) : Optional.empty();
+        } catch (InterruptedException e) {
+            kill();
+            Thread.currentThread().interrupt();
+            throw new HostException(HostProblem.HOST_COMMAND_FAILED, "interrupted", null, e);
+        }
+    }
+
+    private void rethrow() {
+        if (outputFailure instanceof RuntimeException failure) {
+            throw failure;
+        }
+        if (outputFailure instanceof Error failure) {
+            throw failure;
+        }
+        if (outputFailure != null) {
+            throw new java.io.UncheckedIOException((IOException) outputFailure);
+        }
+    }
+
+    /** The process may end without having read everything; its exit status tells what that means. */
+    private void feed(CommandInput input) {
+        try (OutputStream in = process.getOutputStream()) {
+            input.writeTo(in);
+        } catch (IOException endedBefore) {
+            // as said
+        }
+    }
+
+    private void pump(InputStream from, OutputStream to, boolean failureStops) {
+        byte[] buffer = new byte[BUFFER_BYTES];
+        while (true) {
+            int length;
+            try {
+                length = from.read(buffer);
+            } catch (IOException closed) {
+                return;
+            }
+            if (length < 0) {
+                return;
+            }
+            try {
+                to.write(buffer, 0, length);
+            } catch (IOException | RuntimeException | Error failure) {
+                if (failureStops) {
+                    outputFailure = failure;
+                    kill();
+                }
+                return;
+            }
+        }
+    }
+
+    /** With its children: a ProxyCommand of ssh, the program under a shell. */
+    private void kill() {
+        if (!process.isAlive()) {
+            return;
+        }
+        List<ProcessHandle> all = process.descendants().toList();
+        process.destroy();
+        all.forEach(ProcessHandle::destroy);
+        try {
+            if (!process.waitFor(KILL_GRACE.toMillis(), TimeUnit.MILLISECONDS)) {
+                all.forEach(ProcessHandle::destroyForcibly);
+                process.destroyForcibly();
+            }
+        } catch (InterruptedException e) {
+            process.destroyForcibly();
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.raftkv.ctl.base.host;
+
+import io.raftkv.ctl.base.output.CtlException;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Why an agent ended, from the end of its log. Other lines may stand behind that one.
+ *
+ * @param remedy that the agent gave with it
+ */
+public record ExitReason(String cause, Optional<String> remedy) {
+    private static final int LINES = 50;
+    private static final int LENGTH_MAX = 300;
+
+    /** Of the agent, of its JVM, and of systemd. */
+    private static final Pattern REASON =
+            Pattern.compile("(?:^|\\]: )raftkv-agent: (?<start>.+?)(?:\\. Remedy: (?<startRemedy>.+))?$"
+                    + "|fatal error, the agent stops now error=\"(?<fault>.+?)\" remedy=\"(?<faultRemedy>.+?)\" at="
+                    + "|agent stopped reason=\"(?<stop>.+)\""
+                    + "|(?<memory>Terminating due to java\\.lang\\.OutOfMemoryError.*|killed by the OOM killer)"
+                    + "|(?<link>Failed at step STATE_DIRECTORY )");
+
+    private static final ExitReason LINK = new ExitReason(
+            "systemd cannot set up /var/lib/raftkv, most likely because it is a symbolic link",
+            Optional.of("on its host, run systemctl edit raftkv, and add two lines under [Service]: StateDirectory= and"
+                    + " ReadWritePaths=/var/lib/raftkv"));
+
+    private static final String STARTED = " agent started ";
+
+    public static Optional<ExitReason> of(Service service) {
+        ExitReason[] last = {null};
+        try {
+            service.log(LogQuery.last(LINES), line -> {
+                Matcher reason = REASON.matcher(line);
+                if (reason.find()) {
+                    last[0] = in(reason);
+                } else if (line.contains(STARTED)) {
+                    last[0] = null; // who is killed leaves no word
+                }
+            });
+        } catch (CtlException notAllowed) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(last[0]);
+    }
+
+    private static ExitReason in(Matcher reason) {
+        if (reason.group("link") != null) {
+            return LINK;
+        }
+        String cause = reason.group("stop") != null
+                ? "stopped by " + reason.group("stop")
+                : group(reason, "start", "fault").orElseGet(() -> reason.group("memory"));
+        return new ExitReason(
+                cause.length() > LENGTH_MAX ? cause.substring(0, LENGTH_MAX) + "…" : cause,
+                group(reason, "startRemedy", "faultRemedy"));
+    }
+
+    private static Optional<String> group(Matcher reason, String one, String other) {
+        return Optional.ofNullable(reason.group(one)).or(() -> Optional.ofNullable(reason.group(other)));
+    }
+}

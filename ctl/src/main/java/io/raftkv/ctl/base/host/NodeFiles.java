@@ -1,0 +1,49 @@
+package io.raftkv.ctl.base.host;
+
+import io.raftkv.api.OfflineException;
+import io.raftkv.datadir.DataMover;
+import io.raftkv.datadir.DataMoves;
+import io.raftkv.datadir.DataPlace;
+import io.raftkv.datadir.FileView;
+import io.raftkv.datadir.MovedData;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+
+/** The files of a node on its machine, and the way to move its data directory there. */
+public record NodeFiles(FileView view, DataMover mover) {
+    /** Of this machine, with the rights of this user. */
+    public static final NodeFiles HERE = new NodeFiles(DataMoves.FILES, HostMover.HERE);
+
+    public static NodeFiles of(Host host) {
+        return new NodeFiles(new HostFiles(host), new HostMover(host));
+    }
+
+    public MovedData data(DataPlace place) {
+        return new MovedData(view, mover, place);
+    }
+
+    /**
+     * Where the data goes that a restore replaces.
+     *
+     * @return empty when there is none
+     * @throws io.raftkv.ctl.base.output.CtlException for a link to a directory that can be renamed
+     */
+    public Optional<Path> asideFor(Path data) throws IOException {
+        try {
+            return MovedData.asideFor(view, data, Instant.now());
+        } catch (OfflineException e) {
+            throw OfflineAgent.failure(e);
+        }
+    }
+
+    /** The same, for the data of a member that the cluster goes on without. */
+    public Optional<Path> asideForRemoved(Path data) throws IOException {
+        try {
+            return MovedData.asideForRemoved(view, data, Instant.now());
+        } catch (OfflineException e) {
+            throw OfflineAgent.failure(e);
+        }
+    }
+}

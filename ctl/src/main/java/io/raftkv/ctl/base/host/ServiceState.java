@@ -1,0 +1,16 @@
+package io.raftkv.ctl.base.host;
+
+import java.util.Locale;
+
+public enum ServiceState {
+    RUNNING,
+    STARTING,
+    STOPPING,
+    PAUSED,
+    STOPPED,
+    FAILED;
+
+    public String word() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,25 @@
+package io.raftkv.ctl.base.host;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Wraps a program so that it speaks English, and has root's rights when it needs them. */
+final class ShellWrapper {
+    private static final String AS_ASKED = "exec \"$@\"";
+    /** Root does not need sudo, and a minimal system may not have it. */
+    private static final String AS_ROOT = "[ \"$(id -u)\" = 0 ] || exec sudo -n -- \"$@\"; exec \"$@\"";
+
+    private ShellWrapper() {}
+
+    static List<String> wrap(HostCommand command) {
+        return wrap(command, "");
+    }
+
+    /** @param first what the shell does before it starts the program */
+    static List<String> wrap(HostCommand command, String first) {
+        String script = CommandLocale.SCRIPT + first + (command.asRoot() ? AS_ROOT : AS_ASKED);
+        List<String> wrapped = new ArrayList<>(List.of("sh", "-c", script, "sh"));
+        wrapped.addAll(command.arguments());
+        return wrapped;
+    }
+}

@@ -1,0 +1,186 @@
+package io.raftkv.ctl.base.host;
+
+import io.raftkv.ctl.base.output.CtlException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/** A unit of systemd on some host. */
+public final class SystemdService implements Service {
+    private static final int EVIDENCE_LINES = 10;
+    /** systemctl(1), EXIT STATUS: the unit is not loaded. */
+    private static final int NOT_LOADED_STATUS = 5;
+
+    private static final Pattern UNKNOWN = Pattern.compile("Unit \\S+ (not found|not loaded|could not be found)");
+    private static final Pattern OTHERS_HIDDEN =
+            Pattern.compile("not seeing messages from other users|insufficient permissions");
+
+    private final Host host;
+    private final String unit;
+
+    public SystemdService(Host host, String unit) {
+        this.host = host;
+        this.unit = unit;
+    }
+
+    /** As long as the unit's own timeout if it takes that: type notify, it is over when the agent answers. */
+    @Override
+    public void start(Duration timeout) {
+        change("start", timeout);
+    }
+
+    @Override
+    public void stop(Duration timeout) {
+        change("stop", timeout);
+    }
+
+    private void change(String verb, Duration timeout) {
+        if (!verb.equals("stop")) {
+            // systemd does not start a unit for minutes if it crashed too often, even if the fault has been fixed.
+            host.run(host.privileged("systemctl", "reset-failed", "--", unit));
+        }
+        HostCommand command = host.privileged("systemctl", verb, "--", unit).within(timeout);
+        CommandOutcome outcome = host.run(command);
+        if (outcome.isSuccess()) {
+            return;
+        }
+        if (outcome.exitStatus() == NOT_LOADED_STATUS
+                || UNKNOWN.matcher(outcome.errors()).find()) {
+            throw unknown();
+        }
+        throw new HostException(
+                HostProblem.SERVICE_FAILED,
+                host.node() + ": systemctl " + verb + " " + unit + " failed: "
+                        + outcome.errors().lines().findFirst().orElse("no error message") + evidence(),
+                outcome.errors().contains(" is masked")
+                        ? "the service is masked; on its host: systemctl unmask " + unit
+                        : "raftkvctl node logs " + host.node());
+    }
+
+    private HostException unknown() {
+        return new HostException(
+                HostProblem.SERVICE_UNKNOWN,
+                host.node() + ": systemd on the host has no service '" + unit + "'",
+                "install the package, or set service=NAME in the inventory");
+    }
+
+    private String evidence() {
+        List<String> lines = new ArrayList<>();
+        try {
+            log(LogQuery.last(EVIDENCE_LINES), lines::add);
+        } catch (CtlException noEvidence) {
+            return "";
+        }
+        return lines.isEmpty() ? "" : "; its journal ends with\n" + String.join("\n", lines);
+    }
+
+    @Override
+    public ServiceStatus status() {
+        CommandOutcome outcome = host.require(HostCommand.of(
+                "systemctl", "show", "--no-pager", "--property=LoadState,ActiveState,SubState,MainPID", "--", unit));
+        Map<String, String> properties = new HashMap<>();
+        for (String line : outcome.lines()) {
+            int equals = line.indexOf('=');
+            if (equals > 0) {
+                properties.put(line.substring(0, equals), line.substring(equals + 1));
+            }
+        }
+        if ("not-found".equals(properties.get("LoadState"))) {
+            throw unknown();
+        }
+        String active = properties.getOrDefault("ActiveState", "unknown");
+        String pid = properties.getOrDefault("MainPID", "0");
+        return new ServiceStatus(
+                state(active),
+                pid.matches("[1-9][0-9]*") ? Optional.of(Long.valueOf(pid)) : Optional.empty(),
+                active + " (" + properties.getOrDefault("SubState", "unknown") + ")");
+    }
+
+    @Override
+    public boolean startsAtBoot() {
+        return host.run(HostCommand.of("systemctl", "is-enabled", "--quiet", "--", unit))
+                .isSuccess();
+    }
+
+    @Override
+    public void startAtBoot(boolean starts) {
+        host.require(host.privileged("systemctl", starts ? "enable" : "disable", "--quiet", "--", unit));
+    }
+
+    @Override
+    public Software software() {
+        return new HostSoftware(host, unit);
+    }
+
+    @Override
+    public NodeFiles files() {
+        return NodeFiles.of(host);
+    }
+
+    /** systemd(1), "Units": the states that a unit can have. */
+    private static ServiceState state(String active) {
+        return switch (active) {
+            case "active", "reloading" -> ServiceState.RUNNING;
+            case "activating" -> ServiceState.STARTING;
+            case "deactivating" -> ServiceState.STOPPING;
+            case "failed" -> ServiceState.FAILED;
+            default -> ServiceState.STOPPED;
+        };
+    }
+
+    /**
+     * Given both a time and a number, journalctl of some versions takes the oldest lines. If it finds that many, the newest
+     * ones are all recent enough, and are asked for without the time.
+     */
+    @Override
+    public void log(LogQuery query, Consumer<String> lines) {
+        if (query.since().isEmpty()
+                || query.until().isPresent()
+                || query.follow()
+                || query.linesMax() >= LogQuery.ALL) {
+            journal(query, lines);
+            return;
+        }
+        List<String> found = new ArrayList<>();
+        journal(query, found::add);
+        if (found.size() < query.linesMax()) {
+            found.forEach(lines);
+        } else {
+            journal(LogQuery.last(query.linesMax()), lines);
+        }
+    }
+
+    private void journal(LogQuery query, Consumer<String> lines) {
+        List<String> arguments = new ArrayList<>(List.of(
+                "journalctl", "--no-pager", "--output=short-iso", "--unit=" + unit, "--lines=" + query.linesMax()));
+        query.since().ifPresent(age -> arguments.add("--since=-" + Math.max(1, age.toSeconds()) + "s"));
+        query.until().ifPresent(age -> arguments.add("--until=-" + age.toSeconds() + "s"));
+        if (query.follow()) {
+            arguments.add("--follow");
+        }
+        HostCommand command = host.privileged(arguments.toArray(String[]::new));
+        CommandOutcome outcome = host.stream(query.follow() ? command.within(HostCommand.NO_LIMIT) : command, line -> {
+            if (!line.startsWith("-- ")) { // journalctl's own words: where the journal begins, that it is empty
+                lines.accept(HostOutputRedactor.of(line));
+            }
+        });
+        if (OTHERS_HIDDEN.matcher(outcome.errors()).find()) {
+            throw new HostException(
+                    HostProblem.HOST_ACCESS_DENIED,
+                    host.node() + ": this user may not read the journal of " + unit,
+                    "set sudo=true for the node in the inventory, or add the user to the group systemd-journal");
+        }
+        if (!outcome.isSuccess()) {
+            throw new HostException(
+                    HostProblem.HOST_COMMAND_FAILED,
+                    host.node() + ": journalctl exited with code " + outcome.exitStatus() + ": "
+                            + HostFailureClassifier.lastLine(outcome.errors()),
+                    null);
+        }
+    }
+}

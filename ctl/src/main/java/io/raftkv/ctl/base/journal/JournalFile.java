@@ -1,0 +1,223 @@
+package io.raftkv.ctl.base.journal;
+
+import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
+import io.raftkv.api.Json;
+import io.raftkv.disk.Disk;
+import io.raftkv.disk.DiskFile;
+import io.raftkv.util.Check;
+import io.raftkv.util.Checksum;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/** The file of one operation, open for appending. What {@link #append} returned from is on the disk. */
+final class JournalFile implements Closeable {
+    private static final int SIZE_BYTES_MAX = 16 << 20;
+
+    private final DiskFile file;
+    private long sizeBytes;
+    private boolean broken;
+    private Operation operation;
+
+    private JournalFile(DiskFile file, long sizeBytes, Operation operation) {
+        this.file = file;
+        this.sizeBytes = sizeBytes;
+        this.operation = operation;
+    }
+
+    /** Durable, with its name, when this returns. */
+    static JournalFile create(Disk disk, Path path, PermissionPolicy privacy, JournalRecord.Begun begun)
+            throws IOException {
+        DiskFile file = disk.create(path);
+        try {
+            privacy.restrict(path);
+            JournalFile journal = new JournalFile(file, 0, null);
+            journal.write(begun);
+            journal.operation = Operation.of(java.util.List.of(begun));
+            disk.syncDirectory(path.getParent());
+            return journal;
+        } catch (IOException | RuntimeException e) {
+            file.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Cuts off a torn tail before anything can be appended. If a process was killed, the rest may be only in the page
+     * cache: it is forced to disk before anybody acts on it.
+     *
+     * @throws JournalCorruptException if it cannot be trusted
+     */
+    static JournalFile open(Disk disk, Path path) throws IOException {
+        DiskFile file = disk.openForWriting(path);
+        try {
+            JournalLines.Content content = content(path, file);
+            Operation operation = operation(path, content);
+            if (content.validBytes() < file.size()) {
+                file.truncate(content.validBytes());
+            }
+            file.force();
+            disk.syncDirectory(path.getParent());
+            return new JournalFile(file, content.validBytes(), operation);
+        } catch (IOException | RuntimeException e) {
+            file.close();
+            throw e;
+        }
+    }
+
+    /** @return empty when the first line was never completed: the operation never began */
+    static Optional<Operation> read(Disk disk, Path path) throws IOException {
+        try (DiskFile file = disk.openForReading(path)) {
+            JournalLines.Content content = content(path, file);
+            return content.records().isEmpty() ? Optional.empty() : Optional.of(operation(path, content));
+        }
+    }
+
+    private static JournalLines.Content content(Path path, DiskFile file) throws IOException {
+        long size = file.size();
+        if (size > SIZE_BYTES_MAX) {
+            throw new JournalCorruptException(path, 1, 0, "the file (" + size + " bytes) is not a valid journal");
+        }
+        ByteBuffer bytes = ByteBuffer.allocate((int) size);
+        while (bytes.hasRemaining() && file.read(bytes, bytes.position()) >= 0) {
+            continue;
+        }
+        return JournalLines.decode(path, java.util.Arrays.copyOf(bytes.array(), bytes.position()));
+    }
+
+    private static Operation operation(Path path, JournalLines.Content content) {
+        if (!content.records().isEmpty()
+                && content.records().get(0) instanceof JournalRecord.Begun begun
+                && begun.formatVersion() != JournalRecord.FORMAT_VERSION) {
+            throw new JournalCorruptException(
+                    path,
+                    1,
+                    0,
+                    "format " + begun.formatVersion() + ", but this version supports only "
+                            + JournalRecord.FORMAT_VERSION);
+        }
+        try {
+            return Operation.of(content.records());
+        } catch (IllegalArgumentException e) {
+            throw new JournalCorruptException(path, content.records().size(), 0, e.getMessage());
+        }
+    }
+
+    /** What the journal says so far. */
+    Operation operation() {
+        return operation;
+    }
+
+    /**
+     * @throws IOException if it could not be written and forced; nothing can be appended any more, because nobody knows
+     *     what is on the disk
+     */
+    void append(JournalRecord record) throws IOException {
+        Operation next = operation.with(record);
+        write(record);
+        operation = next;
+    }
+
+    private void write(JournalRecord record) throws IOException {
+        Check.state(!broken, "the journal cannot be appended to after a failed write");
+        broken = true;
+        byte[] line = JournalLines.encode(record);
+        file.write(ByteBuffer.wrap(line), sizeBytes);
+        file.force();
+        sizeBytes += line.length;
+        broken = false;
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+
+    /**
+     * The bytes of a journal: per record one line, the CRC32C of its JSON in eight hexadecimal digits, a blank, the
+     * JSON, a line feed. Lines at the end that are not whole, with no whole one after them, are a write that was cut
+     * short: it was never acted upon. The rule of the agent's log.
+     */
+    static final class JournalLines {
+        private static final int CHECKSUM_DIGITS = 8;
+
+        private JournalLines() {}
+
+        /** @param validBytes where the next line belongs; what is behind it is torn */
+        record Content(List<JournalRecord> records, long validBytes) {}
+
+        static byte[] encode(JournalRecord record) {
+            byte[] json = Json.bytes(record);
+            String line = Checksum.of(json) + " " + new String(json, StandardCharsets.UTF_8) + "\n";
+            return line.getBytes(StandardCharsets.UTF_8);
+        }
+
+        /** @throws JournalCorruptException naming line and offset of the first line that is not as it was written */
+        static Content decode(Path file, byte[] bytes) {
+            List<JournalRecord> records = new ArrayList<>();
+            int start = 0;
+            for (int end = lineFeed(bytes, start); end >= 0; end = lineFeed(bytes, start)) {
+                Optional<String> problem = problem(bytes, start, end);
+                if (problem.isPresent()) {
+                    if (isWholeLineAfter(bytes, end + 1)) {
+                        throw new JournalCorruptException(file, records.size() + 1, start, problem.get());
+                    }
+                    break;
+                }
+                records.add(record(file, records.size() + 1, bytes, start, end));
+                start = end + 1;
+            }
+            return new Content(List.copyOf(records), start);
+        }
+
+        private static boolean isWholeLineAfter(byte[] bytes, int from) {
+            int start = from;
+            for (int end = lineFeed(bytes, start); end >= 0; end = lineFeed(bytes, start)) {
+                if (problem(bytes, start, end).isEmpty()) {
+                    return true;
+                }
+                start = end + 1;
+            }
+            return false;
+        }
+
+        private static Optional<String> problem(byte[] bytes, int start, int end) {
+            int json = start + CHECKSUM_DIGITS + 1;
+            if (json > end || bytes[json - 1] != ' ') {
+                return Optional.of("it does not start with a checksum");
+            }
+            String written = new String(bytes, start, CHECKSUM_DIGITS, StandardCharsets.US_ASCII);
+            String computed = Checksum.of(Arrays.copyOfRange(bytes, json, end));
+            return written.equals(computed)
+                    ? Optional.empty()
+                    : Optional.of("its checksum is " + computed + ", but the stored checksum is " + written);
+        }
+
+        private static int lineFeed(byte[] bytes, int from) {
+            for (int i = from; i < bytes.length; i++) {
+                if (bytes[i] == '\n') {
+                    return i;
+                }
+            }
+            return -1;
+        }
+
+        private static JournalRecord record(Path file, int line, byte[] bytes, int start, int end) {
+            byte[] content = Arrays.copyOfRange(bytes, start + CHECKSUM_DIGITS + 1, end);
+            try {
+                return Json.mapper().readValue(content, JournalRecord.class);
+            } catch (InvalidTypeIdException e) {
+                throw new JournalCorruptException(
+                        file, line, start, "unknown record type '" + e.getTypeId() + "', written by a newer raftkvctl");
+            } catch (IOException e) {
+                throw new JournalCorruptException(file, line, start, "this is not a journal record");
+            }
+        }
+    }
+}

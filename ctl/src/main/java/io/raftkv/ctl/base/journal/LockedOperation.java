@@ -1,0 +1,38 @@
+package io.raftkv.ctl.base.journal;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** An operation that only this process may continue, until it closes it. */
+public final class LockedOperation implements Closeable {
+    private final Path path;
+    private final JournalFile journal;
+    private final Closeable lock;
+
+    LockedOperation(Path path, JournalFile journal, Closeable lock) {
+        this.path = path;
+        this.journal = journal;
+        this.lock = lock;
+    }
+
+    public Operation operation() {
+        return journal.operation();
+    }
+
+    /** Durable when it returns. */
+    public void append(JournalRecord record) throws JournalWriteException {
+        try {
+            journal.append(record);
+        } catch (IOException e) {
+            throw new JournalWriteException(path, e);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (lock) {
+            journal.close();
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package io.raftkv.ctl.base.journal;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.journal.JournalRecord.AbortBegun;
+import io.raftkv.ctl.base.journal.JournalRecord.Begun;
+import io.raftkv.ctl.base.journal.JournalRecord.Done;
+import io.raftkv.ctl.base.journal.JournalRecord.Ended;
+import io.raftkv.ctl.base.journal.JournalRecord.Failed;
+import io.raftkv.ctl.base.journal.JournalRecord.Intended;
+import io.raftkv.ctl.base.journal.JournalRecord.Resumed;
+import io.raftkv.ctl.base.journal.JournalRecord.Undone;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.util.Check;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a journal says of its operation. A value: each record makes the next one.
+ *
+ * @param aborting whether the operation can only be rolled back from now on
+ * @param lastMillis time of the last record
+ */
+public record Operation(Begun begun, List<StepState> steps, boolean aborting, Optional<Ended> ended, long lastMillis) {
+    public Operation {
+        steps = List.copyOf(steps);
+    }
+
+    /** @throws IllegalArgumentException when the records are no journal */
+    static Operation of(List<JournalRecord> records) {
+        Check.argument(
+                !records.isEmpty() && records.get(0) instanceof Begun, "a journal must start with a 'begun' record");
+        Operation operation = begin((Begun) records.get(0));
+        for (JournalRecord record : records.subList(1, records.size())) {
+            operation = operation.with(record);
+        }
+        return operation;
+    }
+
+    private static Operation begin(Begun begun) {
+        List<StepState> steps = new ArrayList<>();
+        for (String name : begun.steps()) {
+            steps.add(StepState.pending(steps.size() + 1, name));
+        }
+        return new Operation(begun, steps, false, Optional.empty(), begun.atMillis());
+    }
+
+    Operation with(JournalRecord record) {
+        Check.argument(ended.isEmpty(), "no record may follow the 'ended' record");
+        long at = record.atMillis();
+        if (record instanceof Intended intended) {
+            return changed(step(intended.step()).intended(at), at);
+        } else if (record instanceof Done done) {
+            return changed(step(done.step()).done(done.found(), at), at);
+        } else if (record instanceof Failed failed) {
+            return changed(step(failed.step()).failed(failed.error(), at), at);
+        } else if (record instanceof Undone undone) {
+            Check.argument(aborting, "a step is undone before the 'abort_begun' record");
+            Optional<String> remark = Optional.ofNullable(undone.remark());
+            return changed(step(undone.step()).undone(undone.undone(), remark, at), at);
+        } else if (record instanceof AbortBegun) {
+            return new Operation(begun, steps, true, ended, at);
+        } else if (record instanceof Ended end) {
+            return new Operation(begun, steps, aborting, Optional.of(end), at);
+        }
+        Check.argument(record instanceof Resumed, "the 'begun' record must be the first record");
+        return new Operation(begun, steps, aborting, ended, at);
+    }
+
+    private StepState step(int number) {
+        Check.argument(
+                number >= 1 && number <= steps.size(),
+                "there is no step %s; the operation has %s steps",
+                number,
+                steps.size());
+        return steps.get(number - 1);
+    }
+
+    private Operation changed(StepState step, long atMillis) {
+        List<StepState> changed = new ArrayList<>(steps);
+        changed.set(step.number() - 1, step);
+        return new Operation(begun, changed, aborting, ended, atMillis);
+    }
+
+    public String id() {
+        return begun.id();
+    }
+
+    /** What it was begun with, as its kind knows it. */
+    public <T> T parameters(Class<T> type) {
+        return Procedure.readParameters(begun.parameters(), type);
+    }
+
+    /** @throws CtlException when it has ended */
+    public void requireOpen() {
+        ended.ifPresent(end -> {
+            throw new CtlException(ExitCode.REFUSED, "operation " + id() + " has ended: " + end.as());
+        });
+    }
+
+    /** Whether every action that was begun has been rolled back: then there is nothing left to roll back. */
+    public boolean isWithoutEffect() {
+        return steps.stream().noneMatch(StepState::mayHaveActed);
+    }
+
+    /** Steps that could not be rolled back, after an abort. */
+    public List<StepState> notUndone() {
+        return steps.stream()
+                .filter(step -> step.progress() == StepPhase.NOT_UNDONE)
+                .toList();
+    }
+}

@@ -1,0 +1,35 @@
+package io.raftkv.ctl.base.journal;
+
+import java.util.Optional;
+
+/**
+ * One operation as it lies on the disk.
+ *
+ * @param operation empty if its journal cannot be trusted
+ * @param problem why not
+ * @param pid of the process that carries it out now
+ */
+public record StoredOperation(String id, Optional<Operation> operation, Optional<String> problem, Optional<Long> pid) {
+
+    public OperationState state() {
+        if (operation.isEmpty()) {
+            return OperationState.DAMAGED;
+        }
+        Operation known = operation.get();
+        if (known.ended().isPresent()) {
+            return switch (known.ended().get().as()) {
+                case DONE -> OperationState.DONE;
+                case ABORTED -> OperationState.ABORTED;
+                case FAILED -> OperationState.FAILED;
+            };
+        }
+        if (pid.isPresent()) {
+            return OperationState.RUNNING;
+        }
+        return known.aborting() ? OperationState.HALF_ABORTED : OperationState.INTERRUPTED;
+    }
+
+    public boolean isUnfinished() {
+        return operation.isPresent() && operation.get().ended().isEmpty();
+    }
+}

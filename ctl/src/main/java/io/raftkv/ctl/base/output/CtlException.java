@@ -1,0 +1,103 @@
+package io.raftkv.ctl.base.output;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.backup.BackupInvalidException;
+import io.raftkv.backup.BackupKeyException;
+import io.raftkv.backup.InsufficientSpaceException;
+import io.raftkv.backup.TargetNotCoveredException;
+import io.raftkv.disk.FileTooLargeException;
+import io.raftkv.snapshot.SnapshotInvalidException;
+import io.raftkv.wal.WalCorruptException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.util.Optional;
+
+/** A command cannot go on. Carries what its user should hear: what happened, the exit code, and the way out. */
+public class CtlException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final ExitCode exitCode;
+    private final String remedy;
+
+    public CtlException(ExitCode exitCode, String message) {
+        this(exitCode, message, null, null);
+    }
+
+    public CtlException(ExitCode exitCode, String message, String remedy) {
+        this(exitCode, message, remedy, null);
+    }
+
+    /** @param remedy what to do about it, a command line where there is one; may be {@code null} */
+    public CtlException(ExitCode exitCode, String message, String remedy, Throwable cause) {
+        super(message, cause);
+        this.exitCode = exitCode;
+        this.remedy = remedy;
+    }
+
+    public ExitCode exitCode() {
+        return exitCode;
+    }
+
+    /** What the process ends with: the number of {@link #exitCode}, unless the user has chosen another one for this failure. */
+    public int exitStatus() {
+        return exitCode.value();
+    }
+
+    public Optional<String> remedy() {
+        return Optional.ofNullable(remedy);
+    }
+
+    /** The name of the error for programs; an agent's code where an agent answered. */
+    public String code() {
+        return exitCode.name();
+    }
+
+    /** The exit code that ends a command which threw this. */
+    public static ExitCode exitCodeOf(Exception problem) {
+        if (problem instanceof CtlException known) {
+            return known.exitCode();
+        }
+        if (problem instanceof UncheckedIOException unchecked) {
+            return codeOf(unchecked.getCause());
+        }
+        return problem instanceof IOException io ? codeOf(io) : ExitCode.FAILURE;
+    }
+
+    /** What the agent's file formats throw. */
+    private static ExitCode codeOf(IOException problem) {
+        if (problem instanceof BackupInvalidException
+                || problem instanceof SnapshotInvalidException
+                || problem instanceof WalCorruptException) {
+            return ExitCode.DAMAGED;
+        }
+        if (problem instanceof BackupKeyException) {
+            return ExitCode.KEY_NEEDED;
+        }
+        if (problem instanceof TargetNotCoveredException) {
+            return ExitCode.NOT_COVERED;
+        }
+        if (problem instanceof PlaceException place) {
+            return place.exitCode();
+        }
+        return problem instanceof InsufficientSpaceException ? ExitCode.NO_ROOM : codeOfFiles(problem);
+    }
+
+    /** The JDK tells most of these apart by the words of the C library only. */
+    private static ExitCode codeOfFiles(IOException problem) {
+        String words = String.valueOf(problem.getMessage());
+        if (words.endsWith("No space left on device") || words.endsWith("Disk quota exceeded")) {
+            return ExitCode.NO_ROOM;
+        }
+        if (problem instanceof NoSuchFileException) {
+            return ExitCode.NOT_FOUND;
+        }
+        if (problem instanceof FileTooLargeException
+                || problem instanceof NotDirectoryException
+                || words.endsWith("Not a directory")) {
+            return ExitCode.USAGE;
+        }
+        return words.endsWith("Read-only file system") ? ExitCode.NOT_WRITABLE : ExitCode.FAILURE;
+    }
+}

@@ -1,0 +1,42 @@
+package io.raftkv.ctl.base.output;
+
+import io.raftkv.config.Values;
+import io.raftkv.util.Check;
+import java.util.Locale;
+
+/** Bytes for people, in powers of 1024: {@code 1.2GiB}. */
+public final class HumanSize {
+    private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"};
+
+    private HumanSize() {}
+
+    /**
+     * {@code 20MiB} and {@code 20M} are in powers of 1024, {@code 20MB} in powers of 1000.
+     *
+     * @return bytes
+     * @throws IllegalArgumentException if the text is not a number with a unit up to TiB, or is one like {@code 1.000 MB}
+     */
+    public static long parse(String text) {
+        Values.twoMeanings(text).ifPresent(words -> {
+            throw new IllegalArgumentException(words);
+        });
+        try {
+            Check.argument(!text.strip().matches("\\d*"), "a number without a unit");
+            return Values.sizeBytes(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("'" + text + "' is not a size; use a value such as 500KiB or 20MiB", e);
+        }
+    }
+
+    public static String of(long bytes) {
+        double value = bytes;
+        int unit = 0;
+        while (Math.abs(value) >= 1024 && unit < UNITS.length - 1) {
+            value /= 1024;
+            unit++;
+        }
+        return unit == 0 || Math.abs(value) >= 100
+                ? Math.round(value) + UNITS[unit]
+                : String.format(Locale.ROOT, "%.1f%s", value, UNITS[unit]);
+    }
+}

@@ -1,0 +1,110 @@
+package io.raftkv.ctl.base.output;
+
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** An instant as people write it: {@code 2026-12-17T02:00:00Z}, {@code 2026-12-17 03:00}, {@code 2h ago}, {@code 14:30}. */
+public final class HumanTime {
+    /** All that is asked for lies in the past, so an age needs no further word. */
+    private static final Pattern AGE = Pattern.compile("(\\d+\\s*[A-Za-z].*?)(?i: +ago)?");
+
+    private static final Pattern DAY =
+            Pattern.compile("(?:(?i:(today|yesterday)) +)?((?:[01]?\\d|2[0-3]):[0-5]\\d(?::[0-5]\\d)?)");
+    private static final Pattern DOTTED = Pattern.compile("^(\\d\\d)\\.(\\d\\d)\\.(\\d{4}),? +(\\d\\d:)");
+
+    /** A day, a month or an hour of one digit. */
+    private static final Pattern SHORT =
+            Pattern.compile("(?<![\\d:+-])\\d(?=\\.\\d\\d?\\.\\d{4}|\\.\\d{4},? |:\\d\\d)");
+
+    private static final Pattern DATE_AND_TIME = Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)(?:[Tt]| +)(\\d\\d:[\\d:.]+)"
+            + " *((?i:|z|utc|gmt)|[+-]\\d\\d(?::?\\d\\d(?::\\d\\d)?)?)");
+
+    private HumanTime() {}
+
+    /**
+     * @param zone for a time that names none
+     * @return to the millisecond, for an age
+     * @throws IllegalArgumentException if the text is none of these, or a local time that the zone has twice or never
+     */
+    public static Instant parse(String text, Instant now, ZoneId zone) {
+        String given = text.strip();
+        Matcher age = AGE.matcher(given);
+        if (age.matches()) {
+            return before(now, age.group(1));
+        }
+        String iso = iso(dated(SHORT.matcher(given).replaceAll("0$0"), LocalDateTime.ofInstant(now, zone)));
+        try {
+            return OffsetDateTime.parse(iso).toInstant();
+        } catch (DateTimeException withoutZone) {
+            return local(given, iso, zone);
+        }
+    }
+
+    static boolean isAge(String text) {
+        return AGE.matcher(text.strip()).matches();
+    }
+
+    /** A time of day is the last one of these; a date with dots has its day first, everywhere. */
+    private static String dated(String given, LocalDateTime now) {
+        Matcher day = DAY.matcher(given);
+        if (day.matches()) {
+            LocalTime time = LocalTime.parse(day.group(2));
+            boolean yesterday = "yesterday".equalsIgnoreCase(day.group(1))
+                    || day.group(1) == null && time.isAfter(now.toLocalTime());
+            return now.toLocalDate().minusDays(yesterday ? 1 : 0) + "T" + time;
+        }
+        return DOTTED.matcher(given).replaceFirst("$3-$2-$1 $4");
+    }
+
+    private static Instant before(Instant now, String age) {
+        try {
+            return now.minus(HumanDuration.parse(age)).truncatedTo(ChronoUnit.MILLIS);
+        } catch (DateTimeException e) {
+            throw new IllegalArgumentException("'" + age + "' ago is too far in the past", e);
+        }
+    }
+
+    /** With a T before the time, and after it no blank, Z for UTC, and an offset such as +01:00. */
+    private static String iso(String given) {
+        Matcher parts = DATE_AND_TIME.matcher(given);
+        if (!parts.matches()) {
+            return given;
+        }
+        String zone = parts.group(3).toUpperCase(Locale.ROOT);
+        if (zone.equals("UTC") || zone.equals("GMT")) {
+            zone = "Z";
+        }
+        return parts.group(1) + "T" + parts.group(2)
+                + zone.replaceFirst("^([+-]\\d\\d)$", "$1:00").replaceFirst("^([+-]\\d\\d)(\\d\\d)$", "$1:$2");
+    }
+
+    private static Instant local(String given, String iso, ZoneId zone) {
+        LocalDateTime time;
+        try {
+            time = LocalDateTime.parse(iso);
+        } catch (DateTimeException e) {
+            throw new IllegalArgumentException(
+                    "'" + given
+                            + "' is not a time; use a value such as 2026-12-17T02:00:00Z, \"2026-12-17 03:00\" or"
+                            + " \"2h ago\"",
+                    e);
+        }
+        List<ZoneOffset> offsets = zone.getRules().getValidOffsets(time);
+        if (offsets.size() != 1) {
+            throw new IllegalArgumentException(
+                    "'" + given + "' " + (offsets.isEmpty() ? "does not exist" : "occurs twice") + " in " + zone
+                            + " because of a clock change; specify the time in UTC, with a trailing Z");
+        }
+        return time.toInstant(offsets.get(0));
+    }
+}

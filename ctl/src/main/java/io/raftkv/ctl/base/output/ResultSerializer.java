@@ -1,0 +1,60 @@
+package io.raftkv.ctl.base.output;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftkv.api.Json;
+import java.io.UncheckedIOException;
+import java.util.regex.Pattern;
+import org.yaml.snakeyaml.DumperOptions;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.constructor.SafeConstructor;
+import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.representer.Representer;
+import org.yaml.snakeyaml.resolver.Resolver;
+
+/** A result as a document for programs: {@code apiVersion} and {@code kind} first, then its fields. */
+final class ResultSerializer {
+    static final String API_VERSION = "raftkvctl/v1";
+
+    private ResultSerializer() {}
+
+    static String json(String kind, Object data, boolean onOneLine) {
+        ObjectNode document = document(kind, data);
+        try {
+            String text = onOneLine
+                    ? Json.mapper().writeValueAsString(document)
+                    : Json.mapper().writerWithDefaultPrettyPrinter().writeValueAsString(document);
+            return VisibleText.ofMessage(text); // Jackson escapes only those of ASCII
+        } catch (JsonProcessingException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static final Pattern VALUE = Pattern.compile("=");
+
+    static String yaml(String kind, Object data) {
+        DumperOptions options = new DumperOptions();
+        options.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
+        options.setSplitLines(false);
+        Resolver resolver = new Resolver();
+        resolver.addImplicitResolver(
+                new Tag("tag:yaml.org,2002:value"), VALUE, "="); // for YAML 1.1 no text, unless it is in quotes
+        return new Yaml(new SafeConstructor(new LoaderOptions()), new Representer(options), options, resolver)
+                .dump(Json.mapper().convertValue(document(kind, data), Object.class));
+    }
+
+    private static ObjectNode document(String kind, Object data) {
+        ObjectNode document = Json.mapper().createObjectNode();
+        document.put("apiVersion", API_VERSION);
+        document.put("kind", kind);
+        JsonNode fields = Json.mapper().valueToTree(data);
+        if (fields.isObject()) {
+            document.setAll((ObjectNode) fields);
+        } else {
+            document.set("items", fields);
+        }
+        return document;
+    }
+}

@@ -1,0 +1,20 @@
+package io.raftkv.ctl.base.output;
+
+import java.io.IOException;
+
+/** A result cannot be written to stdout, so there is no point in continuing. */
+public final class StdoutWriteException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final boolean readerGone;
+
+    StdoutWriteException(boolean readerGone, IOException cause) {
+        super("cannot write to standard output: " + cause.getMessage(), cause);
+        this.readerGone = readerGone;
+    }
+
+    /** Whether it was a pipe whose reader has read enough, such as {@code head}: that is not an error. */
+    public boolean isReaderGone() {
+        return readerGone;
+    }
+}

@@ -1,0 +1,155 @@
+package io.raftkv.ctl.base.output;
+
+import io.raftkv.ctl.base.output.Report.Page;
+import io.raftkv.util.Check;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Rows under headings, two spaces between columns, no lines: easy to read, and to cut with awk. Some columns appear
+ * in the wide form only.
+ */
+public final class Table {
+    private static final String GAP = "  ";
+
+    private final List<Column> columns;
+    private final List<List<Cell>> rows = new ArrayList<>();
+
+    List<String> spare = List.of();
+
+    private Table(List<Column> columns) {
+        this.columns = List.copyOf(columns);
+    }
+
+    public static Table of(Column... columns) {
+        return new Table(List.of(columns));
+    }
+
+    /** All columns left aligned and always shown. */
+    public static Table withHeadings(String... headings) {
+        List<Column> columns = new ArrayList<>();
+        for (String heading : headings) {
+            columns.add(Column.left(heading));
+        }
+        return new Table(columns);
+    }
+
+    /** Adds a row; a cell is a {@link Cell} or anything printable, {@code null} prints as a dash. */
+    public Table row(Object... cells) {
+        Check.argument(cells.length == columns.size(), "%s cells for %s columns", cells.length, columns.size());
+        List<Cell> row = new ArrayList<>(cells.length);
+        for (Object cell : cells) {
+            row.add(cell instanceof Cell made ? made : Cell.of(cell));
+        }
+        rows.add(row);
+        return this;
+    }
+
+    /** Adds a line that belongs to no column, for what is between two rows. */
+    public Table remark(Object text) {
+        rows.add(List.of(text instanceof Cell made ? made : Cell.of(text)));
+        return this;
+    }
+
+    /** Columns that are left out, in this order, until the table fits into a terminal. The wide form has them. */
+    public Table sparing(String... headings) {
+        spare = List.of(headings);
+        return this;
+    }
+
+    private boolean isRemark(List<Cell> row) {
+        return row.size() < columns.size();
+    }
+
+    public boolean isEmpty() {
+        return rows.isEmpty();
+    }
+
+    /** The lines without trailing blanks; only the headings when there are no rows. */
+    public List<String> lines(boolean wide, Palette palette) {
+        return lines(new Page(wide, palette, Integer.MAX_VALUE));
+    }
+
+    List<String> lines(Page page) {
+        Palette palette = page.palette();
+        int[] widths = new int[columns.size()];
+        for (int i = 0; i < widths.length; i++) {
+            widths[i] = DisplayWidth.of(columns.get(i).heading());
+            for (List<Cell> row : rows) {
+                if (!isRemark(row)) {
+                    widths[i] = Math.max(widths[i], DisplayWidth.of(row.get(i).text()));
+                }
+            }
+        }
+        List<Integer> shown = shown(widths, page);
+        List<String> lines = new ArrayList<>(rows.size() + 1);
+        List<Cell> headings = columns.stream()
+                .map(column -> new Cell(column.heading(), TextStyle.STRONG))
+                .toList();
+        lines.add(line(headings, widths, shown, palette));
+        for (List<Cell> row : rows) {
+            lines.add(
+                    isRemark(row)
+                            ? palette.paint(row.get(0).text(), row.get(0).style())
+                            : line(row, widths, shown, palette));
+        }
+        return lines;
+    }
+
+    /** A remark is a row with one cell; Markdown leaves the others empty. */
+    List<String> markdown() {
+        List<Integer> shown = shown(new int[columns.size()], new Page(false, Palette.NONE, Integer.MAX_VALUE));
+        List<String> lines = new ArrayList<>();
+        lines.add(Markdown.row(shown.stream().map(i -> columns.get(i).heading()).toList()));
+        lines.add(Markdown.row(shown.stream()
+                .map(i -> columns.get(i).alignRight() ? "--:" : "---")
+                .toList()));
+        for (List<Cell> row : rows) {
+            List<Cell> cells =
+                    isRemark(row) ? row : shown.stream().map(row::get).toList();
+            lines.add(Markdown.row(cells.stream().map(Cell::text).toList()));
+        }
+        return lines;
+    }
+
+    private List<Integer> shown(int[] widths, Page page) {
+        List<Integer> shown = IntStream.range(0, widths.length)
+                .filter(i -> page.wide() || !columns.get(i).wideOnly())
+                .boxed()
+                .collect(Collectors.toCollection(ArrayList::new));
+        for (String heading : page.wide() ? List.<String>of() : spare) {
+            if (shown.stream().mapToInt(i -> widths[i] + GAP.length()).sum() - GAP.length() > page.columns()) {
+                shown.removeIf(i -> columns.get(i).heading().equals(heading));
+            }
+        }
+        return shown;
+    }
+
+    private String line(List<Cell> cells, int[] widths, List<Integer> shown, Palette palette) {
+        StringBuilder line = new StringBuilder();
+        int pending = 0; // blanks are written only when something follows them
+        boolean first = true;
+        for (int i : shown) {
+            if (!first) {
+                pending += GAP.length();
+            }
+            first = false;
+            Cell cell = cells.get(i);
+            int blanks = widths[i] - DisplayWidth.of(cell.text());
+            boolean right = columns.get(i).alignRight();
+            if (right) {
+                pending += blanks;
+            }
+            if (!cell.text().isEmpty()) {
+                line.append(" ".repeat(pending)).append(palette.paint(cell.text(), cell.style()));
+                pending = 0;
+            }
+            if (!right) {
+                pending += blanks;
+            }
+        }
+        return line.toString();
+    }
+}

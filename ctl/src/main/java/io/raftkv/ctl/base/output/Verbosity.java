@@ -1,0 +1,7 @@
+package io.raftkv.ctl.base.output;
+
+public enum Verbosity {
+    QUIET,
+    NORMAL,
+    VERBOSE
+}

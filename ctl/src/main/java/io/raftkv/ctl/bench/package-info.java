@@ -1,8 +1,0 @@
-/**
- * {@code raftkvctl bench}: how fast a living cluster answers, from where the operator sits.
- *
- * <p>{@link io.raftkv.ctl.bench.Benchmark} puts one {@link io.raftkv.ctl.bench.Load} after the other on the leader and
- * deletes its keys again. {@link io.raftkv.ctl.bench.BenchResult} is what it found, and what a later one is compared
- * with.
- */
-package io.raftkv.ctl.bench;

@@ -1,0 +1,34 @@
+package io.raftkv.ctl.cli;
+
+import io.raftkv.ctl.base.context.ContextStore;
+import io.raftkv.ctl.base.context.NamedRepository;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.service.repository.DirectoryStorage;
+import io.raftkv.ctl.service.repository.Repository;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+
+/** Ids of the backups in all repositories that have a name, for completion. */
+public final class BackupIdCompletions implements Iterable<String> {
+    @Override
+    public Iterator<String> iterator() {
+        List<String> ids = new ArrayList<>(List.of(Repository.LATEST));
+        try {
+            for (NamedRepository location :
+                    ContextStore.open(Optional.empty(), System.getenv()).repositories()) {
+                Optional<Path> directory = location.address().directory();
+                if (directory.isPresent()) { // a TAB key does not wait for a network
+                    Repository local = Repository.open(DirectoryStorage.of(directory.get()));
+                    local.catalogue().entries().forEach(entry -> ids.add(entry.id()));
+                }
+            }
+        } catch (IOException | CtlException e) {
+            return ids.iterator(); // a TAB key is no place to complain about a disk that is not mounted
+        }
+        return ids.iterator();
+    }
+}

@@ -1,4 +1,0 @@
-package io.raftkv.ctl.cli;
-
-/** What is known of a command by the time of a line; each may be {@code null}. */
-public record CommandAuditScope(String context, String cluster, String operation) {}

@@ -1,0 +1,221 @@
+package io.raftkv.ctl.cli;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.config.Values;
+import io.raftkv.ctl.base.context.HomePath;
+import io.raftkv.ctl.base.context.NamedRepository;
+import io.raftkv.ctl.base.context.RepositoryAddress;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.service.repository.DirectoryStorage;
+import io.raftkv.ctl.service.repository.FileOwner;
+import io.raftkv.ctl.service.repository.LocalCopies;
+import io.raftkv.ctl.service.repository.Repository;
+import io.raftkv.ctl.service.repository.RepositoryStorage;
+import io.raftkv.ctl.service.repository.s3.S3Address;
+import io.raftkv.ctl.service.repository.s3.S3Loader;
+import io.raftkv.ctl.service.repository.sftp.SftpPlace;
+import io.raftkv.ctl.service.repository.sftp.SftpStorage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Option;
+
+/** Which repository. */
+public final class RepositoryOption {
+    private static final String VARIABLE = "RAFTKVCTL_REPO";
+    /** {@code user@host:path}, {@code host:/path}, and the same behind a scheme without slashes. */
+    private static final Pattern OF_OTHER_TOOLS =
+            Pattern.compile("(?i)(?:s3|b2|gs|gcs|azure|rclone|rest|arn):(?!//).*|[a-z]:[\\\\/].*|\\\\.*");
+
+    /** A remote of rclone, a host of scp, or a variable that no shell has replaced. */
+    private static final Pattern NO_PATH = Pattern.compile("[A-Za-z][A-Za-z0-9._]*:(?!//).*|\\$\\{?[A-Z_].*");
+
+    private static final Pattern IN_S3 =
+            Pattern.compile("(?i)(?:s3:(?:(https?://[^/]+)/|/)?|arn:aws[a-z-]*:s3:::)([^:]+)");
+    private static final Pattern AS_FOR_SCP = Pattern.compile(
+            "(?:s(?:ftp|cp|sh):(?!//))?([^/:@]+@[^/:@]+(?=:)|(?!s(?:ftp|cp|sh):)[^/:@]+(?=:/(?!/))):(.*)");
+
+    @Option(
+            names = "--repo",
+            paramLabel = "REPO",
+            completionCandidates = RepositoryNameCompletions.class,
+            description = "Backup repository: a directory, a URL, or a name from the context file (also:"
+                    + " RAFTKVCTL_REPO).")
+    private String repo;
+
+    public boolean isGiven() {
+        return repo != null;
+    }
+
+    /** The one that is given, else that of the environment, else the only one that has a name. */
+    public NamedRepository location(Invocation invocation) {
+        List<NamedRepository> known = invocation.contextStore().repositories();
+        String given = repo != null ? repo : invocation.environment().getOrDefault(VARIABLE, "");
+        if (!given.isBlank()) {
+            return named(given, known);
+        }
+        if (known.size() == 1) {
+            return known.get(0);
+        }
+        throw new CtlException(
+                ExitCode.USAGE,
+                known.isEmpty()
+                        ? "no repository was given"
+                        : "there are several named repositories, and none was selected",
+                "--repo DIR or NAME, or " + VARIABLE + "; to create a repository: raftkvctl repo init DIR --name NAME");
+    }
+
+    public static NamedRepository named(String typed, List<NamedRepository> known) {
+        String given = HomePath.text(Values.bare(typed));
+        Optional<NamedRepository> byName =
+                known.stream().filter(each -> each.name().equals(given)).findFirst();
+        if (byName.isPresent()) {
+            return byName.get();
+        }
+        RepositoryAddress address = address(given);
+        if (!given.contains("/") && !Files.isDirectory(Path.of(given))) {
+            throw new CtlException(
+                    ExitCode.NOT_FOUND,
+                    "there is no repository '" + given + "'",
+                    known.isEmpty()
+                            ? "raftkvctl repo init DIR --name " + given
+                            : "known repositories: "
+                                    + String.join(
+                                            ", ",
+                                            known.stream()
+                                                    .map(NamedRepository::name)
+                                                    .toList()));
+        }
+        Optional<NamedRepository> byAddress = known.stream()
+                .filter(each -> each.address().key().equals(address.key()))
+                .findFirst();
+        return byAddress
+                .map(each -> address.settings().isEmpty()
+                        ? each
+                        : new NamedRepository(each.name(), address.over(each.address()), each.keyFile()))
+                .orElseGet(() -> new NamedRepository(address.defaultName(), address, Optional.empty()));
+    }
+
+    /** What an operator typed; a path may be relative to the working directory. */
+    public static RepositoryAddress address(String typed) {
+        String given = HomePath.text(Values.bare(typed));
+        if (OF_OTHER_TOOLS.matcher(given).matches() && !Files.exists(Path.of(given))) {
+            throw new CtlException(ExitCode.USAGE, "'" + given + "' is not a valid repository address", ourForm(given));
+        }
+        Matcher remote = AS_FOR_SCP.matcher(given);
+        if (remote.matches() && !Files.exists(Path.of(given))) {
+            String path = remote.group(2);
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "'" + given + "' is an scp-style path; a remote repository requires a URL",
+                    SftpPlace.SCHEME + "://" + remote.group(1) + (path.startsWith("/") ? path : "/~/" + path));
+        }
+        if (NO_PATH.matcher(given).matches() && !Files.exists(Path.of(given))) {
+            throw new CtlException(ExitCode.USAGE, "'" + given + "' is not a valid repository address", ourForm(given));
+        }
+        try {
+            return new RepositoryAddress(given).absolute();
+        } catch (IllegalArgumentException e) {
+            throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
+        }
+    }
+
+    /** Whether it names a place that is not on this machine, in whichever way. */
+    public static boolean isElsewhere(String given) {
+        return given.contains("://")
+                || OF_OTHER_TOOLS.matcher(given).matches()
+                || AS_FOR_SCP.matcher(given).matches();
+    }
+
+    /** As restic, rclone, the console of AWS and Windows write it: each would also be the name of a directory here. */
+    private static String ourForm(String given) {
+        Matcher s3 = IN_S3.matcher(given);
+        if (s3.matches()) {
+            String place = "s3://" + s3.group(2).replaceAll("/+$", "");
+            return s3.group(1) == null ? place : place + "?endpoint=" + s3.group(1);
+        }
+        return given.contains("\\")
+                ? "mount the share on this machine, and specify the mounted directory"
+                : "specify a directory (./" + given
+                        + " for a directory with that name), s3://BUCKET/PREFIX or sftp://USER@HOST/PATH";
+    }
+
+    /** For the files that this machine keeps for a repository. */
+    public static FileOwner owner(Invocation invocation, NamedRepository location) {
+        boolean named = invocation.contextStore().repositories().contains(location);
+        return new FileOwner(location.name(), location.address(), named);
+    }
+
+    public Repository open(Invocation invocation) throws IOException {
+        return open(invocation, location(invocation));
+    }
+
+    /** That of the named repository which an archive lies in. */
+    public static Optional<Path> keyFileFor(Invocation invocation, Path archive) {
+        Path directory = archive.toAbsolutePath().normalize().getParent();
+        return invocation.contextStore().repositories().stream()
+                .filter(repository -> repository.address().key().equals(directory.toString()))
+                .findFirst()
+                .flatMap(NamedRepository::keyFile);
+    }
+
+    /** @param given as {@code --repo} takes it */
+    public static Repository open(Invocation invocation, String given) throws IOException {
+        return open(invocation, named(given, invocation.contextStore().repositories()));
+    }
+
+    public static Repository open(Invocation invocation, NamedRepository location) throws IOException {
+        return Repository.open(storage(invocation, location.address()));
+    }
+
+    /** @throws CtlException if there is no such kind of place */
+    public static RepositoryStorage storage(Invocation invocation, RepositoryAddress address) {
+        return switch (address.scheme().orElse("")) {
+            case "" -> DirectoryStorage.of(address.directory().orElseThrow(), invocation::warn);
+            case SftpPlace.SCHEME -> {
+                SftpPlace place = SftpPlace.of(address, invocation.environment());
+                yield new SftpStorage(
+                        place,
+                        shown(invocation, address),
+                        invocation.hosts().fileServer(place.login()),
+                        LocalCopies.of(invocation.environment(), invocation.output()),
+                        invocation.output());
+            }
+            case "s3" ->
+                S3Loader.open(
+                        address,
+                        invocation.environment(),
+                        shown(invocation, address),
+                        LocalCopies.of(invocation.environment(), invocation.output()));
+            default ->
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        address.scheme().orElseThrow() + ":// is not supported for repositories",
+                        "specify a directory, or a URL such as s3://BUCKET/PREFIX or sftp://USER@HOST/PATH");
+        };
+    }
+
+    /**
+     * The same place for later runs of a schedule, which have nothing of this environment.
+     *
+     * @throws CtlException if a file that it names cannot be read
+     */
+    public static RepositoryAddress lasting(Invocation invocation, RepositoryAddress address) {
+        return switch (address.scheme().orElse("")) {
+            case SftpPlace.SCHEME -> SftpPlace.lasting(address, invocation.environment());
+            case "s3" -> S3Address.lasting(address, invocation.environment());
+            default -> address.absolute();
+        };
+    }
+
+    /** As a shell takes it. Where the context file has the settings, the place alone is enough. */
+    private static String shown(Invocation invocation, RepositoryAddress address) {
+        boolean known = invocation.contextStore().repositories().stream()
+                .anyMatch(each -> each.address().equals(address));
+        return known || address.settings().isEmpty() ? address.key() : "'" + address + "'";
+    }
+}

@@ -1,0 +1,30 @@
+package io.raftkv.ctl.cli;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.service.backup.BackupDirectories;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import picocli.CommandLine.Option;
+
+/** Where the copy is made. */
+public final class WorkDirectoryOption {
+    private static final Path LARGE_FILES = Path.of("/var/tmp");
+
+    @Option(
+            names = "--work-dir",
+            paramLabel = "DIR",
+            description = "Directory for a temporary restore of the backup. It needs enough disk space for all"
+                    + " the data (default: TMPDIR, or /var/tmp if unset).")
+    private Path directory;
+
+    public Path choose(Invocation invocation) {
+        String variable = invocation.environment().getOrDefault("TMPDIR", "");
+        Path path = directory != null ? directory : variable.isBlank() ? LARGE_FILES : Path.of(variable);
+        if (!Files.isDirectory(path)) {
+            throw new CtlException(ExitCode.NOT_FOUND, "there is no directory " + path, "--work-dir DIR");
+        }
+        BackupDirectories.requireWritable(path);
+        return path.toAbsolutePath().normalize();
+    }
+}

@@ -1,4 +1,0 @@
-package io.raftkv.ctl.client;
-
-/** A key's value, the revision of its last change, and its time left to the second. */
-public record StoredEntry(byte[] value, long revision, KeyLife life) {}

@@ -1,8 +1,0 @@
-package io.raftkv.ctl.cluster;
-
-public enum FindingSeverity {
-    /** Good to know; the cluster is healthy all the same. */
-    WARNING,
-    /** Makes the cluster degraded, or worse. */
-    FAILURE
-}

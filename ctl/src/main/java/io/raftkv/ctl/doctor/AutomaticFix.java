@@ -1,4 +1,0 @@
-package io.raftkv.ctl.doctor;
-
-/** A change that takes nothing from anybody, and can be repeated. */
-record AutomaticFix(String words, Runnable action) {}

@@ -1,0 +1,122 @@
+package io.raftkv.ctl.feature.access;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.access.InsecureRequestSummary;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.Table;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.GroupCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.feature.access.AccessCommand.AccessShowCommand;
+import io.raftkv.ctl.service.credentials.Protection;
+import io.raftkv.ctl.service.credentials.Stage;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+/** {@code raftkvctl access}. */
+@Command(
+        name = "access",
+        description = "Enable or disable TLS and authentication, or rotate the JWT secret.",
+        subcommands = {
+            AccessShowCommand.class,
+            AccessCloseCommand.class,
+            AccessOpenCommand.class,
+            AccessRotateCommand.class,
+            AccessCloseCommand.EarlierName.class,
+            AccessOpenCommand.EarlierName.class
+        })
+public final class AccessCommand extends GroupCommand {
+    /** @param state {@code open}, {@code changing}, {@code closed}, or {@code partly closed} */
+    private record Access(
+            String cluster,
+            String state,
+            List<NodeAccess> nodes,
+            List<String> silent,
+            List<InsecureRequestSummary> unprotected,
+            long watchedMs) {}
+
+    private record NodeAccess(String id, Stage http, Stage raft, Stage tokens) {}
+
+    /** How all of these commands end, except {@code rotate}. */
+    static Report report(Invocation invocation, ClusterAccess cluster, Stragglers stragglers) {
+        String name = invocation.context().name();
+        List<Protection> all = cluster.protections();
+        String state = state(all);
+        List<NodeAccess> nodes = cluster.members().stream()
+                .map(member -> new NodeAccess(
+                        member.id(),
+                        member.protection().http(),
+                        member.protection().raft(),
+                        member.protection().tokens()))
+                .toList();
+        Report report = Report.of(
+                        "Access",
+                        new Access(name, state, nodes, cluster.silent(), stragglers.clients(), stragglers.watchedMs()))
+                .name(state);
+        Table table = Table.withHeadings("NODE", "HTTP PORT", "RAFT PORT", "TOKEN");
+        for (MemberSecurity member : cluster.members()) {
+            Protection node = member.protection();
+            table.row(
+                    member.id(),
+                    portWords(node.http()),
+                    node.raft() == null ? "-" : portWords(node.raft()),
+                    tokenWords(node.tokens()));
+        }
+        cluster.silent().forEach(id -> table.row(id, "unreachable", "", ""));
+        report.line(
+                        name,
+                        " is ",
+                        switch (state) {
+                            case "open" -> "unsecured: any client that can connect can read and change everything";
+                            case "closed" -> "secured: both ports require TLS, and clients need a token";
+                            case "changing" -> "migrating and not secured yet";
+                            default -> "partly secured";
+                        })
+                .table(table);
+        return all.stream().anyMatch(Protection::isLenient) ? stragglers.addTo(report) : report;
+    }
+
+    private static String state(List<Protection> nodes) {
+        List<Stage> stages =
+                nodes.stream().flatMap(Protection::parts).distinct().toList();
+        if (stages.contains(Stage.ABLE) || stages.contains(Stage.CHANGING)) {
+            return "changing";
+        }
+        return stages.size() == 1 ? stages.get(0).word() : "partly closed";
+    }
+
+    private static String portWords(Stage port) {
+        return switch (port) {
+            case OPEN -> "no TLS";
+            case ABLE -> "TLS optional, outbound plaintext";
+            case CHANGING -> "TLS optional, outbound TLS";
+            case CLOSED -> "TLS required";
+        };
+    }
+
+    private static String tokenWords(Stage tokens) {
+        return switch (tokens) {
+            case OPEN -> "ignored";
+            case ABLE, CHANGING -> "optional";
+            case CLOSED -> "required";
+        };
+    }
+
+    /** {@code raftkvctl access show}. */
+    @Command(
+            name = "show",
+            description = {
+                "Show each node's TLS and authentication settings.",
+                "While TLS and authentication are being enabled or disabled, also lists the clients that still"
+                        + " connect without TLS or a token."
+            },
+            footer = {"raftkvctl access show"})
+    static final class AccessShowCommand extends CtlCommand {
+        @Override
+        protected ExitCode run(Invocation invocation) {
+            ClusterAccess cluster = ClusterAccess.look(invocation);
+            invocation.print(report(invocation, cluster, Stragglers.of(cluster)));
+            return cluster.silent().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
+        }
+    }
+}

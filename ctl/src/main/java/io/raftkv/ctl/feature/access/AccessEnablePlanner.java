@@ -1,0 +1,74 @@
+package io.raftkv.ctl.feature.access;
+
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.credentials.Stage;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Plans {@code access enable}: selects the rounds of restarts that can run now, and checks that they are possible. */
+final class AccessEnablePlanner {
+    private final Invocation invocation;
+    private final boolean plain;
+
+    /** @param plain whether to enable authentication without TLS */
+    AccessEnablePlanner(Invocation invocation, boolean plain) {
+        this.invocation = invocation;
+        this.plain = plain;
+    }
+
+    /**
+     * Inspects the cluster without changing it. The last round is postponed until all clients have migrated.
+     *
+     * @param quietPeriod how long all clients must have been using TLS and a token
+     * @param anyway whether to include the last round even if it locks out clients
+     */
+    AccessMigration plan(Optional<String> peerName, Duration quietPeriod, boolean anyway) throws IOException {
+        ClusterAccess cluster = ClusterAccess.toChange(invocation);
+        boolean exposed = !plain
+                && cluster.protections().stream().anyMatch(node -> node.http() == Stage.OPEN)
+                && cluster.members().stream()
+                        .anyMatch(member ->
+                                member.config().value(SecretChange.KEY).isPresent());
+        List<Round> rounds = new ArrayList<>(Round.toClose(cluster.protections(), !plain));
+        Outfit outfit = Outfit.of(invocation, cluster, !plain, peerName);
+        RestartPlan.requirePossible(invocation, cluster, rounds, outfit);
+        boolean waits = !anyway
+                && !rounds.isEmpty()
+                && concernsClients(cluster)
+                && (rounds.size() > 1 || Stragglers.of(cluster).quiet().compareTo(quietPeriod) < 0);
+        if (waits) {
+            rounds.remove(rounds.size() - 1);
+        }
+        return new AccessMigration(cluster, rounds, outfit, plain, waits, exposed);
+    }
+
+    /** Where only the Raft port changes, no client has anything to do. */
+    private boolean concernsClients(ClusterAccess cluster) {
+        return cluster.protections().stream()
+                .anyMatch(node -> node.closedTo(Stage.CHANGING, !plain).isLenient());
+    }
+
+    /** Returns the plan that the operator confirms. The migration must have at least one round. */
+    Plan describe(AccessMigration migration) {
+        List<Round> rounds = migration.rounds();
+        List<String> steps = new ArrayList<>(
+                migration.outfit().steps(invocation).stream().map(Step::name).toList());
+        rounds.forEach(round -> steps.add(RestartPlan.step(migration.before(), round.words())));
+        String name = invocation.context().name();
+        String needs = plain ? "a token" : "HTTPS, the CA certificate and a token";
+        List<String> consequences = new ArrayList<>();
+        consequences.add(
+                migration.waitsForClients()
+                        ? "no client is locked out until you run this command again"
+                        : "LOCKED OUT afterward: every client without " + needs);
+        if (rounds.get(0).stage() != Stage.CLOSED) {
+            consequences.add("context " + name + " is updated to use " + needs);
+        }
+        return new Plan("Secure " + name, steps, consequences);
+    }
+}

@@ -1,0 +1,67 @@
+package io.raftkv.ctl.feature.access;
+
+import io.raftkv.ctl.base.client.Endpoint;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.credentials.Protection;
+import io.raftkv.ctl.service.credentials.Stage;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * The work of one run of {@code access enable}. Each round is journaled as a separate {@link StageChange}.
+ *
+ * @param before the cluster's state when the migration was planned
+ * @param outfit the credentials that the first round installs
+ * @param plain whether authentication is enabled without TLS
+ * @param waitsForClients whether the last round is postponed until all clients have migrated
+ * @param tokenExposed whether the cluster token has been sent over the network in plaintext
+ */
+record AccessMigration(
+        ClusterAccess before,
+        List<Round> rounds,
+        Outfit outfit,
+        boolean plain,
+        boolean waitsForClients,
+        boolean tokenExposed) {
+    AccessMigration {
+        rounds = List.copyOf(rounds);
+    }
+
+    /** Runs the rounds, updates the context after each round, and returns the cluster's new state. */
+    ClusterAccess carryOut(Invocation invocation) throws IOException {
+        ClusterAccess cluster = follow(invocation, before, before.protections());
+        for (Round round : rounds) {
+            new StageChange(invocation).carryOut(cluster, round, round.equals(rounds.get(0)) ? outfit : Outfit.NONE);
+            cluster = follow(
+                    invocation,
+                    cluster,
+                    cluster.protections().stream().map(round::after).toList());
+        }
+        return cluster;
+    }
+
+    /**
+     * Gives the context what all nodes take by now, TLS first, and a token only once they use TLS among each other too.
+     *
+     * @param nodes what they run with now
+     * @return the cluster as that context sees it
+     */
+    private ClusterAccess follow(Invocation invocation, ClusterAccess cluster, List<Protection> nodes)
+            throws IOException {
+        if (nodes.stream().noneMatch(node -> node.http() == Stage.OPEN)) {
+            for (String id : cluster.ids()) {
+                NodeEntry node = invocation.context().node(id).orElseThrow();
+                if (!Endpoint.parse(node.http()).secure()) {
+                    invocation.contextTls().follow(node);
+                }
+            }
+        }
+        if (nodes.stream()
+                .allMatch(node ->
+                        node.tokens() != Stage.OPEN && (plain || !node.http().isBefore(Stage.CHANGING)))) {
+            Credentials.ensureAdministrator(invocation, cluster.ids().get(0));
+        }
+        return ClusterAccess.toChange(invocation);
+    }
+}

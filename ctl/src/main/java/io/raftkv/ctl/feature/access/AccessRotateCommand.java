@@ -1,0 +1,155 @@
+package io.raftkv.ctl.feature.access;
+
+import static io.raftkv.ctl.base.host.SecretsFile.SECOND_SECRET;
+import static io.raftkv.ctl.base.host.SecretsFile.SECRET;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.cluster.AtOnce;
+import io.raftkv.ctl.base.host.SecretsFile;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.credentials.ClusterSecret;
+import io.raftkv.ctl.service.credentials.Stage;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code raftkvctl access rotate}. */
+@Command(
+        name = "rotate",
+        description = {
+            "Rotate the JWT secret on a running cluster.",
+            "The secret signs JWTs. By default, the nodes also derive the cluster token from it. They use that"
+                    + " token to authenticate to each other. The first run leaves both secrets valid and exits"
+                    + " with code 3. Reissue all JWTs, then use --finish to invalidate the old secret."
+                    + " Tokens from 'raftkvctl token create' are not affected.",
+            "If the command is interrupted, run 'raftkvctl op resume' and then repeat the command."
+        },
+        footer = {"raftkvctl access rotate", "# After all JWTs have been reissued", "raftkvctl access rotate --finish"})
+final class AccessRotateCommand extends CtlCommand {
+    private static final String BY_HAND = "rotate it manually: raftkvctl runbook show secret";
+
+    @Option(
+            names = "--finish",
+            description = "Revoke the old secret and its JWTs. If no rotation is in progress, create a new secret"
+                    + " and revoke the old one in a single run.")
+    private boolean finish;
+
+    @Mixin
+    private ChangeOptions change;
+
+    private record Rotated(String cluster, boolean finished) {}
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        ClusterAccess cluster = ClusterAccess.toChange(invocation);
+        cluster.members().forEach(member -> requireSecretInFile(invocation, member));
+        SecretChange kind = new SecretChange(invocation);
+        List<String> files =
+                AtOnce.each(cluster.ids(), node -> kind.fileOf(node).text());
+        int number = nextNumber(files);
+        List<SecretRotationPhase> turns = Stream.of(SecretRotationPhase.values())
+                .filter(turn -> finish || turn != SecretRotationPhase.FORGET)
+                .filter(turn -> !files.stream().allMatch(text -> turn.isMadeIn(text, number)))
+                .toList();
+        if (!turns.isEmpty()
+                && !RestartPlan.isPermitted(invocation, change, cluster, plan(invocation, cluster, turns))) {
+            return ExitCode.OK;
+        }
+        for (SecretRotationPhase turn : turns) {
+            if (turn == SecretRotationPhase.FORGET
+                    && cluster.protections().stream().noneMatch(node -> node.tokens() == Stage.OPEN)) {
+                Credentials.ensureAdministrator(invocation, cluster.ids().get(0));
+            }
+            kind.carryOut(ClusterAccess.toChange(invocation), turn, number);
+        }
+        String name = invocation.context().name();
+        Report report = Report.of("SecretRotated", new Rotated(name, finish)).name(name);
+        if (finish) {
+            report.line(name, " has a new secret; the old secret and its JWTs are no longer valid");
+        } else {
+            report.line(name, " uses a new secret, and still accepts JWTs signed with the old secret")
+                    .line("sign new JWTs on a node's host: sudo raftkv-agent token NAME --role ROLE")
+                    .line("then finish the rotation (now, if no client uses JWTs): raftkvctl access rotate"
+                            + " --finish");
+        }
+        if (cluster.members().stream().anyMatch(AccessRotateCommand::hasOwnClusterToken)) {
+            invocation.warn(
+                    "auth.cluster_token is set explicitly, so it is not rotated with the JWT secret; " + BY_HAND);
+        }
+        invocation.print(report);
+        return finish ? ExitCode.OK : ExitCode.PARTIAL;
+    }
+
+    private static void requireSecretInFile(Invocation invocation, MemberSecurity member) {
+        if (member.config().value(SecretChange.KEY).isEmpty()) {
+            throw new CtlException(
+                    ExitCode.REFUSED, member.id() + " has no JWT secret", "to create one: raftkvctl access enable");
+        }
+        String origin = member.setting(SecretChange.KEY).orElseThrow().origin();
+        SecretsFile file = new SecretChange(invocation).fileOf(member.id());
+        if (!origin.equals(SECRET) || file.value(SECRET).isEmpty()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    member.id() + " reads its JWT secret from " + origin + " instead of "
+                            + file.file().path(),
+                    BY_HAND);
+        }
+    }
+
+    private static boolean hasOwnClusterToken(MemberSecurity member) {
+        return member.setting("auth.cluster_token")
+                .filter(setting -> !setting.source().equals("default"))
+                .isPresent();
+    }
+
+    /** Of the secret that the files are on their way to, or else of the next one. */
+    static int nextNumber(List<String> files) {
+        int highest = files.stream()
+                .flatMap(text -> Stream.of(SECRET, SECOND_SECRET).map(name -> SecretsFile.valueIn(text, name)))
+                .flatMap(Optional::stream)
+                .mapToInt(ClusterSecret::number)
+                .max()
+                .orElse(0);
+        List<String> withTwo = files.stream()
+                .filter(text -> SecretsFile.valueIn(text, SECOND_SECRET).isPresent())
+                .toList();
+        if (withTwo.isEmpty()) {
+            return highest + 1;
+        }
+        boolean ours = highest > 0
+                && withTwo.stream()
+                        .allMatch(text -> SecretRotationPhase.USE.isMadeIn(text, highest)
+                                ? text.contains(SecretChange.SECOND_IS_OLD)
+                                : SecretRotationPhase.ACCEPT.isMadeIn(text, highest));
+        if (!ours) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "a manual rotation is in progress, so it is not known which of the two secrets is new",
+                    "finish that rotation first: raftkvctl runbook show secret");
+        }
+        return highest;
+    }
+
+    private Plan plan(Invocation invocation, ClusterAccess cluster, List<SecretRotationPhase> turns) {
+        return new Plan(
+                "Rotate the JWT secret of " + invocation.context().name(),
+                turns.stream()
+                        .map(turn -> RestartPlan.step(cluster, turn.words()))
+                        .toList(),
+                List.of(
+                        finish
+                                ? "LOCKED OUT afterward: every client whose JWT is signed with the old secret"
+                                : "JWTs signed with the old secret stay valid until you run raftkvctl"
+                                        + " access rotate --finish",
+                        "stored tokens stay valid"));
+    }
+}

@@ -1,0 +1,17 @@
+package io.raftkv.ctl.feature.access;
+
+import io.raftkv.api.node.ConfigResponse;
+import io.raftkv.api.node.ReportedSetting;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.service.credentials.Protection;
+import java.util.Optional;
+
+record MemberSecurity(String id, AgentClient agent, ConfigResponse config) {
+    Protection protection() {
+        return Protection.of(config);
+    }
+
+    Optional<ReportedSetting> setting(String key) {
+        return config.settings().stream().filter(each -> each.key().equals(key)).findFirst();
+    }
+}

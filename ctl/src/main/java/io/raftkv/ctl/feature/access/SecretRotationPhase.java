@@ -1,0 +1,39 @@
+package io.raftkv.ctl.feature.access;
+
+import static io.raftkv.ctl.base.host.SecretsFile.SECOND_SECRET;
+import static io.raftkv.ctl.base.host.SecretsFile.SECRET;
+
+import io.raftkv.ctl.base.host.SecretsFile;
+import io.raftkv.ctl.service.credentials.ClusterSecret;
+import java.util.Optional;
+
+/** Nodes that are one of these apart take each other's secret. */
+enum SecretRotationPhase {
+    ACCEPT("accept the new secret too"),
+    USE("use the new secret, and still accept the old one"),
+    FORGET("refuse the old secret");
+
+    private final String words;
+
+    SecretRotationPhase(String words) {
+        this.words = words;
+    }
+
+    String words() {
+        return words;
+    }
+
+    /** Whether a file is past this, on the way to the secret with that number. */
+    boolean isMadeIn(String text, int number) {
+        boolean used = has(text, SECRET, number);
+        return switch (this) {
+            case ACCEPT -> used || has(text, SECOND_SECRET, number);
+            case USE -> used;
+            case FORGET -> used && SecretsFile.valueIn(text, SECOND_SECRET).isEmpty();
+        };
+    }
+
+    private static boolean has(String text, String variable, int number) {
+        return SecretsFile.valueIn(text, variable).map(ClusterSecret::number).equals(Optional.of(number));
+    }
+}

@@ -1,0 +1,313 @@
+package io.raftkv.ctl.feature.access;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.Role;
+import io.raftkv.api.access.CreateTokenRequest;
+import io.raftkv.api.access.Grant;
+import io.raftkv.api.access.RotateTokenRequest;
+import io.raftkv.api.access.TokenChangeResponse;
+import io.raftkv.api.access.TokenSecret;
+import io.raftkv.ctl.base.context.SecretFile;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.GivenValue;
+import io.raftkv.ctl.cli.GroupCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.KeyPrefix;
+import io.raftkv.ctl.feature.access.TokenCommand.TokenCreateCommand;
+import io.raftkv.ctl.feature.access.TokenCommand.TokenRevokeCommand;
+import io.raftkv.ctl.feature.access.TokenCommand.TokenRotateCommand;
+import io.raftkv.ctl.service.credentials.Spread;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkvctl token}. */
+@Command(
+        name = "token",
+        description = "Create, list, rotate and revoke client tokens.",
+        subcommands = {
+            TokenCreateCommand.class,
+            TokenListCommand.class,
+            TokenRotateCommand.class,
+            TokenRevokeCommand.class
+        })
+public final class TokenCommand extends GroupCommand {
+    /** For people: {@code write billing/, read shared/}. */
+    static String words(List<Grant> grants) {
+        return grants.stream().map(Grant::words).collect(Collectors.joining(", "));
+    }
+
+    /** A secret given in its place would be sent and written down as a name. */
+    private static String checked(String name) {
+        if (TokenSecret.isWhole(name) || name.matches("eyJ[^.]*\\.[^.]+\\..*")) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "this is a token's secret; specify the token's name instead",
+                    "raftkvctl token list");
+        }
+        return name;
+    }
+
+    /** A new secret, and where it goes. */
+    static final class NewSecret {
+        @Option(
+                names = "--out",
+                paramLabel = "FILE",
+                description =
+                        "Write the secret to this file instead of printing it. A new file is readable only by you.")
+        private Path out;
+
+        @Mixin
+        private Lifetime lifetime;
+
+        @Mixin
+        private ChangeOptions change;
+
+        /** @param secret {@code null} if it is in {@code file} */
+        private record Issued(
+                String name, String secret, Path file, Long expiresMs, List<String> inForce, List<String> behind) {}
+
+        /**
+         * @param summary what is true afterwards
+         * @param endsAnother whether a secret ends by it at once
+         * @param request for the hash of the secret
+         */
+        ExitCode issue(
+                Invocation invocation,
+                String name,
+                Long end,
+                Plan plan,
+                String summary,
+                boolean endsAnother,
+                Function<String, TokenChangeResponse> request)
+                throws IOException {
+            if (!new Confirmation(invocation, change).permitsEveryday(plan)) {
+                return ExitCode.OK;
+            }
+            String secret = TokenSecret.random();
+            Spread spread;
+            try (SecretFile file = out == null ? null : SecretFile.prepare(out, secret)) {
+                spread = Spread.of(
+                        invocation.context(), invocation.client(), () -> request.apply(TokenSecret.hash(secret)));
+                if (file != null) {
+                    file.putInPlace();
+                }
+            }
+            invocation.done(summary + "; " + spread.words());
+            String shown = out == null ? secret : null;
+            Report report = Report.of("Token", new Issued(name, shown, out, end, spread.inForce(), spread.behind()));
+            invocation.print(
+                    (out == null ? report.line(secret) : report.line("the secret was written to ", out)).name(name));
+            return spread.conclude(invocation.output(), endsAnother);
+        }
+    }
+
+    /** {@code raftkvctl token create}. */
+    @Command(
+            name = "create",
+            description = {
+                "Create a token for a user or application.",
+                "Grant a cluster-wide role with --role, or access to key prefixes with --read and --write. You can"
+                        + " repeat and combine these options. The permissions add up, so a prefix does not restrict"
+                        + " a role.",
+                "The token's secret is shown only once, because the cluster stores only its hash."
+            },
+            footer = {
+                "raftkvctl token create alice --role admin --expires 90d",
+                "raftkvctl token create billing --read config/ --write billing/ --out billing.token"
+            })
+    static final class TokenCreateCommand extends CtlCommand {
+        @Parameters(paramLabel = "NAME", description = "Name of the user or application, as shown in the audit log.")
+        private String name;
+
+        @Option(
+                names = "--role",
+                paramLabel = "ROLE",
+                description = "Role to grant: 'monitor' (status and metrics only), 'read', 'write', 'backup' (read"
+                        + " keys and create backups) or 'admin'.")
+        private List<String> roles = List.of();
+
+        @Option(names = "--read", paramLabel = "PREFIX", description = "Allow reading keys with this prefix.")
+        private List<String> readable = List.of();
+
+        @Option(
+                names = "--write",
+                paramLabel = "PREFIX",
+                description = "Allow reading, writing and deleting keys with this prefix.")
+        private List<String> writable = List.of();
+
+        @Mixin
+        private NewSecret secret;
+
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            checked(name);
+            List<Grant> grants = grants();
+            readable.forEach(prefix -> KeyPrefix.warnIfPattern(invocation, prefix));
+            writable.forEach(prefix -> KeyPrefix.warnIfPattern(invocation, prefix));
+            Long end = secret.lifetime.endMillis();
+            if (secret.out != null && Files.exists(secret.out)) {
+                throw new CtlException(ExitCode.REFUSED, secret.out + " already exists", "specify another file");
+            }
+            String rights = words(grants) + ", " + Lifetime.until(end);
+            Plan plan = new Plan(
+                    "Create the token " + name + " in " + invocation.context().name(),
+                    List.of("grant " + rights),
+                    List.of());
+            String summary = "token " + name + ": " + rights;
+            Function<String, TokenChangeResponse> request =
+                    hash -> invocation.client().createToken(new CreateTokenRequest(name, hash, grants, end));
+            return secret.issue(invocation, name, end, plan, summary, false, request);
+        }
+
+        private List<Grant> grants() {
+            List<Grant> grants = new ArrayList<>();
+            roles.forEach(role -> grants.add(Grant.of(role(role))));
+            writable.forEach(prefix -> grants.add(below(Role.WRITE, prefix)));
+            readable.forEach(prefix -> grants.add(below(Role.READ, prefix)));
+            if (grants.isEmpty()) {
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        "specify the token's permissions",
+                        "--role ROLE, --read PREFIX or --write PREFIX");
+            }
+            return grants;
+        }
+
+        private static Role role(String text) {
+            return Stream.of(Role.values())
+                    .filter(role -> role != Role.PUBLIC
+                            && role.label().equals(text.strip().toLowerCase(Locale.ROOT)))
+                    .findFirst()
+                    .orElseThrow(() -> new CtlException(
+                            ExitCode.USAGE,
+                            "there is no role '" + text + "'",
+                            "monitor, read, write, backup or admin"));
+        }
+
+        /** An empty prefix is most often a variable that is not set, and would give away all keys. */
+        private static Grant below(Role role, String prefix) {
+            String option = "--" + role.label();
+            if (prefix.isBlank() || prefix.equals("*")) {
+                throw new CtlException(
+                        ExitCode.USAGE, option + " needs a key prefix", "for all keys: --role " + role.label());
+            }
+            if (prefix.endsWith("*") || !prefix.strip().equals(prefix)) {
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        option + " matches the prefix literally, including asterisks and spaces",
+                        option + " " + prefix.strip().replaceFirst("\\*+$", ""));
+            }
+            return new Grant(role, prefix);
+        }
+    }
+
+    /** {@code raftkvctl token rotate}. */
+    @Command(
+            name = "rotate",
+            description = {
+                "Replace a token's secret and renew its expiration time.",
+                "The token keeps its permissions. The previous secret stays valid for the --overlap"
+                        + " period so that clients have time to switch.",
+                "With '--overlap 0', exits with code 3 if a node has not confirmed the change. That node may still"
+                        + " accept the previous secret."
+            },
+            footer = {
+                "raftkvctl token rotate billing --out billing.token",
+                "# Replace a leaked secret",
+                "raftkvctl token rotate billing --overlap 0"
+            })
+    static final class TokenRotateCommand extends CtlCommand {
+        @Parameters(paramLabel = "NAME", description = "Name of the token.")
+        private String name;
+
+        @Option(
+                names = "--overlap",
+                paramLabel = "TIME",
+                description = "How long the previous secret stays valid. Use 0 if it has leaked (default: 7d).")
+        private String overlapText = "7d";
+
+        @Mixin
+        private NewSecret secret;
+
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            checked(name);
+            Long end = secret.lifetime.endMillis();
+            Duration overlap = GivenValue.parse("--overlap", () -> HumanDuration.parse(overlapText));
+            String before = "the previous secret expires "
+                    + (overlap.isZero() ? "immediately" : "within " + HumanDuration.of(overlap));
+            Plan plan = new Plan(
+                    "Rotate the token " + name + " in " + invocation.context().name(),
+                    List.of("issue a new secret, valid " + Lifetime.until(end)),
+                    List.of(before + "; any older secret expires immediately"));
+            String summary = "token " + name + " has a new secret, valid " + Lifetime.until(end) + "; " + before;
+            Function<String, TokenChangeResponse> request = hash ->
+                    invocation.client().rotateToken(new RotateTokenRequest(name, hash, overlap.toMillis(), end));
+            return secret.issue(invocation, name, end, plan, summary, overlap.isZero(), request);
+        }
+    }
+
+    /** {@code raftkvctl token revoke}. */
+    @Command(
+            name = "revoke",
+            description = {
+                "Revoke a token permanently on all nodes.",
+                "Exits with code 3 if a node has not confirmed the change. A node that is cut off from"
+                        + " the cluster continues to accept the token for stale reads."
+            },
+            footer = {"raftkvctl token revoke billing", "raftkvctl token revoke alice --jwt"})
+    static final class TokenRevokeCommand extends CtlCommand {
+        @Parameters(paramLabel = "NAME", description = "Name of the token.")
+        private String name;
+
+        @Option(names = "--jwt", description = "Revoke all JWTs issued so far whose subject ('sub') is NAME.")
+        private boolean jwt;
+
+        @Mixin
+        private ChangeOptions change;
+
+        private record Revoked(String name, boolean jwt, List<String> inForce, List<String> behind) {}
+
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            String what = (jwt ? "every JWT for " : "the token ") + checked(name);
+            List<String> consequences = new ArrayList<>(List.of("clients that use it are rejected from now on"));
+            if (invocation.client().whoAmI().name().equals(name)) {
+                consequences.add("this may be your own token; to regain access: raftkvctl login --host NODE");
+            }
+            Plan plan = new Plan(
+                    "Revoke " + what + " in " + invocation.context().name(),
+                    List.of("revoke it on all nodes"),
+                    consequences);
+            if (!new Confirmation(invocation, change).permits(plan)) {
+                return ExitCode.OK;
+            }
+            Spread spread = Spread.of(
+                    invocation.context(),
+                    invocation.client(),
+                    () -> invocation.client().revokeToken(name, jwt));
+            invocation.print(Report.of("TokenRevoked", new Revoked(name, jwt, spread.inForce(), spread.behind()))
+                    .line(what, " is revoked; ", spread.words())
+                    .name(name));
+            return spread.conclude(invocation.output(), true);
+        }
+    }
+}

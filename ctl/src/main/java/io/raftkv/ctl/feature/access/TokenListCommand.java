@@ -1,0 +1,110 @@
+package io.raftkv.ctl.feature.access;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.access.JwtRevocation;
+import io.raftkv.api.access.StoredToken;
+import io.raftkv.api.access.TokensResponse;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.cluster.AtOnce;
+import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.Table;
+import io.raftkv.ctl.base.output.TextStyle;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.credentials.Spread;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+
+/** {@code raftkvctl token list}. */
+@Command(
+        name = "list",
+        description = {
+            "List tokens with their permissions, expiration time and last use.",
+            "Each node tracks token use in memory, so a restarted node no longer reports earlier uses."
+        },
+        footer = {"raftkvctl token list"})
+final class TokenListCommand extends CtlCommand {
+    private static final Duration SOON = Duration.ofDays(14);
+
+    /** @param usesKnownSinceMs a token without a last use was not used since then */
+    private record Tokens(List<StoredToken> tokens, List<JwtRevocation> revokedJwts, long usesKnownSinceMs) {}
+
+    @Override
+    protected ExitCode run(Invocation invocation) {
+        List<TokensResponse> answers =
+                new ArrayList<>(List.of(invocation.client().tokens(false)));
+        Map<String, Optional<AgentClient>> nodes = Spread.nodes(invocation.context(), invocation.client());
+        AtOnce.each(nodes.keySet(), id -> nodes.get(id).flatMap(node -> answer(invocation, id, node)))
+                .forEach(answer -> answer.ifPresent(answers::add));
+        Tokens all = merged(answers);
+        Table table = Table.withHeadings("NAME", "PERMISSIONS", "EXPIRES", "LAST USED", "CREATED BY");
+        for (StoredToken token : all.tokens()) {
+            table.row(
+                    token.name(),
+                    TokenCommand.words(token.grants()),
+                    end(token),
+                    token.lastUsedMs() == null
+                            ? unused(token, all.usesKnownSinceMs())
+                            : Lifetime.shown(token.lastUsedMs()),
+                    token.createdBy());
+        }
+        Report report = Report.of("TokenList", all).table(table, "there are no tokens");
+        all.revokedJwts()
+                .forEach(denial -> report.line(
+                        "JWTs for ",
+                        denial.name(),
+                        " are revoked, unless issued after ",
+                        Lifetime.shown(denial.beforeMs())));
+        invocation.print(
+                report.names(all.tokens().stream().map(StoredToken::name).toList()));
+        return ExitCode.OK;
+    }
+
+    private static Optional<TokensResponse> answer(Invocation invocation, String id, AgentClient node) {
+        try {
+            return Optional.of(node.tokens(false));
+        } catch (CtlException e) {
+            invocation.warn("cannot get token usage from " + id + ": " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** The tokens of the node that is furthest ahead, with the last use on any node. */
+    private static Tokens merged(List<TokensResponse> answers) {
+        Map<String, Long> lastUsed = new HashMap<>();
+        answers.stream()
+                .flatMap(answer -> answer.tokens().stream())
+                .filter(token -> token.lastUsedMs() != null)
+                .forEach(token -> lastUsed.merge(token.name(), token.lastUsedMs(), Math::max));
+        TokensResponse newest = answers.stream()
+                .max(Comparator.comparingLong(TokensResponse::revision))
+                .orElseThrow();
+        return new Tokens(
+                newest.tokens().stream()
+                        .map(token -> token.shown(false, lastUsed.get(token.name())))
+                        .toList(),
+                newest.denied(),
+                answers.stream().mapToLong(TokensResponse::sinceMs).max().orElseThrow());
+    }
+
+    private static String unused(StoredToken token, long knownSinceMillis) {
+        return token.createdMs() >= knownSinceMillis ? "never" : "not since " + Lifetime.shown(knownSinceMillis);
+    }
+
+    private static Cell end(StoredToken token) {
+        long left = token.expiresMs() == null ? Long.MAX_VALUE : token.expiresMs() - System.currentTimeMillis();
+        String shown = Lifetime.shown(token.expiresMs());
+        if (left <= 0) {
+            return Cell.of("expired " + shown, TextStyle.BAD);
+        }
+        return left < SOON.toMillis() ? Cell.of(shown, TextStyle.WARNING) : Cell.of(shown);
+    }
+}

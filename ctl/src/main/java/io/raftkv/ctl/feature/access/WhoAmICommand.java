@@ -1,0 +1,44 @@
+package io.raftkv.ctl.feature.access;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.access.WhoAmIResponse;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import picocli.CommandLine.Command;
+
+/** {@code raftkvctl whoami}. */
+@Command(
+        name = "whoami",
+        description = {
+            "Verify your token and show its permissions.",
+            "Exits with code 5 if the cluster rejects the token."
+        },
+        footer = {"raftkvctl whoami", "raftkvctl whoami --token-file billing.token"})
+public final class WhoAmICommand extends CtlCommand {
+    @Override
+    protected ExitCode run(Invocation invocation) {
+        invocation.print(report(invocation, invocation.client().whoAmI()));
+        return ExitCode.OK;
+    }
+
+    static Report report(Invocation invocation, WhoAmIResponse who) {
+        String cluster = invocation.context().name();
+        Report report = Report.of("WhoAmI", who).name(who.name());
+        if (who.isAnybody()) {
+            return report.line(cluster, " is unsecured: no token is required, and every client has full access");
+        }
+        report.line(
+                "you are ",
+                who.name(),
+                " in ",
+                cluster,
+                ": ",
+                TokenCommand.words(who.grants()),
+                ", ",
+                Lifetime.until(who.expiresMs()));
+        return who.superseded()
+                ? report.line("your token was rotated, and the secret that you are using expires soon")
+                : report;
+    }
+}

@@ -1,0 +1,191 @@
+package io.raftkv.ctl.feature.audit;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.access.AuditEntry;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.Column;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.Stretch;
+import io.raftkv.ctl.base.output.Table;
+import io.raftkv.ctl.base.output.TextStyle;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.GroupCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.feature.audit.AuditCommand.AuditListCommand;
+import io.raftkv.ctl.service.audit.AuditRow;
+import io.raftkv.ctl.service.audit.NodeAuditLogReader;
+import io.raftkv.ctl.service.audit.UserAuditLog;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code raftkvctl audit}. */
+@Command(
+        name = "audit",
+        description = {
+            "Read the audit logs on this machine and on the nodes.",
+            "The local audit log records the changes made by commands on this machine. Each node's audit log"
+                    + " records the changes requested from its agent. Stored values and secrets are never recorded."
+        },
+        subcommands = AuditListCommand.class)
+public final class AuditCommand extends GroupCommand {
+    /** {@code raftkvctl audit list}. */
+    @Command(
+            name = "list",
+            description = {
+                "List audit events, newest first.",
+                "The events come from your audit log on this machine and from the audit logs of all nodes.",
+                "Exits with code 3 if a node did not respond. Its events are then missing from the list."
+            },
+            footer = {"raftkvctl audit list --since 24h", "raftkvctl audit list --node node1 --limit 50 -o json"})
+    static final class AuditListCommand extends CtlCommand {
+        private static final int LIMIT_MAX = 100_000;
+        private static final String WEEK = "7d";
+
+        @Option(
+                names = "--since",
+                paramLabel = "TIME",
+                defaultValue = WEEK,
+                description = "Show events since this time: " + Stretch.FORMS + " (default: 7d).")
+        private String since;
+
+        @Option(names = "--until", paramLabel = "TIME", description = "Show only events before this time.")
+        private String until;
+
+        @Option(
+                names = "--limit",
+                paramLabel = "N",
+                defaultValue = "1000",
+                description = "Show only the newest N events (default: 1000).")
+        private int limit;
+
+        @Option(
+                names = "--node",
+                paramLabel = "ID",
+                split = ",",
+                description = "Show only events recorded by these nodes.")
+        private List<String> nodes;
+
+        @ArgGroup
+        private Where where;
+
+        private static final class Where {
+            @Option(names = "--local", description = "Show only events from your audit log on this machine.")
+            private boolean local;
+
+            @Option(names = "--cluster", description = "Show only events recorded by the nodes.")
+            private boolean cluster;
+        }
+
+        private record Listed(List<AuditRow> entries, boolean more, List<String> missing) {}
+
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            if (limit < 1 || limit > LIMIT_MAX) {
+                throw new CtlException(ExitCode.USAGE, "--limit must be between 1 and " + LIMIT_MAX);
+            }
+            Stretch stretch = stretch();
+            List<AuditRow> local = where != null && where.cluster || nodes != null
+                    ? List.of()
+                    : AuditRow.ofCommands(
+                                    UserAuditLog.of(invocation.environment()).since(stretch.since()))
+                            .stream()
+                            .filter(row -> stretch.contains(Instant.parse(row.time())))
+                            .toList();
+            List<String> missing = new ArrayList<>();
+            List<AuditRow> agents =
+                    where != null && where.local ? List.of() : AuditRow.ofAgents(agents(invocation, stretch, missing));
+            List<AuditRow> all = AuditRow.merged(local, agents);
+            List<AuditRow> rows = all.subList(0, Math.min(limit, all.size()));
+            invocation.print(Report.of("AuditList", new Listed(rows, all.size() > limit, missing))
+                    .table(table(rows)));
+            if (all.size() > limit) {
+                invocation.say("there are older events; to see more: --limit " + 2 * limit);
+            }
+            return missing.isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
+        }
+
+        /** Without --until it has no end, so that nothing is lost of a node whose clock is ahead. */
+        private Stretch stretch() {
+            Instant now = Instant.now();
+            ZoneId zone = ZoneId.systemDefault();
+            return until == null
+                    ? new Stretch(Stretch.start(since, now, zone), Instant.MAX)
+                    : Stretch.parse(isGiven("--since") ? since : null, until, HumanDuration.parse(WEEK), now, zone);
+        }
+
+        private List<AuditEntry> agents(Invocation invocation, Stretch stretch, List<String> missing) {
+            ClusterStatus status = invocation.survey().take();
+            if (nodes != null) {
+                nodes.forEach(status::require);
+            }
+            Instant end = until == null ? null : stretch.until();
+            List<AuditEntry> entries = new ArrayList<>();
+            for (NodeStatus node : status.nodes()) {
+                if (nodes != null && !nodes.contains(node.id())) {
+                    continue;
+                }
+                try {
+                    entries.addAll(NodeAuditLogReader.read(
+                            invocation::agentOf, invocation.timeout(), status, node, stretch.since(), end, limit));
+                } catch (CtlException e) {
+                    if (e.exitCode() == ExitCode.ACCESS_DENIED) {
+                        throw e;
+                    }
+                    missing.add(node.id());
+                    invocation.warn(node.id() + " is missing from this list: " + e.getMessage());
+                }
+            }
+            return entries;
+        }
+
+        private static Table table(List<AuditRow> rows) {
+            // The target may be long, so it is the last column: if it runs over the edge, it takes nothing else along.
+            Table table = Table.of(
+                    Column.left("TIME"),
+                    Column.left("WHERE"),
+                    Column.left("WHO"),
+                    Column.left("WHAT"),
+                    Column.left("RESULT"),
+                    Column.left("FROM").wide(),
+                    Column.right("TOOK").wide(),
+                    Column.left("OP").wide(),
+                    Column.right("LEASE").wide(),
+                    Column.left("REQUEST").wide(),
+                    Column.left("TARGET"));
+            for (AuditRow row : rows) {
+                String result =
+                        row.suppressed() == null ? row.result() : row.result() + " (+" + row.suppressed() + " similar)";
+                table.row(
+                        toTheSecond(row.time()),
+                        row.source(),
+                        row.who(),
+                        row.what(),
+                        Cell.of(result, Boolean.FALSE.equals(row.succeeded()) ? TextStyle.BAD : TextStyle.PLAIN),
+                        row.from(),
+                        row.durationMillis() == null
+                                ? null
+                                : HumanDuration.of(Duration.ofNanos((long) (row.durationMillis() * 1_000_000))),
+                        row.operation(),
+                        row.lease(),
+                        row.requestId(),
+                        row.target());
+            }
+            return table;
+        }
+
+        private static String toTheSecond(String time) {
+            return time.replaceFirst("\\.\\d+Z$", "Z");
+        }
+    }
+}

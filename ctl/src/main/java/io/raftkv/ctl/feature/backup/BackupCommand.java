@@ -1,0 +1,21 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.ctl.cli.GroupCommand;
+import picocli.CommandLine.Command;
+
+/** {@code raftkvctl backup}. */
+@Command(
+        name = "backup",
+        description = "Create, verify, test and prune backups.",
+        subcommands = {
+            BackupCreateCommand.class,
+            BackupListCommand.class,
+            BackupShowCommand.class,
+            BackupVerifyCommand.class,
+            BackupDrillCommand.class,
+            BackupCopyCommand.class,
+            BackupStatusCommand.class,
+            BackupPruneCommand.class,
+            BackupScheduleCommand.class
+        })
+public final class BackupCommand extends GroupCommand {}

@@ -1,0 +1,286 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.backup.BackupInvalidException;
+import io.raftkv.backup.BackupProgress;
+import io.raftkv.ctl.base.context.NamedRepository;
+import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Output;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.TextStyle;
+import io.raftkv.ctl.cli.BackupIdCompletions;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.RepositoryNameCompletions;
+import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.cli.StepProgress;
+import io.raftkv.ctl.service.repository.BackupChain;
+import io.raftkv.ctl.service.repository.BackupChains;
+import io.raftkv.ctl.service.repository.BackupMetricKind;
+import io.raftkv.ctl.service.repository.CatalogueEntry;
+import io.raftkv.ctl.service.repository.FreshnessFile;
+import io.raftkv.ctl.service.repository.IncomingBackup;
+import io.raftkv.ctl.service.repository.LastBackupRun;
+import io.raftkv.ctl.service.repository.Repository;
+import io.raftkv.ctl.service.repository.RepositoryLock;
+import io.raftkv.ctl.service.repository.StoredArchive;
+import io.raftkv.disk.LocalDisk;
+import io.raftkv.util.ProblemWords;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkvctl backup copy}. */
+@Command(
+        name = "copy",
+        description = {
+            "Copy a backup and the backups that it depends on to another repository.",
+            "Use this command to keep a copy at another site. Each copy is verified before it is added"
+                    + " to the destination. Backups that already exist there are skipped, so you can resume an"
+                    + " interrupted copy by running the command again.",
+            "Encrypted backups stay encrypted. Both repositories must use the same encryption key.",
+            "If several clusters share the repository, the newest backup of each cluster is copied by default. A"
+                    + " cluster ID in the context limits the copy to that cluster."
+        },
+        footer = {
+            "raftkvctl backup copy --repo main --to offsite",
+            "raftkvctl backup copy --all --repo main --to sftp://backup@store.example.com/srv/raftkv"
+        })
+final class BackupCopyCommand extends CtlCommand {
+    private static final int BUFFER_BYTES = 1 << 20;
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "ID",
+            completionCandidates = BackupIdCompletions.class,
+            description = "A backup ID, or 'latest' (the default).")
+    private String id = Repository.LATEST;
+
+    @Option(names = "--all", description = "Copy every backup that is missing from the destination.")
+    private boolean all;
+
+    @Option(
+            names = "--to",
+            required = true,
+            paramLabel = "REPO",
+            completionCandidates = RepositoryNameCompletions.class,
+            description = "Destination repository: a directory, a URL, or a name from the context file.")
+    private String to;
+
+    @Mixin
+    private RepositoryOption repository;
+
+    @Mixin
+    private MetricsDirOption metrics;
+
+    private record Copied(String from, String to, List<String> copied, List<String> present, long bytes) {}
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        NamedRepository there =
+                RepositoryOption.named(to, invocation.contextStore().repositories());
+        long startedNanos = System.nanoTime();
+        Repository into = null;
+        try {
+            into = RepositoryOption.open(invocation, there);
+            Set<String> clusters = copy(invocation, there, into);
+            writeDown(invocation, there, into, clusters, Optional.empty(), startedNanos);
+        } catch (IOException | RuntimeException e) {
+            writeDown(invocation, there, into, Set.of(), Optional.of(e), startedNanos);
+            throw e;
+        }
+        return ExitCode.OK;
+    }
+
+    /** @return the clusters whose backups are there now */
+    private Set<String> copy(Invocation invocation, NamedRepository there, Repository into) throws IOException {
+        NamedRepository here = repository.location(invocation);
+        Repository from = RepositoryOption.open(invocation, here);
+        requireSameKey(here, from, there, into);
+        Output output = invocation.output();
+        List<CatalogueEntry> copied = new ArrayList<>();
+        List<CatalogueEntry> present = new ArrayList<>();
+        List<CatalogueEntry> wanted = wanted(from, invocation.pinnedCluster());
+        try (RepositoryLock adding = into.lockToAdd("backup copy", Optional.empty(), output::remark);
+                StepProgress progress = new StepProgress(output)) {
+            into.renewMarker(output::warn);
+            into.sweep(adding);
+            Set<String> known =
+                    into.present().stream().map(CatalogueEntry::sha256).collect(Collectors.toSet());
+            for (CatalogueEntry entry : wanted) {
+                if (known.contains(entry.sha256())) {
+                    present.add(entry);
+                } else {
+                    try (InputStream bytes = open(from, entry, output)) {
+                        copy(bytes, entry, into, adding, progress);
+                    }
+                    from.release(entry);
+                    copied.add(entry);
+                }
+            }
+        }
+        output.print(report(here, there, copied, present));
+        return wanted.stream().map(CatalogueEntry::clusterId).collect(Collectors.toSet());
+    }
+
+    /**
+     * Keeps deletions out until the archive is open; what is open can be read to its end. So a copy that takes hours does
+     * not keep the next run of a schedule from pruning.
+     */
+    private static InputStream open(Repository from, CatalogueEntry entry, Output output) throws IOException {
+        try (RepositoryLock ignored = from.lockShared("backup copy", output::remark)) {
+            return Files.newInputStream(from.file(entry));
+        }
+    }
+
+    /** As for a backup that is made there: monitoring asks for the last run, and a failed one counts. */
+    private void writeDown(
+            Invocation invocation,
+            NamedRepository there,
+            Repository into,
+            Set<String> clusters,
+            Optional<Exception> failure,
+            long startedNanos) {
+        ExitCode code = failure.map(CtlException::exitCodeOf).orElse(ExitCode.OK);
+        if (into != null) {
+            try {
+                into.record(new LastBackupRun(
+                        System.currentTimeMillis(),
+                        code.value(),
+                        null,
+                        failure.map(ProblemWords::of).orElse(null)));
+            } catch (IOException | RuntimeException e) {
+                failure.ifPresent(problem -> problem.addSuppressed(e));
+            }
+        }
+        metrics.leave(invocation.output(), directory -> {
+            FreshnessFile file = FreshnessFile.ofBackups(
+                    new LocalDisk(), directory, invocation.context().name(), RepositoryOption.owner(invocation, there));
+            if (failure.isPresent()) {
+                file.failed(BackupMetricKind.COPY, code.value());
+                return;
+            }
+            List<CatalogueEntry> entries = into.catalogue().entries().stream()
+                    .filter(entry -> clusters.contains(entry.clusterId()))
+                    .toList();
+            file.succeeded(BackupMetricKind.COPY, entries, (System.nanoTime() - startedNanos) / 1_000_000);
+        });
+    }
+
+    /** An archive is copied as it is, and a repository has one key for all that is in it. */
+    static void requireSameKey(NamedRepository here, Repository from, NamedRepository there, Repository into) {
+        if (from.marker().repositoryId().equals(into.marker().repositoryId())) {
+            throw new CtlException(ExitCode.USAGE, here.name() + " and " + there.name() + " are the same repository");
+        }
+        if (!Objects.equals(from.marker().keyId(), into.marker().keyId())) {
+            throw new CtlException(
+                    ExitCode.KEY_NEEDED,
+                    here.name() + " and " + there.name() + " are not encrypted with the same key",
+                    from.marker().keyId() == null
+                            ? "create the destination repository without --encrypt"
+                            : "create the destination repository with the same key: raftkvctl repo init"
+                                    + " DIR --encrypt --key-file FILE");
+        }
+    }
+
+    /** Oldest first, so that each finds there what it continues. */
+    private List<CatalogueEntry> wanted(Repository from, Optional<String> cluster) throws IOException {
+        Map<String, List<CatalogueEntry>> clusters = from.present().stream()
+                .filter(entry -> cluster.isEmpty() || cluster.get().equals(entry.clusterId()))
+                .collect(Collectors.groupingBy(CatalogueEntry::clusterId, TreeMap::new, Collectors.toList()));
+        if (all) {
+            return clusters.values().stream().flatMap(List::stream).toList();
+        }
+        List<CatalogueEntry> wanted = id.equals(Repository.LATEST)
+                ? clusters.values().stream()
+                        .flatMap(entries -> BackupChains.of(entries).newestSound().stream())
+                        .flatMap(chain -> chain.archives().stream())
+                        .toList()
+                : BackupChains.of(from.present())
+                        .chain(from.require(id).id())
+                        .map(BackupChain::archives)
+                        .orElse(List.of());
+        if (wanted.isEmpty()) {
+            throw new CtlException(
+                    ExitCode.NOT_FOUND,
+                    from.location() + " has no matching backup that can be restored",
+                    "raftkvctl repo check --repo " + from.location());
+        }
+        return wanted;
+    }
+
+    private static void copy(
+            InputStream bytes, CatalogueEntry entry, Repository into, RepositoryLock lock, StepProgress progress)
+            throws IOException {
+        try (IncomingBackup incoming = into.beginCopy(lock, entry)) {
+            Path target = incoming.file();
+            try (FileChannel out = FileChannel.open(
+                    target,
+                    Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+                BackupProgress done = progress.step("copy " + entry.id());
+                long copied = 0;
+                byte[] buffer = new byte[BUFFER_BYTES];
+                for (int count = bytes.read(buffer); count >= 0; count = bytes.read(buffer)) {
+                    ByteBuffer piece = ByteBuffer.wrap(buffer, 0, count);
+                    while (piece.hasRemaining()) {
+                        out.write(piece);
+                    }
+                    copied += count;
+                    done.progress(copied, entry.sizeBytes());
+                }
+                out.force(true);
+            }
+            BackupProgress read = progress.step("verify " + entry.id());
+            StoredArchive copy = StoredArchive.read(
+                    target,
+                    entry.archive(),
+                    Optional.ofNullable(entry.keyId()),
+                    count -> read.progress(count, entry.sizeBytes()));
+            if (!copy.sha256().equals(entry.sha256())) {
+                throw new BackupInvalidException(
+                        Path.of(entry.archive()),
+                        "the copy does not match the checksum in the catalog: the source or destination"
+                                + " disk is failing");
+            }
+            incoming.publishCopy(entry, Instant.now());
+        }
+    }
+
+    private static Report report(
+            NamedRepository here, NamedRepository there, List<CatalogueEntry> copied, List<CatalogueEntry> present) {
+        long bytes = copied.stream().mapToLong(CatalogueEntry::sizeBytes).sum();
+        Report report =
+                Report.of("BackupsCopied", new Copied(here.name(), there.name(), ids(copied), ids(present), bytes));
+        copied.forEach(entry -> report.line(
+                        Cell.of("✓ ", TextStyle.GOOD), entry.id(), " copied to ", there.name(), " and verified")
+                .name(entry.id()));
+        if (!present.isEmpty()) {
+            report.line(there.name() + " already had " + String.join(", ", ids(present)));
+        }
+        return report;
+    }
+
+    private static List<String> ids(List<CatalogueEntry> entries) {
+        return entries.stream().map(CatalogueEntry::id).toList();
+    }
+}

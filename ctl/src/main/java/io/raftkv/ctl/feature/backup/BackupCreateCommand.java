@@ -1,0 +1,441 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.BackupTransferOptions;
+import io.raftkv.ctl.base.client.Deadline;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.ClusterSurvey;
+import io.raftkv.ctl.base.cluster.SourceNode;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.context.HomePath;
+import io.raftkv.ctl.base.context.NamedRepository;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.InterruptHook;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.DataDirectoryLocation;
+import io.raftkv.ctl.cli.DataDirectoryOptions;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.KeyFileOption;
+import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.cli.StepProgress;
+import io.raftkv.ctl.service.repository.BackupMetricKind;
+import io.raftkv.ctl.service.repository.CatalogueEntry;
+import io.raftkv.ctl.service.repository.FreshnessFile;
+import io.raftkv.ctl.service.repository.ParentBackupSelection;
+import io.raftkv.ctl.service.repository.Repository;
+import io.raftkv.disk.LocalDisk;
+import io.raftkv.util.ProblemWords;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkvctl backup create}. */
+@Command(
+        name = "create",
+        description = {
+            "Back up the cluster to a verified archive.",
+            "The archive contains a snapshot, taken on a follower if possible, and the log up to the"
+                    + " last committed entry. The archive is written under a temporary name, verified, and"
+                    + " then renamed.",
+            "With --repo, the backup is added to the repository's catalog. You can omit both TARGET and"
+                    + " --repo if the context file defines exactly one repository.",
+            "With --incremental, only the changes since the newest backup in the repository are"
+                    + " transferred. A restore finds the required archives automatically.",
+            "To back up a stopped node, use --offline.",
+            "Exit code 0 means that the backup is written and verified. To replace an existing TARGET, confirm at"
+                    + " the prompt or pass --yes."
+        },
+        footer = {
+            "raftkvctl backup create /var/backups/raftkv",
+            "raftkvctl backup create --repo main --incremental",
+            "# Back up a stopped node",
+            "raftkvctl backup create node1.tar.gz --offline /var/lib/raftkv"
+        })
+public final class BackupCreateCommand extends CtlCommand {
+    /** An election, or a machine that is busy for a moment, must not cost the backup of a night. */
+    private static final Duration SOURCE_WITHIN = Duration.ofSeconds(10);
+
+    private static final Duration LOOK = Duration.ofMillis(500);
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "TARGET",
+            description = "Path of the archive, or a directory in which to create it.")
+    private String target;
+
+    @Option(names = "--to", paramLabel = "TARGET", description = "Alternative way to specify TARGET.")
+    private String to;
+
+    @Option(names = "--node", paramLabel = "ID", description = "Take the backup from this node.")
+    private String node;
+
+    @Option(
+            names = "--stale",
+            description = "Back up one node's local data, even without a leader. Recently acknowledged writes may be"
+                    + " missing.")
+    private boolean stale;
+
+    @Option(
+            names = "--no-overlap",
+            description = "For scheduled backups: exit with code 9 if this context's previous scheduled backup"
+                    + " is still running on this machine.")
+    private boolean noOverlap;
+
+    @Mixin
+    private RateLimitOption rate;
+
+    @Mixin
+    private MetricsDirOption metrics;
+
+    @Mixin
+    private IncrementalOptions incremental;
+
+    @Mixin
+    private StoppedSource stopped;
+
+    @Mixin
+    private RepositoryOption repository;
+
+    @Mixin
+    private KeyFileOption keyFile;
+
+    @Mixin
+    private ChangeOptions change;
+
+    private String used = "";
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        BackupDestination destination = destination(invocation);
+        if (change.dryRun()) {
+            return make(invocation, destination);
+        }
+        long startedNanos = System.nanoTime();
+        ExitCode code;
+        try {
+            code = make(invocation, destination);
+        } catch (IOException | RuntimeException e) {
+            writeDown(invocation, destination, CtlException.exitCodeOf(e), Optional.of(e), startedNanos);
+            if (noOverlap && e instanceof CtlException refusal && ScheduleAccess.isRefused(invocation, refusal)) {
+                throw new ScheduleAccessDeniedException(refusal);
+            }
+            throw e;
+        }
+        writeDown(invocation, destination, code, Optional.empty(), startedNanos);
+        if (noOverlap && !stopped.isGiven()) {
+            ScheduleAccess.warnOfLogin(invocation);
+        }
+        return code;
+    }
+
+    /** The result of the run counts, whether it can be recorded or not. */
+    private void writeDown(
+            Invocation invocation,
+            BackupDestination destination,
+            ExitCode code,
+            Optional<Exception> failure,
+            long startedNanos) {
+        try {
+            destination.ended(code, failure.map(ProblemWords::of));
+        } catch (IOException | RuntimeException e) {
+            // What prevents the backup often prevents this record too: that should be one message, not two.
+            failure.ifPresentOrElse(
+                    problem -> problem.addSuppressed(e),
+                    () -> invocation.warn(
+                            "the result of this run was not recorded in the repository: " + ProblemWords.of(e)));
+        }
+        long tookMillis = (System.nanoTime() - startedNanos) / 1_000_000;
+        metrics.leave(
+                invocation.output(),
+                into -> destination.measure(
+                        into, invocation.context().name(), incremental.isGiven(), code, tookMillis));
+        try {
+            if (metrics.directory == null) {
+                destination.tellSchedules(
+                        invocation.environment(), invocation.context().name());
+            }
+        } catch (IOException | RuntimeException e) {
+            invocation.warn("the backup metrics will not include this backup until the next scheduled run: "
+                    + ProblemWords.of(e));
+        }
+    }
+
+    private ExitCode make(Invocation invocation, BackupDestination destination) throws IOException {
+        destination.requireReady();
+        if (stopped.isGiven()) {
+            return makeOffline(invocation, destination);
+        }
+        BackupTransferOptions terms = new BackupTransferOptions(stale, rate.kibibytesPerSecond());
+        Context context = invocation.context();
+        ClusterStatus status = awaitSource(invocation);
+        List<SourceNode> sources = sources(status);
+        Optional<IncrementalRequest> continuing = continuing(status);
+        SourceNode source = sources.get(0);
+        Plan plan = plan(context, source, destination, continuing);
+        return carryOut(invocation, destination, plan, continuing, () -> origin(invocation, sources, terms));
+    }
+
+    /** The cluster as soon as it has a usable node; when time runs out, the cluster as it is. */
+    private ClusterStatus awaitSource(Invocation invocation) {
+        ClusterSurvey survey = invocation.survey();
+        Deadline deadline = Deadline.in(SOURCE_WITHIN);
+        ClusterStatus status = survey.take();
+        while (node == null && !stale && !SourceNode.isAnyIn(status) && !deadline.isOver()) {
+            deadline.pause(LOOK);
+            status = survey.take();
+        }
+        return status;
+    }
+
+    private ExitCode makeOffline(Invocation invocation, BackupDestination destination) throws IOException {
+        if (stale || rate.isGiven() || incremental.limit().isPresent()) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "--stale, --rate and --incremental require a running node and cannot be used with --offline");
+        }
+        OfflineBackupOrigin origin = stopped.origin(invocation, node);
+        used = stopped.words(node);
+        String words = origin.choose().words();
+        invocation.say("Source " + used + " (stopped), " + words);
+        Plan plan = stopped.plan(used, words, destination);
+        return carryOut(invocation, destination, plan, Optional.empty(), () -> origin);
+    }
+
+    private ExitCode carryOut(
+            Invocation invocation,
+            BackupDestination destination,
+            Plan plan,
+            Optional<IncrementalRequest> continuing,
+            Supplier<BackupOrigin> origin)
+            throws IOException {
+        Confirmation confirmation = new Confirmation(invocation, change);
+        if (!(destination.replaces() ? confirmation.permits(plan, null) : confirmation.permitsUnasked(plan))) {
+            return ExitCode.OK;
+        }
+        Report report;
+        try (StepProgress progress = new StepProgress(invocation.output());
+                InterruptHook ignored = InterruptHook.tell(
+                        invocation.output(), () -> "interrupted: no backup was created; run the command again")) {
+            report = destination.make(origin.get(), continuing, () -> used, progress);
+        }
+        invocation.print(report);
+        return ExitCode.OK;
+    }
+
+    private BackupDestination destination(Invocation invocation) throws IOException {
+        String given = target == null ? to : target;
+        boolean twice = given != null && (repository.isGiven() || (target != null && to != null));
+        if (twice) {
+            throw new CtlException(ExitCode.USAGE, "specify only one destination: a path, or --repo");
+        }
+        if (given != null && noOverlap) {
+            throw new CtlException(ExitCode.USAGE, "--no-overlap works only with a repository", "--repo DIR or NAME");
+        }
+        if (given != null) {
+            return PathDestination.of(
+                    file(invocation, given), keyFile.key(invocation, Optional.empty()), invocation.output());
+        }
+        NamedRepository location = repository.location(invocation);
+        return new RepositoryDestination(
+                open(invocation, location),
+                location,
+                RepositoryOption.owner(invocation, location),
+                () -> keyFile.key(invocation, location.keyFile()),
+                noOverlap ? Optional.of(invocation.context().name()) : Optional.empty(),
+                invocation.output());
+    }
+
+    /** @throws CtlException if it means something else than a file, or than a directory that exists */
+    private static Path file(Invocation invocation, String given) {
+        Path path = HomePath.of(given);
+        boolean repository =
+                RepositoryOption.isElsewhere(given) && !Files.exists(Path.of(given.replaceFirst("/.*", "")))
+                        || !Files.exists(path)
+                                && invocation.contextStore().repositories().stream()
+                                        .anyMatch(known -> known.name().equals(given));
+        if (repository) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "'" + given + "' is a repository, not a file",
+                    "--repo " + given + (given.contains("/") ? "" : "; or ./" + given + " for a file of that name"));
+        }
+        if (given.equals("-")) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "a backup cannot be written to stdout, because it must be read back for verification",
+                    "specify a file");
+        }
+        if (given.endsWith("/") && !Files.isDirectory(path)) {
+            throw new CtlException(ExitCode.USAGE, "there is no directory " + path, "mkdir " + path);
+        }
+        return path;
+    }
+
+    /** A repository on a disk that is not mounted cannot record a failed run; the metrics can. */
+    private Repository open(Invocation invocation, NamedRepository location) throws IOException {
+        try {
+            return RepositoryOption.open(invocation, location);
+        } catch (IOException | RuntimeException e) {
+            if (!change.dryRun()) {
+                BackupMetricKind asked = incremental.isGiven() ? BackupMetricKind.INCREMENTAL : BackupMetricKind.FULL;
+                metrics.leave(
+                        invocation.output(),
+                        into -> FreshnessFile.ofBackups(
+                                        new LocalDisk(),
+                                        into,
+                                        invocation.context().name(),
+                                        RepositoryOption.owner(invocation, location))
+                                .failed(asked, CtlException.exitCodeOf(e).value()));
+            }
+            throw e;
+        }
+    }
+
+    /** The node to use first, followed by those that can replace it. */
+    private List<SourceNode> sources(ClusterStatus status) {
+        if (node != null) {
+            return List.of(SourceNode.named(status, node));
+        }
+        return stale ? SourceNode.furthestFirst(status) : SourceNode.inOrder(status);
+    }
+
+    private BackupOrigin origin(Invocation invocation, List<SourceNode> sources, BackupTransferOptions terms) {
+        Duration timeout = invocation.givenTimeout().orElse(SourceNode.SNAPSHOT_WITHIN);
+        List<BackupSourceAgent> agents = sources.stream()
+                .map(each -> new BackupSourceAgent(
+                        each.node().id(),
+                        each.why(),
+                        invocation.agentOf(each.node()).withTimeout(timeout)))
+                .toList();
+        return new HttpBackupOrigin(agents, terms, chosen -> use(invocation, chosen));
+    }
+
+    private void use(Invocation invocation, BackupSourceAgent source) {
+        used = source.nodeId();
+        invocation.say("Source " + used + " (" + source.why() + ")");
+    }
+
+    /** A node that does not say which cluster it belongs to cannot continue a backup. */
+    private Optional<IncrementalRequest> continuing(ClusterStatus status) {
+        return incremental
+                .limit()
+                .map(limit -> new IncrementalRequest(
+                        String.valueOf(status.clusterId()), status.epoch() == null ? -1 : status.epoch(), limit));
+    }
+
+    private static Plan plan(
+            Context context, SourceNode source, BackupDestination destination, Optional<IncrementalRequest> continuing)
+            throws IOException {
+        List<String> consequences = new ArrayList<>();
+        Optional<CatalogueEntry> parent = Optional.empty();
+        if (continuing.isPresent()) {
+            ParentBackupSelection choice = destination.parent(continuing.get());
+            parent = choice.parent();
+            consequences.add(
+                    parent.map(entry -> "incremental: restoring it also needs " + entry.id() + ", which is kept")
+                            .orElse("a full backup: " + choice.reason()));
+        }
+        if (destination.replaces()) {
+            consequences.add(destination.words() + " exists and will be replaced once the new archive is verified");
+        }
+        String id = source.node().id();
+        return new Plan(
+                "Back up " + context.name() + " to " + destination.words(),
+                List.of(
+                        parent.map(entry -> "read the log after index "
+                                                + entry.last().index())
+                                        .orElse("take a snapshot")
+                                + " on " + id + " (" + source.why() + ")",
+                        parent.isPresent()
+                                ? "write the log entries to an archive"
+                                : "write the snapshot and subsequent log entries to an archive",
+                        "verify the archive",
+                        "rename the archive to its final name"),
+                consequences);
+    }
+
+    /** A backup of a node that does not run. */
+    static final class StoppedSource {
+        @Option(
+                names = "--offline",
+                arity = "0..1",
+                fallbackValue = "",
+                paramLabel = "DATA_DIR",
+                description = {
+                    "Back up a stopped node from DATA_DIR on this machine. With --node, read the data on that"
+                            + " node's host instead. Exits with code 9 if an agent is using the data directory."
+                })
+        private String offline;
+
+        @Option(
+                names = "--whole-log",
+                description =
+                        "With --offline: include a cluster member's log entries that may not have been committed.")
+        private boolean wholeLog;
+
+        @Option(
+                names = "--work-dir",
+                paramLabel = "DIR",
+                description = "With --offline: directory in which to rebuild the state. Use the same file"
+                        + " system as the data directory to avoid copying files.")
+        private Path workDirectory;
+
+        boolean isGiven() {
+            if (offline == null && (wholeLog || workDirectory != null)) {
+                throw new CtlException(ExitCode.USAGE, "--whole-log and --work-dir need --offline");
+            }
+            return offline != null;
+        }
+
+        /** For people, and in the report: the node, or its directory. */
+        String words(String node) {
+            return node != null ? node : offline;
+        }
+
+        /** @param node of the inventory; {@code null} for a directory of this machine */
+        OfflineBackupOrigin origin(Invocation invocation, String node) {
+            if (offline.isEmpty() == (node == null)) {
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        node == null ? "no stopped node was given" : "both a data directory and a node were given",
+                        "--offline DATA_DIR on this machine, or --offline --node ID");
+            }
+            DataDirectoryLocation place = node == null
+                    ? DataDirectoryOptions.onThisMachine(invocation, Path.of(offline))
+                    : DataDirectoryOptions.ofInventory(invocation, node);
+            return new OfflineBackupOrigin(
+                    place.agent(),
+                    place.directory(),
+                    wholeLog,
+                    Optional.ofNullable(workDirectory).map(Path::toString));
+        }
+
+        /** @param extent up to where, and what is left out */
+        Plan plan(String source, String extent, BackupDestination destination) {
+            return new Plan(
+                    "Back up the stopped " + source + " to " + destination.words(),
+                    List.of(
+                            "read every key in the newest intact snapshot, and the subsequent log entries",
+                            "write the data to an archive, " + extent,
+                            "verify the archive",
+                            "rename the archive to its final name"),
+                    destination.replaces()
+                            ? List.of(destination.words()
+                                    + " exists and will be replaced once the new archive is verified")
+                            : List.of());
+        }
+    }
+}

@@ -1,0 +1,277 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.backup.BackupInvalidException;
+import io.raftkv.backup.RestorePoint;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.context.HomePath;
+import io.raftkv.ctl.base.host.AgentBinaryLocator;
+import io.raftkv.ctl.base.host.OfflineAgent;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.HumanSize;
+import io.raftkv.ctl.base.output.InterruptHook;
+import io.raftkv.ctl.base.output.Output;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.TextStyle;
+import io.raftkv.ctl.cli.BackupIdCompletions;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.KeyFileOption;
+import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.cli.StepProgress;
+import io.raftkv.ctl.cli.WorkDirectoryOption;
+import io.raftkv.ctl.service.backup.TemporaryPlace;
+import io.raftkv.ctl.service.backup.UnrestorableException;
+import io.raftkv.ctl.service.repository.BackupId;
+import io.raftkv.ctl.service.repository.Repository;
+import io.raftkv.util.ProblemWords;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkvctl backup drill}. */
+@Command(
+        name = "drill",
+        description = {
+            "Test a backup by restoring it to a temporary agent on this machine.",
+            "The drill verifies the archive, hashes every key, and starts an agent on the restored data. If the live"
+                    + " cluster is reachable, the drill compares a sample of the restored values with the live"
+                    + " values. The drill also measures the restore time and records the result in the catalog.",
+            "The restored data is removed afterward. Exits with code 11 if the restored data does not"
+                    + " match the backup's expected contents."
+        },
+        footer = {
+            "raftkvctl backup drill --repo main",
+            "raftkvctl backup drill b-20261217T020001Z --repo main --sample 1000 --work-dir /mnt/scratch"
+        })
+final class BackupDrillCommand extends CtlCommand {
+    private static final Duration READY_WITHIN = Duration.ofMinutes(10);
+    private static final Duration LIVE_ANSWER_MAX = Duration.ofSeconds(3);
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "ID|FILE",
+            completionCandidates = BackupIdCompletions.class,
+            description =
+                    "A backup ID from a repository, 'latest' (the default: the newest usable backup), or a" + " file.")
+    private String what;
+
+    @Option(
+            names = "--sample",
+            paramLabel = "N",
+            defaultValue = "100",
+            description = "Number of values to compare, sampled from all keys (default: ${DEFAULT-VALUE}).")
+    private int sampleSize;
+
+    @Option(
+            names = "--seed",
+            paramLabel = "S",
+            description = "Random seed for the sample. To compare the same keys again, use the seed printed by an"
+                    + " earlier drill.")
+    private Long seed;
+
+    @Mixin
+    private WorkDirectoryOption workDirectory;
+
+    @Mixin
+    private MetricsDirOption metrics;
+
+    @Mixin
+    private RepositoryOption repository;
+
+    @Mixin
+    private KeyFileOption keyFile;
+
+    @Mixin
+    private ChangeOptions change;
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        if (sampleSize < 0) {
+            throw new CtlException(ExitCode.USAGE, "--sample must not be negative: " + sampleSize);
+        }
+        Path program = AgentBinaryLocator.find(invocation.environment());
+        Path directory = workDirectory.choose(invocation);
+        DrillSubject subject = subject(invocation);
+        if (!new Confirmation(invocation, change).permitsUnasked(plan(subject, directory))) {
+            return ExitCode.OK;
+        }
+        StopWatch watch = new StopWatch();
+        ExitCode code = ExitCode.FAILURE;
+        try {
+            DrillResult result = result(invocation, subject, program, directory);
+            code = ExitCode.OK;
+            invocation.print(DrillReport.of(subject.name(), result));
+            return code;
+        } catch (IOException | RuntimeException e) {
+            code = CtlException.exitCodeOf(e);
+            throw e;
+        } finally {
+            ExitCode ended = code;
+            metrics.leave(
+                    invocation.output(),
+                    into -> subject.measure(into, invocation.context().name(), ended, watch.lapMillis()));
+        }
+    }
+
+    /** The only place that records whether this backup can be restored: other failures say nothing about that. */
+    private DrillResult result(Invocation invocation, DrillSubject subject, Path program, Path directory)
+            throws IOException {
+        Output output = invocation.output();
+        try {
+            DrillResult result = drill(invocation, subject, program, directory);
+            int different = result.values().different().size();
+            if (different > 0) {
+                result.values()
+                        .different()
+                        .forEach(key -> output.remark("this key has a different value in the live cluster: " + key));
+                throw new UnrestorableException(
+                        different + " of " + result.values().sampled()
+                                + " sampled values differ from the live cluster, at the same revision (--seed "
+                                + result.values().seed() + ")");
+            }
+            subject.succeeded(output);
+            return result;
+        } catch (UnrestorableException e) {
+            writeDown(() -> subject.failed(e.getMessage(), output), output);
+            throw new BackupInvalidException(subject.archive(), e.getMessage());
+        } catch (BackupInvalidException e) {
+            writeDown(() -> subject.failed(e, output), output);
+            throw e;
+        }
+    }
+
+    private interface Record {
+        void write() throws IOException;
+    }
+
+    /** The user must hear that the backup is bad, even if that cannot be recorded. */
+    private static void writeDown(Record failure, Output output) {
+        try {
+            failure.write();
+        } catch (IOException | RuntimeException e) {
+            output.warn("this failure was not recorded in the catalog: " + ProblemWords.of(e));
+        }
+    }
+
+    private DrillResult drill(Invocation invocation, DrillSubject subject, Path program, Path directory)
+            throws IOException, UnrestorableException {
+        Output output = invocation.output();
+        OfflineAgent files = new OfflineAgent(invocation.hosts().thisMachine(), program.toString(), false);
+        DrillSampling sampling = new DrillSampling(
+                sampleSize, seed == null ? ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE) : seed);
+        BackupDrill drill = new BackupDrill(
+                program, files, invocation.givenTimeout().orElse(READY_WITHIN), sampling, live(invocation));
+        TemporaryPlace.requireRoom(directory, subject.contentBytes());
+        StopWatch watch = new StopWatch();
+        try (InterruptHook ignored = InterruptHook.tell(
+                        output, () -> "interrupted: the backup is unchanged, and the restored data is being removed");
+                TemporaryPlace place = TemporaryPlace.claim(
+                        directory,
+                        left -> output.remark("removed the files of an earlier drill that was killed: " + left));
+                StepProgress progress = new StepProgress(output)) {
+            RestorePoint point;
+            try (var kept = subject.kept(output)) {
+                point = subject.verified(place.watched(progress.step("verify")));
+                TemporaryPlace.requireRoom(directory, point.sizeBytes());
+                place.unpack(point, subject.key(), progress.step("unpack"));
+            }
+            progress.close();
+            output.say("Unpacked " + HumanSize.of(point.sizeBytes())
+                    + "; reading every key, then starting an agent on the data");
+            return drill.prove(point, watch.lapMillis(), place);
+        }
+    }
+
+    /** No cluster is needed: a drill runs where the backups are. */
+    private static Optional<AgentClient> live(Invocation invocation) {
+        return Optional.of(invocation.client().withTimeout(LIVE_ANSWER_MAX));
+    }
+
+    private DrillSubject subject(Invocation invocation) throws IOException {
+        boolean inRepository =
+                what == null || what.equals(Repository.LATEST) || BackupId.isMeantBy(what) || repository.isGiven();
+        if (!inRepository) {
+            Path archive = HomePath.of(what);
+            Optional<Path> configured = RepositoryOption.keyFileFor(invocation, archive);
+            keyFile.requireEncrypted(configured, List.of(archive));
+            return DrillSubject.file(archive, keyFile.key(invocation, configured));
+        }
+        var location = repository.location(invocation);
+        DrillSubject subject = DrillSubject.catalogued(
+                RepositoryOption.open(invocation, location),
+                RepositoryOption.owner(invocation, location),
+                what == null ? Repository.LATEST : what,
+                invocation.pinnedCluster(),
+                keyFile.key(invocation, location.keyFile()),
+                invocation.output());
+        subject.entries().forEach(entry -> keyFile.requireNeeded(location, entry));
+        return subject;
+    }
+
+    private Plan plan(DrillSubject subject, Path directory) {
+        return new Plan(
+                "Test backup " + subject.name(),
+                List.of(
+                        "verify " + subject.archive(),
+                        "unpack it under " + directory,
+                        "read, count and hash every key",
+                        "start an agent on the data, on loopback only and isolated from other agents",
+                        "compare " + sampleSize + " values with the live cluster, if it is reachable",
+                        "remove the restored data, and record the result in the catalog"),
+                List.of());
+    }
+
+    /** How a good drill is shown. */
+    static final class DrillReport {
+        private DrillReport() {}
+
+        private record Drilled(String backup, DrillResult result) {}
+
+        /** @param backup its id, or its path */
+        static Report of(String backup, DrillResult result) {
+            DrillTimings times = result.times();
+            return Report.of("BackupDrilled", new Drilled(backup, result))
+                    .line(
+                            Cell.of("✓ ", TextStyle.GOOD),
+                            backup,
+                            "  restored to index " + result.index() + ", " + Instant.ofEpochMilli(result.stampMillis()))
+                    .line(
+                            Cell.of("✓ ", TextStyle.GOOD),
+                            result.keyCount() + " keys, each read and hashed  state hash " + result.stateHash())
+                    .line(Cell.of("✓ ", TextStyle.GOOD), "a temporary agent served the data; ", words(result.values()))
+                    .line("a restore takes " + time(times.restoreMillis()) + " here: " + time(times.readMillis())
+                            + " to read and unpack it, " + time(times.startMillis())
+                            + " until an agent is ready  (the checks took " + time(times.proofMillis()) + ")")
+                    .name(backup);
+        }
+
+        private static String words(ValueComparisonResult values) {
+            String sampled = values.sampled() + " values sampled (--seed " + values.seed() + ")";
+            int compared = values.same() + values.changedSince();
+            if (compared == 0 && values.notCompared() != null) {
+                return sampled + ", not compared with the live cluster: " + values.notCompared();
+            }
+            return sampled + ": " + values.same() + " match the live cluster, " + values.changedSince()
+                    + " changed since the backup"
+                    + (values.notCompared() == null ? "" : ", the rest not compared: " + values.notCompared());
+        }
+
+        private static String time(long millis) {
+            return HumanDuration.of(Duration.ofMillis(millis));
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.service.repository.Catalog;
+import io.raftkv.ctl.service.repository.CatalogueEntry;
+import io.raftkv.ctl.service.repository.CorruptCatalogException;
+import io.raftkv.ctl.service.repository.Repository;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code raftkvctl backup list}. */
+@Command(
+        name = "list",
+        description = "List a repository's backups, newest first. No running cluster is required.",
+        footer = {"raftkvctl backup list", "raftkvctl backup list --repo /mnt/backup/raftkv -o json"})
+public final class BackupListCommand extends CtlCommand {
+    @Mixin
+    private RepositoryOption repository;
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        Repository opened = repository.open(invocation);
+        Catalog catalogue = opened.catalogue();
+        for (CorruptCatalogException damaged : catalogue.damaged()) {
+            invocation.warn(damaged.getMessage() + "; raftkvctl repo check --rebuild");
+        }
+        List<CatalogueEntry> newestFirst = new ArrayList<>(catalogue.entries());
+        Collections.reverse(newestFirst);
+        Map<String, String> flaws = opened.flaws();
+        invocation.print(BackupListReport.of(opened.location(), newestFirst, flaws, Instant.now()));
+        flaws.forEach((id, why) -> invocation.warn(id + " cannot be restored: " + why));
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,132 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.Column;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.HumanSize;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.Table;
+import io.raftkv.ctl.base.output.TextStyle;
+import io.raftkv.ctl.service.repository.BackupChains;
+import io.raftkv.ctl.service.repository.BackupCheckResult;
+import io.raftkv.ctl.service.repository.CatalogueEntry;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+/** How backups of a repository are shown. */
+final class BackupListReport {
+    private static final long CLOCKS_DIFFER_MILLIS = BackupStatusCommand.CLOCKS_DIFFER_SECONDS * 1000;
+
+    private BackupListReport() {}
+
+    /** @param broken why a backup cannot be restored, by its id */
+    private record Backups(String repository, List<CatalogueEntry> backups, Map<String, String> broken) {}
+
+    /** Newest first: that is the one people look for. */
+    static Report of(String repository, List<CatalogueEntry> newestFirst, Map<String, String> flaws, Instant now) {
+        BackupChains chains = BackupChains.of(newestFirst);
+        Table table = Table.of(
+                Column.left("ID"),
+                Column.left("KIND"),
+                Column.right("AGE"),
+                Column.right("INDEX"),
+                Column.right("KEYS"),
+                Column.right("SIZE"),
+                Column.left("VERIFIED"),
+                Column.left("DRILL"),
+                Column.left("CONTINUES").wide(),
+                Column.left("KEY").wide(),
+                Column.left("CLUSTER").wide(),
+                Column.left("CREATED BY").wide());
+        for (CatalogueEntry entry : newestFirst) {
+            table.row(
+                    entry.id(),
+                    kind(entry, chains, flaws.containsKey(entry.id())),
+                    // Without a right clock, nobody knows how old it is.
+                    entry.createdMillis() - now.toEpochMilli() > CLOCKS_DIFFER_MILLIS
+                            ? Cell.of("future", TextStyle.BAD)
+                            : Cell.of(age(entry.createdMillis(), now), TextStyle.PLAIN),
+                    entry.last().index(),
+                    entry.keyCount(),
+                    HumanSize.of(entry.sizeBytes()),
+                    flaws.containsKey(entry.id()) && entry.isVerified()
+                            ? Cell.of("-")
+                            : outcome(entry.verification(), now),
+                    outcome(entry.drill(), now),
+                    entry.parent(),
+                    entry.keyId(),
+                    entry.clusterId(),
+                    entry.createdBy());
+        }
+        return Report.of("Backups", new Backups(repository, newestFirst, flaws))
+                .table(table, repository + " has no backups yet")
+                .names(newestFirst.stream().map(CatalogueEntry::id).toList());
+    }
+
+    /** Whether it is a full backup, or its number in the chain after one. */
+    private static Cell kind(CatalogueEntry entry, BackupChains chains, boolean broken) {
+        String kind = entry.parent() == null ? "full" : "incr";
+        if (broken) {
+            return Cell.of(kind + " BROKEN", TextStyle.BAD);
+        }
+        return Cell.of(
+                entry.parent() == null
+                        ? kind
+                        : kind + " "
+                                + (chains.chain(entry.id())
+                                                .orElseThrow()
+                                                .archives()
+                                                .size()
+                                        - 1));
+    }
+
+    static String age(long millis, Instant now) {
+        return HumanDuration.of(
+                Duration.between(Instant.ofEpochMilli(millis), now).abs());
+    }
+
+    private static Cell outcome(BackupCheckResult outcome, Instant now) {
+        if (outcome == null) {
+            return Cell.of("never", TextStyle.WARNING);
+        }
+        return outcome.good()
+                ? Cell.of(age(outcome.atMillis(), now) + " ago", TextStyle.GOOD)
+                : Cell.of("FAILED", TextStyle.BAD);
+    }
+
+    static Report of(CatalogueEntry entry, Report report) {
+        report.line("backup      ", entry.id(), "  ", entry.archive())
+                .line("cluster     ", entry.clusterId(), "  epoch ", entry.epoch())
+                .line("restores    ", BackupReport.words(entry))
+                .line("            ", Instant.ofEpochMilli(entry.lastStampMillis()))
+                .line("size        ", HumanSize.of(entry.contentBytes()), "→", HumanSize.of(entry.sizeBytes()))
+                .line("sha256      ", entry.sha256())
+                .line("key         ", entry.keyId() == null ? "not encrypted" : entry.keyId())
+                .line("parent      ", entry.parent() == null ? "none: this is a full backup" : entry.parent())
+                .line("created by  ", entry.createdBy(), ", ", Instant.ofEpochMilli(entry.createdMillis()))
+                .line("verified    ", words(entry.verification()))
+                .line("drill       ", words(entry.drill()));
+        if (entry.isBeingDeleted()) {
+            report.line(Cell.of("this backup is being deleted and can no longer be restored", TextStyle.WARNING));
+        }
+        return report;
+    }
+
+    private static Cell words(BackupCheckResult outcome) {
+        if (outcome == null) {
+            return Cell.of("never", TextStyle.WARNING);
+        }
+        String when = Instant.ofEpochMilli(outcome.atMillis()) + ", "
+                + switch (outcome.proof()) {
+                    case BYTES -> "checksum matches the catalog";
+                    case CONTENTS -> "unpacked and compared";
+                    case RESTORED -> "restored into an agent";
+                    case UNREAD -> "disk read error";
+                };
+        return outcome.good()
+                ? Cell.of(when, TextStyle.GOOD)
+                : Cell.of("FAILED " + when + ": " + outcome.problem(), TextStyle.BAD);
+    }
+}

@@ -1,0 +1,63 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.backup.BackupInvalidException;
+import io.raftkv.backup.BackupKey;
+import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupVerifier;
+import io.raftkv.backup.BackupWriter;
+import io.raftkv.backup.VerifiedBackup;
+import io.raftkv.backup.WrittenArchive;
+import io.raftkv.ctl.base.client.BackupTransferException;
+import io.raftkv.disk.Disk;
+import io.raftkv.wal.WalGapException;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Writes an archive and reads every byte back. Only then may it get its name. */
+final class BackupProcedure {
+    /** A node may fail on the way, or delete the snapshot being read; another node, or the next snapshot, may work. */
+    private static final int ATTEMPTS_MAX = 2;
+
+    private final Disk disk;
+    private final Clock clock;
+    private final Optional<BackupKey> key;
+
+    /** @param key encrypts the archive, when given */
+    public BackupProcedure(Disk disk, Clock clock, Optional<BackupKey> key) {
+        this.disk = disk;
+        this.clock = clock;
+        this.key = key;
+    }
+
+    /**
+     * @param file that does not exist yet; whoever asks gives it its name
+     * @param progress gives one for each of the two passes, named {@code archive} and {@code verify}
+     * @throws BackupInvalidException if what was written does not verify
+     */
+    public BackupResult run(BackupOrigin origin, Path file, Function<String, BackupProgress> progress)
+            throws IOException {
+        WrittenArchive written = write(origin, file, progress);
+        VerifiedBackup verified = new BackupVerifier(disk, key).verify(file, progress.apply("verify"));
+        if (verified.manifest().isEmpty()) {
+            throw new BackupInvalidException(file, "the received data is not a RaftKV archive");
+        }
+        return new BackupResult(written, verified);
+    }
+
+    private WrittenArchive write(BackupOrigin origin, Path file, Function<String, BackupProgress> progress)
+            throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return new BackupWriter(disk, clock, key).writeFile(origin.prepare(), file, progress.apply("archive"));
+            } catch (WalGapException | NoSuchFileException | BackupTransferException e) {
+                if (attempt == ATTEMPTS_MAX) {
+                    throw e;
+                }
+            }
+        }
+    }
+}

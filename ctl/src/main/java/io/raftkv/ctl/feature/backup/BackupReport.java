@@ -1,0 +1,128 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.backup.ArchivedState;
+import io.raftkv.backup.VerifiedBackup;
+import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.HumanSize;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.TextStyle;
+import io.raftkv.ctl.service.repository.CatalogueEntry;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+
+/** How a backup is shown. */
+final class BackupReport {
+    private BackupReport() {}
+
+    private record Created(
+            String file, String node, Contents contents, long archiveBytes, String sha256, boolean verified) {}
+
+    /**
+     * @param parent the backup that it continues; {@code null} when it stands alone
+     * @param snapshotIndex of the data in the archive, or, where it continues another one, the end of that
+     * @param lastIndex up to which a restore goes
+     * @param keyCount after the entry {@code stateIndex}, like {@code stateHash}
+     */
+    private record Contents(
+            String clusterId,
+            long epoch,
+            String parent,
+            long snapshotIndex,
+            long lastIndex,
+            long term,
+            String lastStamp,
+            long keyCount,
+            String stateHash,
+            long stateIndex,
+            long logEntries,
+            long sizeBytes,
+            String madeBy,
+            List<String> warnings) {}
+
+    /** @param archive the name that it got */
+    static Report created(Path archive, BackupResult result, String node) {
+        VerifiedBackup verified = result.verified();
+        String file = archive.toString();
+        Created created = new Created(
+                file,
+                node,
+                contents(verified),
+                result.created().sizeBytes(),
+                result.created().sha256(),
+                true);
+        return Report.of("BackupCreated", created)
+                .line(
+                        Cell.of("✓ ", TextStyle.GOOD),
+                        file,
+                        "  index " + verified.last().index(),
+                        "  " + HumanSize.of(verified.sizeBytes()) + "→"
+                                + HumanSize.of(result.created().sizeBytes()),
+                        "  sha256 " + result.created().sha256())
+                .line(Cell.of("✓ ", TextStyle.GOOD), "verified  ", words(verified))
+                .name(file);
+    }
+
+    private record Catalogued(String id, String file, String node, CatalogueEntry entry) {}
+
+    static Report catalogued(CatalogueEntry entry, String node, String file) {
+        return Report.of("BackupCreated", new Catalogued(entry.id(), file, node, entry))
+                .line(
+                        Cell.of("✓ ", TextStyle.GOOD),
+                        entry.id(),
+                        "  index " + entry.last().index(),
+                        "  " + HumanSize.of(entry.contentBytes()) + "→" + HumanSize.of(entry.sizeBytes()),
+                        entry.keyId() == null ? "" : "  aes-gcm",
+                        entry.parent() == null ? "  full" : "  based on " + entry.parent(),
+                        "  sha256 " + entry.sha256())
+                .line(Cell.of("✓ ", TextStyle.GOOD), "verified  ", words(entry))
+                .name(entry.id());
+    }
+
+    static String words(CatalogueEntry entry) {
+        return words(entry.keyCount(), entry.knownAt(), entry.last().index());
+    }
+
+    private static String words(long keyCount, long knownAt, long lastIndex) {
+        long logEntries = lastIndex - knownAt;
+        return keyCount + " keys at index " + knownAt
+                + (logEntries == 0 ? "" : ", then " + logEntries + " log entries");
+    }
+
+    static Report verified(VerifiedBackup verified) {
+        Contents contents = contents(verified);
+        Report report = Report.of("BackupVerified", contents)
+                .line(Cell.of("✓ ", TextStyle.GOOD), verified.archive(), "  archive is intact")
+                .line("cluster     ", contents.clusterId(), "  epoch ", contents.epoch())
+                .line("restores    ", words(verified))
+                .line("            up to index ", contents.lastIndex(), ", ", contents.lastStamp())
+                .line("parent      ", verified.parent().orElse("none: this is a full backup"))
+                .line("created by  ", contents.madeBy())
+                .name(verified.archive().toString());
+        contents.warnings().forEach(warning -> report.line(Cell.of("warning: ", TextStyle.WARNING), warning));
+        return report;
+    }
+
+    private static String words(VerifiedBackup verified) {
+        ArchivedState state = verified.knownState();
+        return words(state.keyCount(), state.index(), verified.last().index());
+    }
+
+    private static Contents contents(VerifiedBackup verified) {
+        return new Contents(
+                verified.clusterId().toString(),
+                verified.epoch(),
+                verified.parent().orElse(null),
+                verified.follows().index(),
+                verified.last().index(),
+                verified.last().term(),
+                Instant.ofEpochMilli(verified.lastStampMillis()).toString(),
+                verified.knownState().keyCount(),
+                verified.knownState().stateHash(),
+                verified.knownState().index(),
+                verified.logEntries(),
+                verified.sizeBytes(),
+                verified.manifest().map(manifest -> manifest.createdBy()).orElse("plain tar"),
+                verified.warnings());
+    }
+}

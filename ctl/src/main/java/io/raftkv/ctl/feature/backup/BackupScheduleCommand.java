@@ -1,0 +1,156 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.GroupCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.feature.backup.BackupScheduleCommand.BackupScheduleRemoveCommand;
+import io.raftkv.ctl.feature.backup.BackupScheduleCommand.BackupScheduleShowCommand;
+import io.raftkv.ctl.service.repository.FileOwner;
+import io.raftkv.ctl.service.repository.FreshnessFile;
+import io.raftkv.ctl.service.schedule.BackupSchedule;
+import io.raftkv.ctl.service.schedule.InstalledSchedules;
+import io.raftkv.ctl.service.schedule.ScheduleFiles;
+import io.raftkv.disk.LocalDisk;
+import io.raftkv.disk.TextFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code raftkvctl backup schedule}. */
+@Command(
+        name = "schedule",
+        description = "Schedule backups on this machine, with a systemd timer or with cron.",
+        subcommands = {
+            BackupScheduleInstallCommand.class,
+            BackupScheduleRemoveCommand.class,
+            BackupScheduleShowCommand.class
+        })
+final class BackupScheduleCommand extends GroupCommand {
+    /** {@code raftkvctl backup schedule show}. */
+    @Command(
+            name = "show",
+            description = {"Show a repository's backup schedule.", "Exits with code 4 if no schedule is installed."},
+            footer = {"raftkvctl backup schedule show --repo main"})
+    static final class BackupScheduleShowCommand extends CtlCommand {
+        @Mixin
+        private ScheduleOptions schedule;
+
+        private record Shown(Map<String, String> files) {}
+
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            FileOwner owner = schedule.owner(invocation);
+            InstalledSchedules installed = schedule.installed();
+            List<String> names = installed.of(owner).stream()
+                    .flatMap(known -> installed.files(known).stream())
+                    .toList();
+            Map<String, String> files = new TreeMap<>();
+            for (String each : names) {
+                Path file = schedule.directory().resolve(each);
+                if (Files.exists(file)) {
+                    files.put(file.toString(), new String(TextFile.bytes(file), StandardCharsets.UTF_8));
+                }
+            }
+            if (files.isEmpty()) {
+                throw schedule.none("show", owner);
+            }
+            Report report = Report.of("BackupSchedule", new Shown(files)).names(List.copyOf(files.keySet()));
+            files.forEach((file, content) -> {
+                report.line("# ", file);
+                content.lines().forEach(report::line);
+            });
+            invocation.print(report);
+            return ExitCode.OK;
+        }
+    }
+
+    /** Where systemd remembers when a timer last ran. */
+    private static final Path STAMPS = Path.of("/var/lib/systemd/timers");
+
+    /** {@code raftkvctl backup schedule remove}. */
+    @Command(
+            name = "remove",
+            description = {
+                "Remove a repository's schedules for backups and drills (test restores).",
+                "Existing backups are kept. The token that was created for the schedule is revoked."
+                        + " Exits with code 3 if the token cannot be revoked."
+            },
+            footer = {"raftkvctl backup schedule remove --repo main"})
+    static final class BackupScheduleRemoveCommand extends CtlCommand {
+        @Mixin
+        private ScheduleOptions schedule;
+
+        @Mixin
+        private ChangeOptions change;
+
+        private record Removed(List<String> files) {}
+
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            FileOwner owner = schedule.owner(invocation);
+            Path directory = schedule.directory();
+            List<BackupSchedule> installed = schedule.installed().of(owner);
+            List<String> names = installed.stream()
+                    .flatMap(known -> schedule.installed().files(known).stream())
+                    .toList();
+            List<String> there = names.stream()
+                    .map(directory::resolve)
+                    .filter(Files::exists)
+                    .map(Path::toString)
+                    .toList();
+            if (there.isEmpty()) {
+                throw schedule.none("remove", owner);
+            }
+            Optional<ScheduleToken> token =
+                    ScheduleToken.installed(schedule.installed(), owner).filter(own -> schedule.isForThisMachine());
+            Optional<String> cluster = schedule.installed().clusterOf(owner);
+            List<String> steps = new ArrayList<>();
+            there.forEach(file -> steps.add("remove " + file));
+            token.ifPresent(own -> steps.add("revoke the token " + own.name() + ", and remove " + own.file()));
+            Plan plan = new Plan(
+                    "Stop scheduled backups into " + owner.given(), steps, List.of("existing backups are kept"));
+            if (!new Confirmation(invocation, change).permits(plan, null)) {
+                return ExitCode.OK;
+            }
+            schedule.requireWritable();
+            if (schedule.tellsSystemd()) {
+                for (BackupSchedule each :
+                        installed.stream().filter(BackupSchedule::isTimed).toList()) {
+                    BackupScheduleInstallCommand.systemctl(invocation, "disable", "--now", each.timer());
+                }
+            }
+            List<String> removed = new ArrayList<>();
+            // Without runs, the figures that they left would grow old, and an alarm would ring for ever.
+            for (Path metrics : schedule.installed().metricsOf(owner)) {
+                removed.addAll(FreshnessFile.remove(new LocalDisk(), metrics, owner));
+            }
+            // While the files still name it: a removal that is interrupted can be repeated.
+            boolean ended = token.isEmpty() || token.get().end(invocation, cluster.orElseThrow());
+            removed.addAll(ScheduleFiles.remove(new LocalDisk(), directory, names));
+            if (schedule.tellsSystemd()) {
+                BackupScheduleInstallCommand.systemctl(invocation, "daemon-reload");
+                for (BackupSchedule each : installed) { // or the next schedule would catch up at once
+                    Files.deleteIfExists(STAMPS.resolve("stamp-" + each.timer()));
+                }
+            }
+            Report report =
+                    Report.of("BackupScheduleRemoved", new Removed(removed)).names(removed);
+            removed.forEach(file -> report.line("removed ", file));
+            invocation.print(report);
+            return ended ? ExitCode.OK : ExitCode.PARTIAL;
+        }
+    }
+}

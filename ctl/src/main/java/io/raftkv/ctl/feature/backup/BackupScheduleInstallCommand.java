@@ -1,0 +1,433 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.context.NamedRepository;
+import io.raftkv.ctl.base.host.CommandOutcome;
+import io.raftkv.ctl.base.host.HostCommand;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.KeyFileOption;
+import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.service.repository.FileOwner;
+import io.raftkv.ctl.service.schedule.BackupSchedule;
+import io.raftkv.ctl.service.schedule.InstalledSchedules;
+import io.raftkv.ctl.service.schedule.ScheduleFiles;
+import io.raftkv.ctl.service.schedule.ScheduledJobKind;
+import io.raftkv.disk.LocalDisk;
+import io.raftkv.disk.TextFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code raftkvctl backup schedule install}. */
+@Command(
+        name = "install",
+        description = {
+            "Schedule regular backups of the cluster to a repository.",
+            "With any --keep-* option, the repository is also pruned after each backup.",
+            "With --copy-to, each backup is also copied to a second repository. A failed copy does not"
+                    + " affect the first repository.",
+            "With --drill, a separate schedule tests the newest backup with 'raftkvctl backup drill'.",
+            "If the machine was off at the scheduled time, systemd runs the backup after the next boot; cron does not.",
+            "Installing a schedule again replaces the old one.",
+            "If authentication is enabled, the schedule gets a dedicated token with the 'backup' role, unless you"
+                    + " specify --token-file.",
+            "For frequent, small backups, use '--incremental --full-every 1d --at hourly'."
+        },
+        footer = {
+            "raftkvctl backup schedule install --repo main --keep-last 3 --keep-daily 7 --drill monthly",
+            "# Hourly incremental backups, with one full backup per day",
+            "raftkvctl backup schedule install --repo main --at hourly --incremental --full-every 1d"
+        })
+final class BackupScheduleInstallCommand extends CtlCommand {
+    static final List<String> UNATTENDED = List.of("--quiet", "--no-input");
+
+    @Mixin
+    private ScheduleOptions schedule;
+
+    @Option(
+            names = "--at",
+            paramLabel = "WHEN",
+            description = "When to run, in systemd OnCalendar= format, e.g. '*-*-* 04:00'. With --cron, use a"
+                    + " five-field cron expression (default: every day at 04:00).")
+    private String at;
+
+    @Option(
+            names = "--user",
+            paramLabel = "USER",
+            defaultValue = "root",
+            description = "With --cron: the user that runs the backup.")
+    private String user;
+
+    @Option(
+            names = "--program",
+            paramLabel = "FILE",
+            defaultValue = "/usr/bin/raftkvctl",
+            description = "Path of the executable that the schedule runs.")
+    private Path program;
+
+    @Option(
+            names = "--metrics-dir",
+            paramLabel = "DIR",
+            description = "Directory of node_exporter's textfile collector.")
+    private Path metricsDirectory;
+
+    @Mixin
+    private KeyFileOption keyFile;
+
+    @Mixin
+    private DrillScheduleOptions drill;
+
+    @Mixin
+    private IncrementalOptions incremental;
+
+    @Mixin
+    private RateLimitOption rate;
+
+    @Mixin
+    private RetentionOptions keep;
+
+    @Mixin
+    private ScheduledCopies copies;
+
+    @Mixin
+    private ChangeOptions change;
+
+    private record Installed(String name, List<String> files, String when) {}
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        if (!schedule.isForThisMachine()) { // a package holds no secret, and its cluster may be out of reach
+            return install(invocation, ScheduleAccess.AS_GIVEN);
+        }
+        FileOwner owner = schedule.owner(invocation);
+        InstalledSchedules installed = schedule.installed();
+        ScheduleToken token = ScheduleToken.installed(installed, owner)
+                .orElse(ScheduleToken.of(invocation, installed.nameFor(owner), schedule.cron()));
+        return install(invocation, ScheduleAccess.choose(invocation, token));
+    }
+
+    private ExitCode install(Invocation invocation, ScheduleAccess access) throws IOException {
+        List<BackupSchedule> planned = planned(invocation, access);
+        Map<String, String> files = new TreeMap<>();
+        try {
+            planned.forEach(each -> files.putAll(schedule.cron() ? Map.of(each.crontab(), each.cron()) : each.units()));
+        } catch (IllegalArgumentException e) {
+            throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
+        }
+        Path directory = schedule.directory();
+        List<String> steps = new ArrayList<>();
+        access.own()
+                .filter(token -> access.isNew())
+                .ifPresent(token -> steps.add("create the non-expiring token " + token.name()
+                        + " with the backup role, and store it in " + token.file()));
+        files.keySet().forEach(name -> steps.add("write " + directory.resolve(name)));
+        List<String> timers = planned.stream()
+                .filter(BackupSchedule::isTimed)
+                .map(BackupSchedule::timer)
+                .toList();
+        List<String> outdated = outdated(invocation, planned);
+        outdated.forEach(name -> steps.add("remove " + directory.resolve(name)));
+        if (schedule.tellsSystemd()) {
+            steps.add("systemctl daemon-reload, enable --now " + String.join(" ", timers));
+        }
+        String when = planned.get(0).when();
+        Plan plan =
+                new Plan("Schedule backups of " + invocation.context().name() + ": " + when, steps, commands(planned));
+        String name =
+                schedule.cron() ? planned.get(0).crontab() : planned.get(0).service();
+        requireOwn(directory.resolve(name), files.get(name));
+        String cluster = BackupSchedule.clusterIn(files.get(name)).orElseThrow();
+        FileOwner owner = schedule.owner(invocation);
+        Optional<ScheduleToken> before = ScheduleToken.installed(schedule.installed(), owner);
+        if (schedule.isForThisMachine()) {
+            tryOut(invocation, planned.get(0), access);
+        }
+        if (!new Confirmation(invocation, change).permitsUnasked(plan)) {
+            access.warning().ifPresent(invocation::warn);
+            return ExitCode.OK;
+        }
+        schedule.requireWritable();
+        if (access.own().isPresent()) {
+            ScheduleToken token = access.own().get();
+            Optional<String> refusal = access.isNew() ? token.make(invocation.client()) : Optional.empty();
+            if (refusal.isPresent()) {
+                return install(invocation, ScheduleAccess.without(refusal.get(), false));
+            }
+            handOver(invocation, token, planned.get(0), cluster);
+        }
+        List<String> written = ScheduleFiles.write(new LocalDisk(), directory, files);
+        ScheduleFiles.remove(new LocalDisk(), directory, outdated);
+        if (schedule.tellsSystemd()) {
+            systemctl(invocation, "daemon-reload");
+            for (String timer : timers) {
+                systemctl(invocation, "enable", "--now", timer);
+            }
+        }
+        if (schedule.isForThisMachine()) {
+            schedule.otherKind("remove", owner)
+                    .ifPresent(command ->
+                            invocation.warn("there is another schedule for the same repository, so each backup runs"
+                                    + " twice; to remove the other schedule: " + command));
+        }
+        Report report = Report.of(
+                        "BackupScheduleInstalled", new Installed(planned.get(0).name(), written, when))
+                .names(written);
+        written.forEach(file -> report.line("wrote ", file));
+        invocation.print(report);
+        access.own()
+                .ifPresent(token -> invocation.say("the schedule uses the token " + token.name()
+                        + ", with the backup role, from " + token.file()));
+        access.warning().ifPresent(invocation::warn);
+        if (!ScheduleToken.isUsedByAll(schedule.installed(), owner, access.own())) {
+            invocation.warn("the drill schedule still uses its previous token; to update it, run this command"
+                    + " again with --drill");
+        }
+        boolean unused = schedule.isForThisMachine()
+                && before.isPresent()
+                && ScheduleToken.installed(schedule.installed(), owner).isEmpty();
+        return unused && !before.get().end(invocation, cluster) ? ExitCode.PARTIAL : ExitCode.OK;
+    }
+
+    private ScheduleTrial trial(Invocation invocation) {
+        return new ScheduleTrial(invocation.hosts().thisMachine(), schedule.cron() ? user : "root");
+    }
+
+    /** Changes nothing, so a token of its own is not there yet, or not for its user. */
+    private void tryOut(Invocation invocation, BackupSchedule backups, ScheduleAccess access) {
+        requireDirectory("--metrics-dir", metricsDirectory, "no metrics would be written");
+        requireDirectory("--drill-dir", drill.directory, "every drill would fail");
+        ScheduleTrial trial = trial(invocation);
+        if (access.own().isPresent()) {
+            trial.runWithoutToken(backups.commands().get(0));
+        } else {
+            trial.run(backups.commands().get(0));
+        }
+        trial.requireReadable(invocation.context().tls());
+        backups.copiedTo()
+                .ifPresent(second -> trial.look(
+                        program.toString(),
+                        "backup",
+                        "list",
+                        "--repo",
+                        second.address().text()));
+    }
+
+    /** Gives the token to the user of the schedule, and tries it. If that fails, no token is left without a schedule. */
+    private void handOver(Invocation invocation, ScheduleToken token, BackupSchedule backups, String cluster)
+            throws IOException {
+        ScheduleTrial trial = trial(invocation);
+        String before = Files.getOwner(token.file()).getName();
+        try {
+            token.handTo(trial.user());
+            trial.run(backups.commands().get(0));
+        } catch (IOException | CtlException e) {
+            if (ScheduleToken.installed(schedule.installed(), backups.repository())
+                    .isPresent()) {
+                token.handTo(before);
+            } else {
+                token.end(invocation, cluster);
+            }
+            throw e;
+        }
+    }
+
+    /** What made copies until now, if none are wanted any more. */
+    private List<String> outdated(Invocation invocation, List<BackupSchedule> planned) throws IOException {
+        if (planned.stream().anyMatch(each -> each.purpose() == ScheduledJobKind.COPY)) {
+            return List.of();
+        }
+        InstalledSchedules installed = schedule.installed();
+        return installed.of(schedule.owner(invocation)).stream()
+                .filter(each -> each.purpose() == ScheduledJobKind.COPY)
+                .flatMap(each -> installed.files(each).stream())
+                .toList();
+    }
+
+    /** Without its metrics, an alarm never exists, and nobody reads the warning of a run at night. */
+    private static void requireDirectory(String option, Path directory, String otherwise) {
+        if (directory != null && !Files.isDirectory(directory)) {
+            throw new CtlException(
+                    ExitCode.NOT_FOUND,
+                    option + ": there is no directory " + directory + ", so " + otherwise,
+                    "create the directory, or specify a different one");
+        }
+    }
+
+    /** A repository has one schedule per machine: overwriting it would silently end the backups of another cluster. */
+    private static void requireOwn(Path file, String planned) throws IOException {
+        String own = BackupSchedule.clusterIn(planned).orElseThrow();
+        Optional<String> other = Files.exists(file)
+                ? BackupSchedule.clusterIn(new String(TextFile.bytes(file), StandardCharsets.UTF_8))
+                        .filter(name -> !name.equals(own))
+                : Optional.empty();
+        if (other.isPresent()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    file + " already backs up " + other.get() + " into the same repository; nothing was changed",
+                    "create a separate repository for " + own
+                            + ": raftkvctl repo init; or remove the other schedule: raftkvctl backup"
+                            + " schedule remove");
+        }
+    }
+
+    private static List<String> commands(List<BackupSchedule> planned) {
+        return planned.stream()
+                .flatMap(each -> each.commands().stream()
+                        .map(words -> "runs " + String.join(" ", words) + ", at " + each.when()))
+                .toList();
+    }
+
+    /** Without a repository, or without the key that it needs, every run would fail. */
+    private Optional<Path> keyFile(Invocation invocation, NamedRepository location) throws IOException {
+        if (RepositoryOption.open(invocation, location).marker().keyId() == null) {
+            return location.keyFile();
+        }
+        Optional<Path> file = keyFile.file(invocation, location.keyFile());
+        if (file.isEmpty()) {
+            throw new CtlException(
+                    ExitCode.KEY_NEEDED, location.address() + " is encrypted, but no key was given", "--key-file FILE");
+        }
+        return file;
+    }
+
+    private List<BackupSchedule> planned(Invocation invocation, ScheduleAccess access) throws IOException {
+        NamedRepository location = schedule.repository().location(invocation);
+        String path = RepositoryOption.lasting(invocation, location.address()).text();
+        LastingOptions lasting = LastingOptions.of(invocation, access.own());
+        List<String> metrics = metricsDirectory == null
+                ? List.of()
+                : List.of(
+                        "--metrics-dir",
+                        metricsDirectory.toAbsolutePath().normalize().toString());
+        List<String> common = new ArrayList<>(lasting.cluster());
+        common.addAll(List.of("--repo", path));
+        common.addAll(lasting.access());
+        keyFile(invocation, location).ifPresent(file -> common.addAll(List.of("--key-file", file.toString())));
+        common.addAll(metrics);
+        List<String> create = new ArrayList<>(List.of(program.toString(), "backup", "create"));
+        create.addAll(common);
+        create.addAll(incremental.arguments());
+        create.addAll(rate.arguments());
+        create.add("--no-overlap");
+        create.addAll(UNATTENDED);
+        List<List<String>> commands = new ArrayList<>(List.of(create));
+        if (keep.isGiven()) {
+            commands.add(keep.command(invocation, program.toString(), lasting.cluster(), location));
+        }
+        Optional<FileOwner> second = copies.owner(invocation, location);
+        List<List<String>> copying = second.isEmpty()
+                ? List.of()
+                : copies.commands(invocation, program.toString(), lasting.cluster(), path, second.get(), keep, metrics);
+        if (schedule.cron()) {
+            commands.addAll(copying);
+        }
+        // Where clocks go forward at night, the times before four do not exist on that day.
+        String when = at != null ? at : schedule.cron() ? "0 4 * * *" : "*-*-* 04:00";
+        FileOwner owner = RepositoryOption.owner(invocation, location);
+        String name = schedule.installed().nameFor(owner);
+        if (schedule.installed().of(owner).isEmpty()) {
+            schedule.installed()
+                    .rivalOf(owner)
+                    .ifPresent(rival -> invocation.say(rival.address() + " already has the schedule named "
+                            + owner.name() + ", so the new schedule is named " + name
+                            + "; if that repository no longer exists: "
+                            + schedule.command("remove", rival.address().text(), schedule.cron())));
+        }
+        try {
+            List<BackupSchedule> planned = new ArrayList<>();
+            planned.add(new BackupSchedule(
+                    ScheduledJobKind.BACKUP,
+                    owner,
+                    second,
+                    name,
+                    schedule.requireTime(invocation, "--at", when),
+                    user,
+                    commands));
+            if (second.isPresent() && !schedule.cron()) {
+                planned.add(new BackupSchedule(ScheduledJobKind.COPY, owner, second, name, when, user, copying));
+            }
+            drill.when(schedule.cron()).ifPresent(drillWhen -> {
+                List<String> words = new ArrayList<>(List.of(program.toString(), "backup", "drill"));
+                words.addAll(drill.arguments());
+                words.addAll(common);
+                words.addAll(UNATTENDED);
+                planned.add(new BackupSchedule(
+                        ScheduledJobKind.DRILL,
+                        owner,
+                        Optional.empty(),
+                        name,
+                        schedule.requireTime(invocation, "--drill", drillWhen),
+                        user,
+                        List.of(words)));
+            });
+            return planned;
+        } catch (IllegalArgumentException e) {
+            throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
+        }
+    }
+
+    static void systemctl(Invocation invocation, String... arguments) {
+        List<String> words = new ArrayList<>(List.of("systemctl"));
+        words.addAll(List.of(arguments));
+        CommandOutcome outcome = invocation
+                .hosts()
+                .thisMachine()
+                .run(HostCommand.of(words.toArray(String[]::new)).asRoot(true));
+        if (!outcome.isSuccess()) {
+            throw new CtlException(
+                    ExitCode.PARTIAL,
+                    "the files were written, but " + String.join(" ", words) + " failed: "
+                            + outcome.errors().strip(),
+                    "fix the error, then run this command again");
+        }
+    }
+
+    /** When backups are restored to try them. */
+    static final class DrillScheduleOptions {
+        @Option(
+                names = "--drill",
+                paramLabel = "WHEN",
+                description = "Also schedule a test restore of the newest backup: 'monthly', 'weekly', or a time in"
+                        + " the same format as --at.")
+        private String when;
+
+        @Option(
+                names = "--drill-dir",
+                paramLabel = "DIR",
+                description = "Directory for the test restore. It needs enough disk space for all the data"
+                        + " (default: /var/tmp).")
+        private Path directory;
+
+        /** In the syntax of systemd or cron; empty if no drills are wanted. */
+        Optional<String> when(boolean cron) {
+            return Optional.ofNullable(when).map(given -> switch (given) {
+                case "monthly" -> cron ? "30 4 1 * *" : "*-*-01 04:30";
+                case "weekly" -> cron ? "30 4 * * 0" : "Sun *-*-* 04:30";
+                default -> given;
+            });
+        }
+
+        /** For {@code raftkvctl backup drill}. */
+        List<String> arguments() {
+            return directory == null
+                    ? List.of()
+                    : List.of(
+                            "--work-dir", directory.toAbsolutePath().normalize().toString());
+        }
+    }
+}

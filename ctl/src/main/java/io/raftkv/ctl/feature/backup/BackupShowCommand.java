@@ -1,0 +1,93 @@
+package io.raftkv.ctl.feature.backup;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.HumanSize;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.TextStyle;
+import io.raftkv.ctl.cli.BackupIdCompletions;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.service.repository.BackupChain;
+import io.raftkv.ctl.service.repository.BackupChains;
+import io.raftkv.ctl.service.repository.CatalogueEntry;
+import io.raftkv.ctl.service.repository.RecoveryPoint;
+import io.raftkv.ctl.service.repository.Repository;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkvctl backup show}. */
+@Command(
+        name = "show",
+        description = {
+            "Show a backup's catalog entry and its backup chain.",
+            "The chain consists of all backups that are required to restore this one. To restore any point"
+                    + " within the chain, use 'raftkvctl restore run ID' with --to-time or --to-index."
+        },
+        footer = {"raftkvctl backup show --repo main", "raftkvctl backup show b-20261217T020001Z --repo main"})
+final class BackupShowCommand extends CtlCommand {
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "ID",
+            completionCandidates = BackupIdCompletions.class,
+            defaultValue = Repository.LATEST,
+            description = "Backup ID (default: 'latest').")
+    private String id;
+
+    @Mixin
+    private RepositoryOption repository;
+
+    /**
+     * @param chain ids of what a restore reads, oldest first; none when it cannot be restored
+     * @param flaw why it cannot; {@code null} when it can
+     */
+    private record Shown(
+            @JsonUnwrapped CatalogueEntry entry,
+            List<String> chain,
+            RecoveryPoint from,
+            RecoveryPoint to,
+            String flaw) {}
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        Repository opened = repository.open(invocation);
+        CatalogueEntry entry = opened.require(id);
+        BackupChains chains = BackupChains.of(opened.present());
+        Optional<BackupChain> chain = chains.chain(entry.id());
+        String flaw =
+                chain.isPresent() ? null : chains.flaw(entry.id()).orElse("its archive is missing or was changed");
+        List<String> ids = chain.map(BackupChain::archives).orElse(List.of()).stream()
+                .map(CatalogueEntry::id)
+                .toList();
+        Shown shown = new Shown(
+                entry,
+                ids,
+                chain.map(BackupChain::firstPoint).orElse(null),
+                chain.map(BackupChain::lastPoint).orElse(null),
+                flaw);
+        Report report = BackupListReport.of(entry, Report.of("Backup", shown)).name(entry.id());
+        chain.ifPresentOrElse(
+                whole -> report.line("chain       ", words(whole))
+                        .line("            from ", whole.firstPoint().words())
+                        .line("            to   ", whole.lastPoint().words()),
+                () -> report.line("chain       ", Cell.of("BROKEN: " + flaw, TextStyle.BAD)));
+        invocation.print(report);
+        return ExitCode.OK;
+    }
+
+    private static String words(BackupChain chain) {
+        int count = chain.archives().size();
+        return count
+                + (count == 1 ? " archive, " : " archives, ")
+                + HumanSize.of(chain.sizeBytes())
+                + (chain.firstPoint().index() == chain.lastPoint().index()
+                        ? ""
+                        : ": any point in between can be restored");
+    }
+}

@@ -1,0 +1,315 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.context.NamedRepository;
+import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.TextStyle;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.service.repository.CatalogueEntry;
+import io.raftkv.ctl.service.repository.LastBackupRun;
+import io.raftkv.ctl.service.repository.LastClusterDrills;
+import io.raftkv.ctl.service.repository.RecordedDrill;
+import io.raftkv.ctl.service.repository.Repository;
+import io.raftkv.ctl.service.repository.RepositoryLockFile;
+import io.raftkv.ctl.service.repository.RepositoryLockHolder;
+import io.raftkv.ctl.service.schedule.ScheduledRuns;
+import io.raftkv.util.ProblemWords;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code raftkvctl backup status}. */
+@Command(
+        name = "status",
+        description = {
+            "Show the age of the last backup, last verified backup and last drill.",
+            "The output includes the result of the last run and the processes that are using the repository.",
+            "Exits with code 10 if the newest backup cannot be restored, for example because its parent"
+                    + " backup is missing.",
+            "Use --max-age for monitoring: the command exits with code 10 if the last verified backup is too old or"
+                    + " does not exist. If the context has a cluster ID, only that cluster is checked. Otherwise,"
+                    + " every cluster in the repository is checked.",
+            "If a schedule on this machine copies the backups into a second repository, that repository"
+                    + " is shown and checked too.",
+            "A drill is a test restore. With --max-drill-age, the most recent drill must have succeeded within that"
+                    + " time. Otherwise, the command exits with code 10."
+        },
+        footer = {
+            "raftkvctl backup status --repo main",
+            "raftkvctl backup status --repo main --max-age 26h --max-drill-age 35d"
+        })
+final class BackupStatusCommand extends CtlCommand {
+    /** The clocks of two machines are never quite the same. */
+    static final long CLOCKS_DIFFER_SECONDS = 60;
+
+    @Option(
+            names = "--max-age",
+            paramLabel = "TIME",
+            description = "Maximum age of the last verified backup, e.g. 26h.")
+    private String maxAge;
+
+    @Option(
+            names = "--max-drill-age",
+            paramLabel = "TIME",
+            description = "Maximum age of the last successful drill, e.g. 35d.")
+    private String maxDrillAge;
+
+    @Mixin
+    private RepositoryOption repository;
+
+    /** @param ageSeconds negative for a date in the future: then nobody knows how old it is */
+    private record Point(String id, long atMillis, long ageSeconds) {
+        boolean isWithin(Duration limit) {
+            return ageSeconds >= 0 && ageSeconds <= limit.toSeconds();
+        }
+    }
+
+    /** A failed drill that no successful one followed. */
+    private record FailedDrill(String id, long atMillis, long ageSeconds, String problem) {}
+
+    /** @param lastVerified {@code null} when there is none */
+    private record StaleCluster(String clusterId, Point lastVerified) {}
+
+    /**
+     * Another repository that gets each backup.
+     *
+     * @param lastVerified {@code null} when there is none, or when nobody knows
+     * @param problem why nobody knows; {@code null} when it answers
+     */
+    private record Copies(String repository, Point lastVerified, String problem, boolean fresh) {
+        Cell words() {
+            String words = repository + ", "
+                    + (problem == null ? BackupStatusCommand.words(lastVerified) : "unknown: " + problem);
+            return fresh ? Cell.of(words) : Cell.of(words + (problem == null ? "  TOO OLD" : ""), TextStyle.BAD);
+        }
+    }
+
+    /** @param pid {@code null} while the lock is being written */
+    private record Running(String operation, String user, String host, Long pid, long sinceMillis) {
+        static Running of(RepositoryLockHolder holder) {
+            Long pid = holder.process() == null ? null : holder.process().pid();
+            return new Running(holder.operation(), holder.user(), holder.host(), pid, holder.sinceMillis());
+        }
+    }
+
+    /** @param lost why the newest backup of a cluster cannot be restored, by its id */
+    private record Status(
+            String repository,
+            Point last,
+            Point lastVerified,
+            List<StaleCluster> staleClusters,
+            Point lastDrill,
+            FailedDrill failedDrill,
+            LastBackupRun lastRun,
+            List<Running> running,
+            List<Copies> copies,
+            Map<String, String> lost,
+            boolean fresh,
+            boolean drillFresh) {}
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        Optional<Duration> limit = limit("--max-age", maxAge);
+        Optional<Duration> drillLimit = limit("--max-drill-age", maxDrillAge);
+        NamedRepository location = repository.location(invocation);
+        Repository opened = RepositoryOption.open(invocation, location);
+        Instant now = Instant.now();
+        Optional<String> pinned = invocation.pinnedCluster();
+        List<CatalogueEntry> entries = opened.present().stream()
+                .filter(entry -> pinned.isEmpty() || pinned.get().equals(entry.clusterId()))
+                .toList();
+        List<CatalogueEntry> proven = opened.proven().stream()
+                .filter(entry -> pinned.isEmpty() || pinned.get().equals(entry.clusterId()))
+                .toList();
+        Point last = newest(entries, now);
+        Point verified = newest(proven, now);
+        LastClusterDrills drills = opened.lastDrills().of(pinned);
+        Point drill = point(drills.good(), now);
+        FailedDrill failed = failedSince(drill, drills.failed(), now);
+        LastBackupRun run = opened.lastRun().orElse(null);
+        List<RepositoryLockHolder> holders = opened.holders().stream()
+                .filter(held -> !held.stale())
+                .map(RepositoryLockFile::holder)
+                .toList();
+        List<Running> running = holders.stream().map(Running::of).toList();
+        List<String> clusters = opened.catalogue().entries().stream()
+                .map(CatalogueEntry::clusterId)
+                .filter(cluster -> pinned.isEmpty() || pinned.get().equals(cluster))
+                .distinct()
+                .toList();
+        List<StaleCluster> stale =
+                limit.map(age -> stale(clusters, proven, age, now)).orElse(List.of());
+        boolean fresh = limit.isEmpty() || verified != null && stale.isEmpty();
+        boolean drillFresh =
+                drillLimit.isEmpty() || drill != null && failed == null && drill.isWithin(drillLimit.get());
+        Map<String, String> lost = lost(opened, clusters);
+        List<Copies> copies = new ArrayList<>();
+        for (NamedRepository second :
+                ScheduledRuns.copyTargets(invocation.environment(), RepositoryOption.owner(invocation, location))) {
+            copies.add(copies(invocation, second, clusters, limit, now));
+        }
+        Report report = Report.of(
+                        "BackupStatus",
+                        new Status(
+                                opened.location(),
+                                last,
+                                verified,
+                                stale,
+                                drill,
+                                failed,
+                                run,
+                                running,
+                                copies,
+                                lost,
+                                fresh,
+                                drillFresh))
+                .line("last backup     ", words(last))
+                .line(
+                        "last verified   ",
+                        fresh ? words(verified) : Cell.of(words(verified) + tooOld(stale, verified), TextStyle.BAD))
+                .line(
+                        "last drill      ",
+                        drillFresh || failed != null
+                                ? words(drill)
+                                : Cell.of(words(drill) + tooOld(List.of(), drill), TextStyle.BAD));
+        lost.forEach((id, why) -> report.line(
+                "unrestorable    ",
+                Cell.of(id + ": " + why + ". Create a new backup: raftkvctl backup create", TextStyle.BAD)));
+        copies.forEach(each -> report.line("copied to       ", each.words()));
+        if (failed != null) {
+            report.line(
+                    "failed drill    ",
+                    Cell.of(words(new Point(failed.id(), failed.atMillis(), failed.ageSeconds())), TextStyle.BAD),
+                    ": " + failed.problem());
+        }
+        if (run != null) {
+            report.line(
+                    "last run        ",
+                    BackupListReport.age(run.endedMillis(), now) + " ago, exit " + run.exitCode()
+                            + (run.problem() == null ? "" : ": " + run.problem()));
+        }
+        holders.forEach(holder -> report.line("running         ", holder.words(now)));
+        invocation.print(report);
+        return fresh && drillFresh && lost.isEmpty() && copies.stream().allMatch(Copies::fresh)
+                ? ExitCode.OK
+                : ExitCode.UNHEALTHY;
+    }
+
+    /** The next backup begins anew by itself, but until then an emergency finds less than the catalogue promises. */
+    private static Map<String, String> lost(Repository repository, List<String> clusters) throws IOException {
+        Map<String, String> flaws = repository.flaws();
+        Map<String, String> lost = new TreeMap<>();
+        for (String cluster : clusters) {
+            CatalogueEntry.newest(repository.ofCluster(cluster))
+                    .map(CatalogueEntry::id)
+                    .filter(flaws::containsKey)
+                    .ifPresent(id -> lost.put(id, flaws.get(id)));
+        }
+        return lost;
+    }
+
+    /** What goes wrong there says nothing about the first repository. */
+    private static Copies copies(
+            Invocation invocation,
+            NamedRepository second,
+            List<String> clusters,
+            Optional<Duration> limit,
+            Instant now) {
+        try {
+            List<CatalogueEntry> proven = RepositoryOption.open(invocation, second).proven().stream()
+                    .filter(entry -> clusters.contains(entry.clusterId()))
+                    .toList();
+            boolean fresh =
+                    limit.isEmpty() || stale(clusters, proven, limit.get(), now).isEmpty();
+            return new Copies(second.name(), newest(proven, now), null, fresh);
+        } catch (IOException | CtlException e) {
+            return new Copies(second.name(), null, ProblemWords.of(e), limit.isEmpty());
+        }
+    }
+
+    /** Each cluster in the repository is judged: the backups of one say nothing about those of another. */
+    private static List<StaleCluster> stale(
+            List<String> clusters, List<CatalogueEntry> proven, Duration limit, Instant now) {
+        return clusters.stream()
+                .map(cluster -> new StaleCluster(
+                        cluster,
+                        newest(
+                                proven.stream()
+                                        .filter(entry -> entry.clusterId().equals(cluster))
+                                        .toList(),
+                                now)))
+                .filter(cluster -> cluster.lastVerified() == null
+                        || !cluster.lastVerified().isWithin(limit))
+                .toList();
+    }
+
+    /** Names a cluster only if its verdict is not about the newest backup of all. */
+    private static String tooOld(List<StaleCluster> stale, Point newest) {
+        return (newest != null && newest.ageSeconds() < 0 ? "" : "  TOO OLD")
+                + stale.stream()
+                        .filter(each -> !Objects.equals(each.lastVerified(), newest))
+                        .map(each -> "; cluster " + each.clusterId() + ": " + words(each.lastVerified()))
+                        .collect(Collectors.joining());
+    }
+
+    private static Optional<Duration> limit(String option, String given) {
+        try {
+            return Optional.ofNullable(given).map(HumanDuration::parse);
+        } catch (IllegalArgumentException e) {
+            throw new CtlException(ExitCode.USAGE, option + ": " + e.getMessage(), null, e);
+        }
+    }
+
+    /** The age is that of the data: a verification does not make it younger. */
+    private static Point newest(List<CatalogueEntry> entries, Instant now) {
+        return CatalogueEntry.newest(entries)
+                .map(entry -> point(entry.id(), entry.createdMillis(), now))
+                .orElse(null);
+    }
+
+    private static Point point(RecordedDrill drill, Instant now) {
+        return drill == null ? null : point(drill.backup(), drill.outcome().atMillis(), now);
+    }
+
+    private static FailedDrill failedSince(Point good, RecordedDrill drill, Instant now) {
+        if (drill == null || good != null && good.atMillis() >= drill.outcome().atMillis()) {
+            return null;
+        }
+        Point point = point(drill, now);
+        return new FailedDrill(
+                point.id(),
+                point.atMillis(),
+                point.ageSeconds(),
+                drill.outcome().problem());
+    }
+
+    private static Point point(String id, long millis, Instant now) {
+        long age = Duration.between(Instant.ofEpochMilli(millis), now).toSeconds();
+        return new Point(id, millis, age < 0 && age >= -CLOCKS_DIFFER_SECONDS ? 0 : age);
+    }
+
+    private static String words(Point point) {
+        if (point == null) {
+            return "never";
+        }
+        return point.ageSeconds() < 0
+                ? "dated " + HumanDuration.of(Duration.ofSeconds(-point.ageSeconds())) + " in the future  " + point.id()
+                        + "  (a clock is or was wrong, so the backup's age is unknown)"
+                : HumanDuration.of(Duration.ofSeconds(point.ageSeconds())) + " ago  " + point.id();
+    }
+}

@@ -1,0 +1,123 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.backup.BackupVerifier;
+import io.raftkv.backup.VerifiedBackup;
+import io.raftkv.ctl.base.context.HomePath;
+import io.raftkv.ctl.base.context.NamedRepository;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.cli.BackupIdCompletions;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.KeyFileOption;
+import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.cli.StepProgress;
+import io.raftkv.ctl.service.repository.BackupChainLimit;
+import io.raftkv.ctl.service.repository.BackupId;
+import io.raftkv.ctl.service.repository.CatalogueEntry;
+import io.raftkv.ctl.service.repository.Repository;
+import io.raftkv.ctl.service.repository.RepositoryLock;
+import io.raftkv.ctl.service.repository.RepositoryVerifier;
+import io.raftkv.disk.LocalDisk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkvctl backup verify}. */
+@Command(
+        name = "verify",
+        description = {
+            "Verify a backup and show what it would restore.",
+            "For a backup in a repository, specify its ID or 'latest'. The archive's checksum is compared with the"
+                    + " catalog. This check does not require the encryption key. With --read-data, the archive is"
+                    + " also unpacked. The result is recorded in the catalog.",
+            "A FILE is always unpacked. It can also be a plain tar archive of 'snapshots/' or of a data directory."
+                    + " No running cluster is required.",
+            "Exits with code 11 if the archive is not safe to restore."
+        },
+        footer = {
+            "raftkvctl backup verify latest --repo main --read-data --chain",
+            "raftkvctl backup verify /var/backups/raftkv/before-upgrade.tar.gz"
+        })
+final class BackupVerifyCommand extends CtlCommand {
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "ID|FILE",
+            completionCandidates = BackupIdCompletions.class,
+            description = "A backup ID from a repository, 'latest' (the default), or a file.")
+    private String what;
+
+    @Option(names = "--read-data", description = "Also unpack the archive and compare its contents with its manifest.")
+    private boolean readData;
+
+    @Option(
+            names = "--chain",
+            description = "For an incremental backup in a repository, also verify the backups that it depends on.")
+    private boolean chain;
+
+    @Mixin
+    private RepositoryOption repository;
+
+    @Mixin
+    private KeyFileOption keyFile;
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        if (isInRepository()) {
+            verifyInRepository(invocation, what == null ? Repository.LATEST : what);
+            return ExitCode.OK;
+        }
+        Path archive = HomePath.of(what);
+        Optional<Path> configured = RepositoryOption.keyFileFor(invocation, archive);
+        keyFile.requireEncrypted(configured, List.of(archive));
+        VerifiedBackup verified;
+        try (StepProgress progress = new StepProgress(invocation.output())) {
+            verified = new BackupVerifier(new LocalDisk(), keyFile.key(invocation, configured))
+                    .verify(archive, progress.step("verify"));
+        }
+        invocation.print(BackupReport.verified(verified));
+        return ExitCode.OK;
+    }
+
+    private boolean isInRepository() {
+        return what == null || what.equals(Repository.LATEST) || BackupId.isMeantBy(what) || repository.isGiven();
+    }
+
+    private void verifyInRepository(Invocation invocation, String id) throws IOException {
+        NamedRepository location = repository.location(invocation);
+        Repository opened = RepositoryOption.open(invocation, location);
+        CatalogueEntry entry = opened.require(id);
+        CatalogueEntry proven = entry;
+        try (RepositoryLock lock = opened.lockShared("backup verify", invocation.output()::remark);
+                StepProgress progress = new StepProgress(invocation.output())) {
+            RepositoryVerifier proof = new RepositoryVerifier(opened, lock, new LocalDisk(), Clock.systemUTC());
+            for (CatalogueEntry each : wanted(opened, entry)) {
+                keyFile.requireNeeded(location, each);
+                proven = readData
+                        ? proof.proveContents(
+                                each, keyFile.key(invocation, location.keyFile()), progress.step(each.id()))
+                        : proof.proveBytes(each, progress.step(each.id()));
+            }
+        }
+        invocation.print(
+                BackupListReport.of(proven, Report.of("BackupVerified", proven)).name(proven.id()));
+    }
+
+    /**
+     * Oldest first, so that the last one is the backup that was asked for. Known damage is checked again, not assumed.
+     */
+    private List<CatalogueEntry> wanted(Repository opened, CatalogueEntry entry) throws IOException {
+        List<CatalogueEntry> wanted = new ArrayList<>(List.of(entry));
+        while (chain && wanted.get(0).continues().isPresent() && wanted.size() <= BackupChainLimit.LENGTH_MAX) {
+            wanted.add(0, opened.require(wanted.get(0).parent()));
+        }
+        return wanted;
+    }
+}

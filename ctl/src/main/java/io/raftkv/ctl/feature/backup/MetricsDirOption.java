@@ -1,0 +1,33 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.ctl.base.output.Output;
+import io.raftkv.util.ProblemWords;
+import java.io.IOException;
+import java.nio.file.Path;
+import picocli.CommandLine.Option;
+
+/** Where a command writes its metrics when it ends. The result counts, whether they can be written or not. */
+final class MetricsDirOption {
+    @Option(
+            names = "--metrics-dir",
+            paramLabel = "DIR",
+            description = "With a repository: write backup metrics to this directory for node_exporter's"
+                    + " textfile collector.")
+    Path directory;
+
+    @FunctionalInterface
+    interface Figures {
+        void writeInto(Path directory) throws IOException;
+    }
+
+    void leave(Output output, Figures figures) {
+        if (directory == null) {
+            return;
+        }
+        try {
+            figures.writeInto(directory);
+        } catch (IOException | RuntimeException e) {
+            output.warn("--metrics-dir: the metrics were not written: " + ProblemWords.of(e));
+        }
+    }
+}

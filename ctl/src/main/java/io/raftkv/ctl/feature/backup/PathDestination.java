@@ -1,0 +1,83 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.backup.BackupKey;
+import io.raftkv.backup.BackupWriter;
+import io.raftkv.backup.UnfinishedArchive;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Output;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.cli.StepProgress;
+import io.raftkv.ctl.service.backup.BackupDirectories;
+import io.raftkv.ctl.service.repository.DirectoryStorage;
+import io.raftkv.ctl.service.repository.OpenArchive;
+import io.raftkv.ctl.service.repository.Repository;
+import io.raftkv.disk.LocalDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** One file, outside any repository. */
+record PathDestination(Path archive, Optional<BackupKey> key, Output output) implements BackupDestination {
+
+    /** @param given a file, or a directory to put one into */
+    static PathDestination of(Path given, Optional<BackupKey> key, Output output) {
+        Path path = given.toAbsolutePath().normalize();
+        if (Files.isDirectory(path)) {
+            String name = BackupWriter.topName(Clock.systemUTC().instant());
+            return new PathDestination(path.resolve(name + (key.isPresent() ? ".tar.gz.enc" : ".tar.gz")), key, output);
+        }
+        if (!Files.isDirectory(path.getParent())) {
+            throw new CtlException(ExitCode.USAGE, "there is no directory " + path.getParent());
+        }
+        return new PathDestination(path, key, output);
+    }
+
+    @Override
+    public String words() {
+        return archive.toString();
+    }
+
+    @Override
+    public boolean replaces() {
+        return Files.exists(archive);
+    }
+
+    @Override
+    public void requireReady() throws IOException {
+        Path directory = archive.getParent();
+        BackupDirectories.requireWritable(directory);
+        DirectoryStorage around = DirectoryStorage.of(directory, output::warn);
+        if (!Repository.isIn(around)) {
+            return;
+        }
+        if (key.isEmpty() && Repository.open(around).marker().keyId() != null) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    directory + " is an encrypted repository, and this file would not be encrypted",
+                    "--repo " + directory);
+        }
+        output.warn(directory + " is a repository, but this file will not be in its catalog, so it will not be listed,"
+                + " pruned or used for incremental backups; to back up to the repository, use --repo "
+                + directory);
+    }
+
+    @Override
+    public Report make(
+            BackupOrigin origin, Optional<IncrementalRequest> continuing, Supplier<String> node, StepProgress progress)
+            throws IOException {
+        LocalDisk disk = new LocalDisk();
+        BackupProcedure procedure = new BackupProcedure(disk, Clock.systemUTC(), key);
+        try (UnfinishedArchive unfinished = UnfinishedArchive.of(disk, archive)) {
+            BackupResult result = procedure.run(origin, unfinished.file(), progress::step);
+            unfinished.publish();
+            if (key.isEmpty() && OpenArchive.is(archive, archive.getParent())) {
+                output.warn(OpenArchive.warning(archive.toString()));
+            }
+            return BackupReport.created(archive, result, node.get());
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanSize;
+import io.raftkv.util.Check;
+import java.util.List;
+import picocli.CommandLine.Option;
+
+/** How fast data may be read from a node, to spare networks and disks that others need. */
+final class RateLimitOption {
+    private static final long KIBIBYTE = 1024;
+    /** What an agent takes. */
+    private static final long KIBIBYTES_MAX = 99_999_999;
+
+    @Option(
+            names = "--rate",
+            paramLabel = "SIZE",
+            description =
+                    "Limit the read rate to SIZE per second, e.g. 20MiB. Client requests always" + " have priority.")
+    private String rate;
+
+    boolean isGiven() {
+        return rate != null;
+    }
+
+    /** 0 for no limit. */
+    int kibibytesPerSecond() {
+        if (rate == null) {
+            return 0;
+        }
+        long kibibytes;
+        try {
+            Check.argument(!rate.strip().matches(".*[KMG]b/s"), "'%s' is in bits; specify bytes, such as 20MB/s", rate);
+            kibibytes = HumanSize.parse(rate.strip().replaceFirst("(?i)/s$", "")) / KIBIBYTE;
+        } catch (IllegalArgumentException e) {
+            throw new CtlException(ExitCode.USAGE, "--rate: " + e.getMessage(), null, e);
+        }
+        if (kibibytes < 1 || kibibytes > KIBIBYTES_MAX) {
+            throw new CtlException(ExitCode.USAGE, "--rate: " + rate + " is not between 1KiB and 95TiB per second");
+        }
+        return (int) kibibytes;
+    }
+
+    /** As it would be given again. */
+    List<String> arguments() {
+        kibibytesPerSecond();
+        return rate == null ? List.of() : List.of("--rate", rate);
+    }
+}

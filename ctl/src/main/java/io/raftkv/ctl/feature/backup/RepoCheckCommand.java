@@ -1,0 +1,226 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.backup.BackupInvalidException;
+import io.raftkv.backup.BackupKey;
+import io.raftkv.ctl.base.context.NamedRepository;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.TextStyle;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.KeyFileOption;
+import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.cli.StepProgress;
+import io.raftkv.ctl.service.repository.CatalogRebuilder;
+import io.raftkv.ctl.service.repository.CatalogRepairResult;
+import io.raftkv.ctl.service.repository.CatalogueEntry;
+import io.raftkv.ctl.service.repository.Repository;
+import io.raftkv.ctl.service.repository.RepositoryCheck;
+import io.raftkv.ctl.service.repository.RepositoryIssue;
+import io.raftkv.ctl.service.repository.RepositoryLock;
+import io.raftkv.ctl.service.repository.RepositoryVerifier;
+import io.raftkv.disk.LocalDisk;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code raftkvctl repo check}. */
+@Command(
+        name = "check",
+        description = {
+            "Compare a repository's catalog with its archives.",
+            "The check reports archives that are missing, uncataloged, modified or unfinished. With"
+                    + " --rebuild, the catalog is repaired to match the archives. Archives are never modified.",
+            "Exits with code 11 if a problem was found and not repaired. Unrelated files are reported"
+                    + " but not changed."
+        },
+        footer = {"raftkvctl repo check --repo main --read-data", "raftkvctl repo check --repo main --rebuild"})
+final class RepoCheckCommand extends CtlCommand {
+    @Mixin
+    private RepositoryOption repository;
+
+    @Mixin
+    private KeyFileOption keyFile;
+
+    @Option(
+            names = "--read-data",
+            description = "Also unpack and verify every archive, as 'raftkvctl backup verify --read-data' does.")
+    private boolean readData;
+
+    @Option(
+            names = "--rebuild",
+            description = "Repair the catalog: verify and add uncataloged archives, and remove entries whose"
+                    + " archive is missing.")
+    private boolean rebuild;
+
+    @Mixin
+    private ChangeOptions change;
+
+    private record Found(String kind, String name, String words, boolean problem, boolean repaired) {}
+
+    private record Checked(String repository, int backups, List<Found> differences, Locks locks) {}
+
+    /**
+     * @param lockForMillis how long each backup is
+     * @param latest the newest backup; {@code null} when there is none
+     * @param latestUntil {@code null} when it can be deleted
+     */
+    private record Locks(long lockForMillis, String latest, String latestUntil) {
+        /** @return {@code null} where backups are not locked */
+        static Locks of(Repository opened) throws IOException {
+            Optional<Duration> lockFor = opened.lockFor();
+            if (lockFor.isEmpty()) {
+                return null;
+            }
+            Optional<CatalogueEntry> latest = opened.catalogue().latest();
+            Instant until = latest.isEmpty()
+                    ? null
+                    : opened.lockedUntil(List.of(latest.get())).get(latest.get().id());
+            return new Locks(
+                    lockFor.get().toMillis(),
+                    latest.map(CatalogueEntry::id).orElse(null),
+                    until == null ? null : until.toString());
+        }
+
+        String words() {
+            return "each backup is locked for " + HumanDuration.of(Duration.ofMillis(lockForMillis))
+                    + (latestUntil == null ? "" : "; " + latest + " until " + latestUntil);
+        }
+    }
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        NamedRepository location = repository.location(invocation);
+        Repository opened = rebuild && !change.dryRun()
+                ? Repository.openOrRepair(
+                        RepositoryOption.storage(invocation, location.address()), invocation.output()::remark)
+                : RepositoryOption.open(invocation, location);
+        Optional<BackupKey> key = readData || rebuild ? keyFile.key(invocation, location.keyFile()) : Optional.empty();
+        List<Found> found;
+        int backups;
+        Locks locks;
+        try (RepositoryLock lock = rebuild
+                ? opened.lockAlone("repo check --rebuild", invocation.output()::remark)
+                : opened.lockShared("repo check", invocation.output()::remark)) {
+            if (readData) {
+                readAll(invocation, opened, lock, key, location);
+            }
+            List<RepositoryIssue> differences = new RepositoryCheck(opened).run();
+            if (rebuild && !mayRebuild(invocation, opened, differences)) {
+                return ExitCode.OK;
+            }
+            found = rebuild
+                    ? repaired(invocation, opened, lock, key, location.isEncrypted(), differences)
+                    : told(differences);
+            backups = opened.catalogue().entries().size();
+            locks = Locks.of(opened);
+        }
+        invocation.print(report(opened, backups, found, locks));
+        boolean open = found.stream().anyMatch(each -> each.problem() && !each.repaired());
+        return open ? ExitCode.DAMAGED : ExitCode.OK;
+    }
+
+    /** What is damaged is in the catalogue afterwards, and so among the differences. */
+    private void readAll(
+            Invocation invocation,
+            Repository opened,
+            RepositoryLock lock,
+            Optional<BackupKey> key,
+            NamedRepository location)
+            throws IOException {
+        RepositoryVerifier proof = new RepositoryVerifier(opened, lock, new LocalDisk(), Clock.systemUTC());
+        for (CatalogueEntry entry : opened.catalogue().entries()) {
+            keyFile.requireNeeded(location, entry);
+            try (StepProgress progress = new StepProgress(invocation.output())) {
+                proof.proveContents(entry, key, progress.step(entry.id()));
+            } catch (BackupInvalidException e) {
+                invocation.warn(e.getMessage());
+            }
+        }
+    }
+
+    private boolean mayRebuild(Invocation invocation, Repository opened, List<RepositoryIssue> differences)
+            throws IOException {
+        if (differences.stream().noneMatch(each -> each.kind().isProblem())) {
+            return true;
+        }
+        Plan plan = new Plan(
+                "Rebuild the catalog of " + opened.location() + " from its archives",
+                differences.stream()
+                        .filter(each -> each.kind().isProblem())
+                        .map(each -> each.name() + ": " + each.kind().words())
+                        .toList(),
+                List.of("archives are read but not changed; entries without an archive are removed"));
+        return new Confirmation(invocation, change).permits(plan, null);
+    }
+
+    private static List<Found> told(List<RepositoryIssue> differences) {
+        return differences.stream()
+                .map(each -> new Found(
+                        each.kind().name(),
+                        each.name(),
+                        each.kind().words(),
+                        each.kind().isProblem(),
+                        false))
+                .toList();
+    }
+
+    private static List<Found> repaired(
+            Invocation invocation,
+            Repository opened,
+            RepositoryLock lock,
+            Optional<BackupKey> key,
+            boolean encrypted,
+            List<RepositoryIssue> differences)
+            throws IOException {
+        CatalogRebuilder repairs = new CatalogRebuilder(opened, lock, new LocalDisk(), Clock.systemUTC(), encrypted);
+        List<Found> found = new ArrayList<>();
+        for (RepositoryIssue each : differences) {
+            try (StepProgress progress = new StepProgress(invocation.output())) {
+                CatalogRepairResult repair = repairs.repair(each, key, () -> progress.step(each.name()));
+                found.add(new Found(
+                        each.kind().name(),
+                        each.name(),
+                        repair.words(),
+                        each.kind().isProblem(),
+                        repair.repaired()));
+            }
+        }
+        return found;
+    }
+
+    private static Report report(Repository opened, int backups, List<Found> found, Locks locks) {
+        Report report = Report.of("RepositoryChecked", new Checked(opened.location(), backups, found, locks));
+        for (Found each : found) {
+            TextStyle style = each.repaired() ? TextStyle.GOOD : each.problem() ? TextStyle.BAD : TextStyle.FAINT;
+            report.line(
+                    Cell.of(each.repaired() ? "✓ " : each.problem() ? "✗ " : "- ", style),
+                    each.name(),
+                    "  ",
+                    each.words());
+        }
+        if (locks != null) {
+            report.line(locks.words());
+        }
+        long open = found.stream()
+                .filter(each -> each.problem() && !each.repaired())
+                .count();
+        return report.line(
+                        backups,
+                        backups == 1 ? " backup, " : " backups, ",
+                        open == 0 ? "no problems" : open + (open == 1 ? " problem" : " problems"))
+                .names(found.stream().map(Found::name).toList());
+    }
+}

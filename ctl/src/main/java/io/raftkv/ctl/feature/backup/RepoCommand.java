@@ -1,0 +1,232 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.backup.BackupKey;
+import io.raftkv.ctl.base.context.ContextFile;
+import io.raftkv.ctl.base.context.NamedRepository;
+import io.raftkv.ctl.base.context.RepositoryAddress;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.GroupCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.feature.backup.RepoCommand.RepoInitCommand;
+import io.raftkv.ctl.feature.backup.RepoCommand.RepoUnlockCommand;
+import io.raftkv.ctl.service.repository.Repository;
+import io.raftkv.ctl.service.repository.RepositoryLockFile;
+import io.raftkv.disk.LocalDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkvctl repo}. */
+@Command(
+        name = "repo",
+        description = "Create and maintain backup repositories.",
+        subcommands = {RepoInitCommand.class, RepoCheckCommand.class, RepoKeyCommand.class, RepoUnlockCommand.class})
+public final class RepoCommand extends GroupCommand {
+    /** {@code raftkvctl repo init}. */
+    @Command(
+            name = "init",
+            description = {
+                "Create a backup repository in a new or empty directory.",
+                "With --name, commands on this machine can use that name instead of the directory."
+            },
+            footer = {
+                "raftkvctl repo init /mnt/backup/raftkv --name main",
+                "raftkvctl repo init /mnt/backup/raftkv --encrypt --key-file /etc/raftkvctl/backup.key",
+                "raftkvctl repo init 's3://example-backups/raftkv?profile=raftkv' --name offsite --lock-for 30d"
+            })
+    static final class RepoInitCommand extends CtlCommand {
+        private static final Duration LOCK_MAX = Duration.ofDays(3650);
+
+        @Parameters(
+                paramLabel = "DIR",
+                description = "Directory or URL of the repository. Use a separate mount, ideally from another machine.")
+        private String place;
+
+        @Option(
+                names = "--name",
+                paramLabel = "NAME",
+                description = "Add the repository to the context file under this name.")
+        private String name;
+
+        @Option(
+                names = "--encrypt",
+                description = "Encrypt all backups in the repository. Creates the key file if it does not exist.")
+        private boolean encrypt;
+
+        @Option(
+                names = "--key-file",
+                paramLabel = "FILE",
+                description = "Encryption key file, which must be outside the repository. Keep a copy in a"
+                        + " separate location.")
+        private Path keyFile;
+
+        @Option(
+                names = "--lock-for",
+                paramLabel = "TIME",
+                description = "Protect each backup with S3 Object Lock for this long, e.g. 30d. Not even the bucket"
+                        + " owner can delete a locked backup. This cannot be undone.")
+        private String lockFor;
+
+        private record Initialised(String path, String repositoryId, String name, String keyId, Long lockForMillis) {}
+
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            RepositoryAddress address = RepositoryOption.address(place);
+            Optional<Duration> lock = lockFor();
+            Optional<Path> keyPath = keyPath(address);
+            NamedRepository named = name == null ? null : named(address, keyPath);
+            boolean newKey = keyPath.isPresent() && !Files.exists(keyPath.get());
+            Optional<BackupKey> key = keyPath.isEmpty() ? Optional.empty() : Optional.of(key(keyPath.get()));
+            Repository made = Repository.init(
+                    RepositoryOption.storage(invocation, address), key.map(BackupKey::id), lock, Instant.now());
+            if (named != null) {
+                ContextFile file = invocation.contextStore().writable();
+                file.with(named).save();
+            }
+            String id = made.marker().repositoryId();
+            Report report = Report.of(
+                            "RepositoryInitialised",
+                            new Initialised(
+                                    address.text(),
+                                    id,
+                                    name,
+                                    made.marker().keyId(),
+                                    made.marker().lockForMillis()))
+                    .line("repository ", id, " in ", address.text(), name == null ? "" : ", named " + name)
+                    .name(name == null ? address.text() : name);
+            lock.ifPresent(time -> report.line(
+                    "each backup is locked for ", HumanDuration.of(time), " and cannot be deleted during that time"));
+            invocation.print(report);
+            if (newKey) {
+                invocation.warn("the only copy of the new key is in " + keyPath.get()
+                        + ": copy this file to a safe location now, because the backups cannot be restored without"
+                        + " it (raftkvctl repo key show prints the key)");
+            }
+            return ExitCode.OK;
+        }
+
+        private Optional<Duration> lockFor() {
+            if (lockFor == null) {
+                return Optional.empty();
+            }
+            Duration time;
+            try {
+                time = HumanDuration.parse(lockFor);
+            } catch (IllegalArgumentException e) {
+                throw new CtlException(ExitCode.USAGE, "--lock-for: " + e.getMessage(), null, e);
+            }
+            if (time.isZero() || time.compareTo(LOCK_MAX) > 0) {
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        "--lock-for " + lockFor + " is not between 1s and " + HumanDuration.of(LOCK_MAX)
+                                + "; a lock cannot be shortened later",
+                        "start with --lock-for 30d");
+            }
+            return Optional.of(time);
+        }
+
+        private Optional<Path> keyPath(RepositoryAddress repository) {
+            if (encrypt != (keyFile != null)) {
+                throw new CtlException(ExitCode.USAGE, "--encrypt and --key-file must be used together");
+            }
+            Optional<Path> file = Optional.ofNullable(keyFile)
+                    .map(given -> given.toAbsolutePath().normalize());
+            if (file.isPresent()
+                    && repository.directory().filter(file.get()::startsWith).isPresent()) {
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        "the key must not be in the repository that it protects",
+                        "--key-file in another directory");
+            }
+            return file;
+        }
+
+        private static BackupKey key(Path file) throws IOException {
+            if (Files.exists(file)) {
+                return BackupKey.read(file);
+            }
+            new LocalDisk().createDirectories(file.getParent());
+            return BackupKey.create(file);
+        }
+
+        private NamedRepository named(RepositoryAddress address, Optional<Path> keyPath) {
+            try {
+                return new NamedRepository(name, address, keyPath);
+            } catch (IllegalArgumentException e) {
+                throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
+            }
+        }
+    }
+
+    /** {@code raftkvctl repo unlock}. */
+    @Command(
+            name = "unlock",
+            description = {
+                "Remove a repository's locks.",
+                "The command lists the lock holders and asks for confirmation. It is rarely needed,"
+                        + " because a terminated process's lock expires within five minutes.",
+                "A holder that is still running detects the lost lock and stops before it adds or"
+                        + " deletes a backup."
+            },
+            footer = {"raftkvctl repo unlock --repo main"})
+    static final class RepoUnlockCommand extends CtlCommand {
+        @Mixin
+        private RepositoryOption repository;
+
+        @Mixin
+        private ChangeOptions change;
+
+        private record Unlocked(String repository, List<RepositoryLockFile> removed) {}
+
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            Repository opened = repository.open(invocation);
+            List<RepositoryLockFile> holders = opened.holders();
+            if (holders.isEmpty()) {
+                invocation.print(Report.of("RepositoryUnlocked", new Unlocked(opened.location(), List.of()))
+                        .line("there are no locks on ", opened.location()));
+                return ExitCode.OK;
+            }
+            Plan plan = new Plan(
+                    "Remove the locks on " + opened.location(),
+                    holders.stream().map(RepoUnlockCommand::words).toList(),
+                    List.of("a holder that is still running stops before it adds or deletes a backup"));
+            if (!new Confirmation(invocation, change).permits(plan, null)) {
+                return ExitCode.OK;
+            }
+            List<RepositoryLockFile> removed = new ArrayList<>();
+            for (RepositoryLockFile held : holders) {
+                if (opened.removeLock(held)) {
+                    removed.add(held);
+                }
+            }
+            Report report = Report.of("RepositoryUnlocked", new Unlocked(opened.location(), removed));
+            removed.forEach(held ->
+                    report.line("removed the lock held by ", held.holder().words(Instant.now())));
+            invocation.print(report);
+            return ExitCode.OK;
+        }
+
+        private static String words(RepositoryLockFile held) {
+            return held.holder().words(Instant.now())
+                    + (held.stale() ? " (stale: the process is no longer running)" : "");
+        }
+    }
+}

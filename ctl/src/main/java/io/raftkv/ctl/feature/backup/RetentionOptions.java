@@ -1,0 +1,136 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.context.NamedRepository;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.service.repository.BackupRetentionPolicy;
+import io.raftkv.ctl.service.repository.Repository;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Option;
+
+/** How many backups to keep, and whose. */
+final class RetentionOptions {
+    @Option(names = "--keep-last", paramLabel = "N", description = "Keep the newest N backups.")
+    private int last;
+
+    @Option(
+            names = "--keep-hourly",
+            paramLabel = "N",
+            description = "Keep one backup per hour, for the last N hours that have backups.")
+    private int hourly;
+
+    @Option(
+            names = "--keep-daily",
+            paramLabel = "N",
+            description = "Keep one backup per day, for the last N days that have backups.")
+    private int daily;
+
+    @Option(
+            names = "--keep-weekly",
+            paramLabel = "N",
+            description = "Keep one backup per week, for the last N weeks that have backups.")
+    private int weekly;
+
+    @Option(
+            names = "--keep-monthly",
+            paramLabel = "N",
+            description = "Keep one backup per month, for the last N months that have backups.")
+    private int monthly;
+
+    @Option(
+            names = "--cluster-id",
+            paramLabel = "UUID",
+            split = ",",
+            description = "Prune only the backups of these clusters (default: the cluster in the context,"
+                    + " or all clusters if the context has no cluster ID).")
+    private List<UUID> clusterIds = List.of();
+
+    boolean isGiven() {
+        return last != 0 || hourly != 0 || daily != 0 || weekly != 0 || monthly != 0;
+    }
+
+    BackupRetentionPolicy policy() {
+        try {
+            return new BackupRetentionPolicy(last, hourly, daily, weekly, monthly);
+        } catch (IllegalArgumentException e) {
+            throw new CtlException(
+                    ExitCode.USAGE, e.getMessage(), "e.g. --keep-last 3 --keep-daily 7 --keep-weekly 5", e);
+        }
+    }
+
+    /**
+     * The clusters whose backups may go; empty for all of them.
+     *
+     * @param unasked whether the plan is carried out without being confirmed
+     * @throws CtlException if several clusters share the repository then, and nothing says which of them these
+     *     rules are for
+     */
+    Set<String> clusters(Invocation invocation, Repository repository, boolean unasked) throws IOException {
+        Set<String> named = new TreeSet<>();
+        clusterIds.forEach(id -> named.add(id.toString()));
+        if (named.isEmpty()) {
+            invocation.pinnedCluster().ifPresent(named::add);
+        }
+        Set<String> there = new TreeSet<>();
+        repository.catalogue().entries().forEach(entry -> there.add(entry.clusterId()));
+        if (unasked && named.isEmpty() && there.size() > 1) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    repository.location() + " has backups of " + there.size() + " clusters, "
+                            + String.join(", ", there)
+                            + ", and no cluster was selected for pruning; nothing was deleted",
+                    "--cluster-id UUID, or save the ID in the context: raftkvctl context add NAME"
+                            + " --cluster-id UUID");
+        }
+        return named;
+    }
+
+    /**
+     * The same pruning for a schedule.
+     *
+     * @throws CtlException if it would be refused each time
+     */
+    List<String> command(Invocation invocation, String program, List<String> cluster, NamedRepository repository)
+            throws IOException {
+        policy();
+        clusters(invocation, RepositoryOption.open(invocation, repository), true);
+        List<String> words = new ArrayList<>(List.of(program, "backup", "prune"));
+        words.addAll(cluster);
+        words.addAll(List.of(
+                "--repo",
+                RepositoryOption.lasting(invocation, repository.address()).text()));
+        words.addAll(arguments());
+        words.addAll(List.of("--yes", "--quiet", "--no-input"));
+        return words;
+    }
+
+    /** As they would be given again. */
+    List<String> arguments() {
+        List<String> arguments = new ArrayList<>();
+        add(arguments, "--keep-last", last);
+        add(arguments, "--keep-hourly", hourly);
+        add(arguments, "--keep-daily", daily);
+        add(arguments, "--keep-weekly", weekly);
+        add(arguments, "--keep-monthly", monthly);
+        if (!clusterIds.isEmpty()) {
+            arguments.addAll(List.of(
+                    "--cluster-id", clusterIds.stream().map(UUID::toString).collect(Collectors.joining(","))));
+        }
+        return arguments;
+    }
+
+    private static void add(List<String> arguments, String name, int count) {
+        if (count != 0) {
+            arguments.add(name);
+            arguments.add(String.valueOf(count));
+        }
+    }
+}

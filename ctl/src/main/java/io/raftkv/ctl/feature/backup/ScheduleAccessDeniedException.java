@@ -1,0 +1,21 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CtlException;
+
+/** A scheduled run was not let in. The usual remedies are for a person, and would not help the next run. */
+final class ScheduleAccessDeniedException extends CtlException {
+    private static final long serialVersionUID = 1L;
+
+    private final String code;
+
+    ScheduleAccessDeniedException(CtlException refusal) {
+        super(ExitCode.ACCESS_DENIED, refusal.getMessage(), ScheduleAccess.AGAIN, refusal);
+        this.code = refusal.code();
+    }
+
+    @Override
+    public String code() {
+        return code;
+    }
+}

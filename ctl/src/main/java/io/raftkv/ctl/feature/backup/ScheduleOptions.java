@@ -1,0 +1,122 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.service.backup.BackupDirectories;
+import io.raftkv.ctl.service.repository.FileOwner;
+import io.raftkv.ctl.service.schedule.InstalledSchedules;
+import io.raftkv.ctl.service.schedule.ScheduleTime;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Which schedule, and where it lies. */
+final class ScheduleOptions {
+    @Mixin
+    private RepositoryOption repository;
+
+    @Option(names = "--cron", description = "The schedule is a file in /etc/cron.d, not a systemd timer.")
+    private boolean cron;
+
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            description = "Alternative directory for the schedule files, such as a package's build directory."
+                    + " With this option, running timers are not affected and none are started.")
+    private Path directory;
+
+    RepositoryOption repository() {
+        return repository;
+    }
+
+    boolean cron() {
+        return cron;
+    }
+
+    /** Whether the files are for this machine, not for a package. */
+    boolean isForThisMachine() {
+        return directory == null;
+    }
+
+    /** Whether systemd has to be informed. */
+    boolean tellsSystemd() {
+        return !cron && directory == null;
+    }
+
+    Path directory() {
+        return directory(cron);
+    }
+
+    private Path directory(boolean ofCron) {
+        return directory != null
+                ? directory.toAbsolutePath().normalize()
+                : ofCron ? InstalledSchedules.CRON : InstalledSchedules.SYSTEMD;
+    }
+
+    FileOwner owner(Invocation invocation) {
+        return RepositoryOption.owner(invocation, repository.location(invocation));
+    }
+
+    InstalledSchedules installed() {
+        return new InstalledSchedules(directory(), cron);
+    }
+
+    /**
+     * How to name the schedule that the repository has in cron where systemd's was asked for, or the other way
+     * round.
+     */
+    Optional<String> otherKind(String verb, FileOwner owner) throws IOException {
+        return new InstalledSchedules(directory(!cron), !cron).of(owner).isEmpty()
+                ? Optional.empty()
+                : Optional.of(command(verb, owner.given(), !cron));
+    }
+
+    /** To be typed. */
+    String command(String verb, String repo, boolean ofCron) {
+        return "raftkvctl backup schedule " + verb + " --repo " + repo + (ofCron ? " --cron" : "")
+                + (directory == null ? "" : " --dir " + directory);
+    }
+
+    CtlException none(String verb, FileOwner owner) throws IOException {
+        String install = verb.equals("show") ? "raftkvctl backup schedule install --repo " + owner.given() : null;
+        return new CtlException(
+                ExitCode.NOT_FOUND,
+                "there is no schedule for " + owner.given() + " in " + directory(),
+                otherKind(verb, owner)
+                        .map(command -> "a schedule exists in " + directory(!cron) + ": " + command)
+                        .orElse(install));
+    }
+
+    /** @param option that it was given with */
+    String requireTime(Invocation invocation, String option, String when) {
+        Optional<String> flaw = cron
+                ? ScheduleTime.flawForCron(when)
+                : ScheduleTime.flawForSystemd(when, invocation.hosts().thisMachine());
+        if (flaw.isPresent()) {
+            throw new CtlException(ExitCode.USAGE, option + " '" + when + "' " + flaw.get());
+        }
+        return when;
+    }
+
+    Path requireWritable() {
+        Path path = directory();
+        if (directory == null
+                && !Files.isWritable(path)
+                && !System.getProperty("user.name").equals("root")) {
+            throw new CtlException(
+                    ExitCode.NOT_WRITABLE,
+                    "only root can change schedules on this machine",
+                    "run the same command with sudo --preserve-env=HOME, which keeps your contexts,"
+                            + " keys and profiles");
+        }
+        if (Files.isDirectory(path)) {
+            BackupDirectories.requireWritable(path);
+        }
+        return path;
+    }
+}

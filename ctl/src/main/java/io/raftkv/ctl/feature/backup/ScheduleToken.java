@@ -1,0 +1,176 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Role;
+import io.raftkv.api.access.CreateTokenRequest;
+import io.raftkv.api.access.Grant;
+import io.raftkv.api.access.RotateTokenRequest;
+import io.raftkv.api.access.TokenSecret;
+import io.raftkv.api.access.WhoAmIResponse;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.AgentException;
+import io.raftkv.ctl.base.context.SecretFile;
+import io.raftkv.ctl.base.journal.Operator;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.GlobalOptions;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.repository.FileOwner;
+import io.raftkv.ctl.service.schedule.BackupSchedule;
+import io.raftkv.ctl.service.schedule.InstalledSchedules;
+import io.raftkv.disk.LocalDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * The token that one schedule has for itself, with the role {@code backup}. It never expires, because nobody would notice
+ * before the backups stop; it ends with its schedule.
+ *
+ * @param name in the cluster, and of the file that has its secret
+ */
+record ScheduleToken(String name) {
+    private static final Path DIRECTORY = Path.of("/etc/raftkvctl/schedules");
+    private static final Path MACHINE_ID = Path.of("/etc/machine-id");
+    private static final Pattern NAMED = Pattern.compile(" --token-file " + DIRECTORY + "/(backup-[A-Za-z0-9._@-]+) ");
+    private static final List<Grant> RIGHTS = List.of(Grant.of(Role.BACKUP));
+    /** The second is the answer of agents that were rolled back to a version without tokens. */
+    private static final Set<ErrorCode> UNKNOWN = Set.of(ErrorCode.TOKEN_NOT_FOUND, ErrorCode.UNKNOWN_PATH);
+
+    private static final int WORD_CHARS_MAX = 24;
+    private static final int MARK_CHARS = 6;
+
+    /**
+     * {@code backup-main@ops1-3f9a0c}. The mark at its end tells apart machines of one name, and a timer from a crontab.
+     *
+     * @param schedule its name
+     */
+    static ScheduleToken of(Invocation invocation, String schedule, boolean cron) throws IOException {
+        String host = Operator.of(invocation.environment()).host();
+        String machine = Files.isReadable(MACHINE_ID) ? Files.readString(MACHINE_ID) : "";
+        String mark = TokenSecret.hash(String.join("/", machine, host, schedule, Boolean.toString(cron)));
+        return new ScheduleToken("backup-" + word(schedule) + "@" + word(host) + "-" + mark.substring(0, MARK_CHARS));
+    }
+
+    private static String word(String text) {
+        return text.substring(0, Math.min(text.length(), WORD_CHARS_MAX)).replaceAll("[^A-Za-z0-9._-]", "_");
+    }
+
+    /** The one that a unit or a crontab uses; empty if that has none, or one that the operator gave. */
+    static Optional<ScheduleToken> in(String file) {
+        return NAMED.matcher(file)
+                .results()
+                .map(given -> new ScheduleToken(given.group(1)))
+                .findFirst();
+    }
+
+    /** Returns the token that was created for a repository's installed schedule. */
+    static Optional<ScheduleToken> installed(InstalledSchedules schedules, FileOwner repository) throws IOException {
+        return schedules.callers(repository).stream()
+                .flatMap(text -> in(text).stream())
+                .findFirst();
+    }
+
+    /**
+     * Checks whether all of a repository's scheduled jobs use the same generated token.
+     *
+     * @param token empty to check that no job uses a generated token
+     */
+    static boolean isUsedByAll(InstalledSchedules schedules, FileOwner repository, Optional<ScheduleToken> token)
+            throws IOException {
+        return schedules.callers(repository).stream().map(ScheduleToken::in).allMatch(token::equals);
+    }
+
+    Path file() {
+        return DIRECTORY.resolve(name);
+    }
+
+    /** Whether its secret is gone, or the cluster says that it is not valid. What cannot be found out counts as valid. */
+    boolean isLost(Invocation invocation) {
+        if (!Files.isReadable(file())) {
+            return Files.notExists(file());
+        }
+        String secret;
+        try {
+            secret = GlobalOptions.readToken(file());
+        } catch (CtlException damaged) {
+            return true;
+        }
+        try (AgentClient agents = AgentClient.of(invocation.context(), Optional.of(secret), invocation.timeout())) {
+            WhoAmIResponse who = agents.whoAmI();
+            return who.superseded() || who.expiresMs() != null; // somebody has rotated it
+        } catch (AgentException refused) {
+            return refused.errorCode() == ErrorCode.UNAUTHENTICATED || refused.errorCode() == ErrorCode.UNKNOWN_PATH;
+        } catch (CtlException silent) {
+            return false;
+        }
+    }
+
+    /**
+     * An earlier secret of this name ends.
+     *
+     * @return why the cluster has not taken it; empty if it has
+     */
+    Optional<String> make(AgentClient administrator) throws IOException {
+        for (Path directory : List.of(DIRECTORY.getParent(), DIRECTORY)) {
+            if (Files.notExists(directory)) { // whatever root's umask is, the user of a crontab has to get through
+                new LocalDisk().createDirectories(directory);
+                Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+            }
+        }
+        String secret = TokenSecret.random();
+        String hash = TokenSecret.hash(secret);
+        try (SecretFile next = SecretFile.prepare(file(), secret)) {
+            try {
+                if (administrator.tokens(false).tokens().stream()
+                        .anyMatch(token -> token.name().equals(name))) {
+                    administrator.rotateToken(new RotateTokenRequest(name, hash, 0L, null));
+                } else {
+                    administrator.createToken(new CreateTokenRequest(name, hash, RIGHTS, null));
+                }
+            } catch (CtlException refused) {
+                return Optional.of(refused.getMessage());
+            }
+            next.putInPlace();
+        }
+        return Optional.empty();
+    }
+
+    /** @param user who alone may read its secret from now on */
+    void handTo(String user) throws IOException {
+        Files.setOwner(
+                file(), file().getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(user));
+    }
+
+    /**
+     * Deletes its secret, and revokes it. Warns if the cluster does not take that.
+     *
+     * @param cluster of its schedule, as {@link BackupSchedule#clusterIn} says it
+     * @return whether it has ended
+     */
+    boolean end(Invocation invocation, String cluster) throws IOException {
+        Files.deleteIfExists(file());
+        try {
+            if (!LastingOptions.namesCluster(invocation, cluster)) {
+                return left(invocation, cluster, "this command targets a different cluster");
+            }
+            invocation.client().revokeToken(name, false);
+        } catch (CtlException e) {
+            if (!(e instanceof AgentException refused && UNKNOWN.contains(refused.errorCode()))) {
+                return left(invocation, cluster, e.getMessage());
+            }
+        }
+        invocation.done("the token " + name + " is revoked");
+        return true;
+    }
+
+    private boolean left(Invocation invocation, String cluster, String reason) {
+        invocation.warn("the local file for token " + name + " was deleted, but the token was not revoked: " + reason
+                + ". As an administrator: raftkvctl token revoke " + name + " --" + cluster);
+        return false;
+    }
+}

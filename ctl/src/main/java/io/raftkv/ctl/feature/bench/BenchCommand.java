@@ -1,0 +1,224 @@
+package io.raftkv.ctl.feature.bench;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.Column;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.HumanSize;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.Table;
+import io.raftkv.ctl.base.output.TextStyle;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.GivenValue;
+import io.raftkv.ctl.cli.GroupCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.feature.bench.BenchCommand.BenchCompareCommand;
+import io.raftkv.ctl.feature.bench.BenchCommand.BenchRunCommand;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkvctl bench}. */
+@Command(
+        name = "bench",
+        description = "Benchmark the cluster and compare results.",
+        subcommands = {BenchRunCommand.class, BenchCompareCommand.class})
+public final class BenchCommand extends GroupCommand {
+    private static final int CLIENTS_MAX = 1000;
+    private static final int VALUE_BYTES_MAX = 1 << 20;
+    private static final Duration PART_MIN = Duration.ofMillis(100);
+
+    /** Load makes everybody else's requests slower, so a protected context asks. */
+    private static Optional<BenchResult> measure(Invocation invocation, ChangeOptions change, BenchSettings settings)
+            throws IOException {
+        long seconds =
+                Math.round(settings.partSeconds() * 2 * settings.clients().size());
+        Plan plan = new Plan(
+                "Benchmark " + invocation.context().name() + " for " + HumanDuration.of(Duration.ofSeconds(seconds)),
+                List.of(
+                        "write keys with the prefix raftkvctl-bench/ as fast as the cluster accepts them",
+                        "read them",
+                        "delete them"),
+                List.of("other clients will see higher latency during the benchmark"));
+        return new Confirmation(invocation, change).permitsEveryday(plan)
+                ? Optional.of(new Benchmark(invocation, settings).run())
+                : Optional.empty();
+    }
+
+    /** {@code raftkvctl bench run}. */
+    @Command(
+            name = "run",
+            description = {
+                "Measure the throughput and latency of puts and gets.",
+                "Requests are sent from this machine to the leader. To use the result with 'raftkvctl bench compare'"
+                        + " later, save it with '-o json > FILE'."
+            },
+            footer = {"raftkvctl bench run", "raftkvctl bench run --clients 1,16,64 --duration 30s --value-size 1KiB"})
+    static final class BenchRunCommand extends CtlCommand {
+        @Option(
+                names = "--clients",
+                paramLabel = "N",
+                split = ",",
+                defaultValue = "1,64",
+                description = "Number of concurrent clients. A comma-separated list runs one benchmark for"
+                        + " each number (default: ${DEFAULT-VALUE}).")
+        private List<Integer> clients;
+
+        @Option(
+                names = "--duration",
+                paramLabel = "TIME",
+                defaultValue = "10s",
+                description = "Duration of the measurement for each request type and client count (default:"
+                        + " ${DEFAULT-VALUE}).")
+        private String duration;
+
+        @Option(
+                names = "--value-size",
+                paramLabel = "SIZE",
+                defaultValue = "256B",
+                description = "Size of each value (default: ${DEFAULT-VALUE}).")
+        private String valueSize;
+
+        @Mixin
+        private ChangeOptions change;
+
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            BenchSettings settings = new BenchSettings(partDuration().toMillis() / 1e3, valueBytes(), clients);
+            if (clients.stream().anyMatch(number -> number < 1 || number > CLIENTS_MAX)) {
+                throw new CtlException(
+                        ExitCode.USAGE, "--clients: expected numbers from 1 to " + CLIENTS_MAX + ", such as 1,64");
+            }
+            measure(invocation, change, settings).ifPresent(result -> invocation.print(result.report()));
+            return ExitCode.OK;
+        }
+
+        private Duration partDuration() {
+            Duration given = GivenValue.parse("--duration", () -> HumanDuration.parse(duration));
+            if (given.compareTo(PART_MIN) < 0) {
+                throw new CtlException(ExitCode.USAGE, "--duration must be at least " + HumanDuration.of(PART_MIN));
+            }
+            return given;
+        }
+
+        private int valueBytes() {
+            long given = GivenValue.parse("--value-size", () -> HumanSize.parse(valueSize));
+            if (given > VALUE_BYTES_MAX) {
+                throw new CtlException(ExitCode.USAGE, "--value-size must be at most " + HumanSize.of(VALUE_BYTES_MAX));
+            }
+            return (int) given;
+        }
+    }
+
+    /** {@code raftkvctl bench compare}. */
+    @Command(
+            name = "compare",
+            description = {
+                "Compare a saved benchmark result with a new run or another saved result.",
+                "A new run uses the same settings as the saved result.",
+                "Exits with code 10 if throughput has dropped by more than 25 percent in any measurement."
+            },
+            footer = {"raftkvctl bench compare before.json", "raftkvctl bench compare before.json after.json"})
+    static final class BenchCompareCommand extends CtlCommand {
+        /** Less than this share of the earlier rate is no chance any more, on most machines. */
+        private static final double SLOWER = 0.75;
+
+        @Parameters(index = "0", paramLabel = "BEFORE", description = "File with the earlier result.")
+        private Path before;
+
+        @Parameters(
+                index = "1",
+                arity = "0..1",
+                paramLabel = "AFTER",
+                description = "File with the later result (default: run the benchmark now).")
+        private Path after;
+
+        @Mixin
+        private ChangeOptions change;
+
+        /** @param ratio of operations per second */
+        private record Difference(
+                String operation, int clients, BenchMeasurement before, BenchMeasurement after, double ratio) {}
+
+        private record Comparison(BenchResult before, BenchResult after, List<Difference> differences) {}
+
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            BenchResult earlier = BenchResult.read(before);
+            Optional<BenchResult> later = after == null
+                    ? measure(invocation, change, earlier.settings())
+                    : Optional.of(BenchResult.read(after));
+            if (later.isEmpty()) {
+                return ExitCode.OK;
+            }
+            List<Difference> differences = differences(earlier, later.get());
+            if (differences.isEmpty()) {
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        "the results cannot be compared, because they use different client counts",
+                        "raftkvctl bench compare " + before);
+            }
+            invocation.print(report(new Comparison(earlier, later.get(), differences)));
+            return differences.stream().anyMatch(each -> each.ratio() < SLOWER) ? ExitCode.UNHEALTHY : ExitCode.OK;
+        }
+
+        private static List<Difference> differences(BenchResult earlier, BenchResult later) {
+            List<Difference> differences = new ArrayList<>();
+            for (BenchMeasurement then : earlier.parts()) {
+                later.part(then.operation(), then.clients())
+                        .ifPresent(now -> differences.add(new Difference(
+                                then.operation(),
+                                then.clients(),
+                                then,
+                                now,
+                                now.operationsPerSecond() / then.operationsPerSecond())));
+            }
+            return differences;
+        }
+
+        private static Report report(Comparison comparison) {
+            Table table = Table.of(
+                    Column.left("OPERATION"),
+                    Column.right("CLIENTS"),
+                    Column.right("OPS/S BEFORE"),
+                    Column.right("OPS/S AFTER"),
+                    Column.right("RATIO"),
+                    Column.right("P99 BEFORE"),
+                    Column.right("P99 AFTER"));
+            for (Difference each : comparison.differences()) {
+                table.row(
+                        each.operation(),
+                        each.clients(),
+                        BenchResult.rate(each.before().operationsPerSecond()),
+                        BenchResult.rate(each.after().operationsPerSecond()),
+                        Cell.of(
+                                String.format(Locale.ROOT, "%.2f×", each.ratio()),
+                                each.ratio() < SLOWER ? TextStyle.BAD : TextStyle.PLAIN),
+                        BenchResult.time(each.before().p99Micros()),
+                        BenchResult.time(each.after().p99Micros()));
+            }
+            return Report.of("BenchmarkComparison", comparison)
+                    .line(
+                            comparison.after().context(),
+                            "  compared with ",
+                            comparison.before().context(),
+                            " at ",
+                            comparison.before().time())
+                    .line("")
+                    .table(table)
+                    .name(comparison.after().context());
+        }
+    }
+}

@@ -1,0 +1,11 @@
+package io.raftkv.ctl.feature.bench;
+
+/** @param operation {@code put} or {@code get} */
+record BenchMeasurement(
+        String operation,
+        int clients,
+        double operationsPerSecond,
+        long medianMicros,
+        long p99Micros,
+        long longestMicros,
+        long failed) {}

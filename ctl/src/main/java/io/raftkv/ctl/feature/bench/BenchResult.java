@@ -1,0 +1,108 @@
+package io.raftkv.ctl.feature.bench;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
+import io.raftkv.ctl.base.output.Column;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanSize;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.Table;
+import io.raftkv.disk.TextFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * What one benchmark measured. Times are in microseconds.
+ *
+ * @param leader that had the load
+ * @param parts in the order in which they ran
+ */
+record BenchResult(
+        String context,
+        String time,
+        String version,
+        String leader,
+        BenchSettings settings,
+        List<BenchMeasurement> parts,
+        List<BenchNodeLatency> nodes) {
+    static final String KIND = "Benchmark";
+
+    BenchResult {
+        parts = List.copyOf(parts);
+        nodes = List.copyOf(nodes);
+    }
+
+    /** @throws CtlException if the file is not what {@code raftkvctl bench run -o json} prints */
+    static BenchResult read(Path file) throws IOException {
+        String remedy = "raftkvctl bench run -o json > " + file;
+        try {
+            JsonNode document = Json.mapper().readTree(TextFile.read(file));
+            if (!KIND.equals(document.path("kind").asText())) {
+                throw new CtlException(ExitCode.USAGE, file + " is not a benchmark result", remedy);
+            }
+            return Json.mapper().treeToValue(document, BenchResult.class);
+        } catch (JsonProcessingException e) {
+            throw new CtlException(ExitCode.USAGE, file + " is not a complete benchmark result", remedy, e);
+        }
+    }
+
+    Report report() {
+        Table table = Table.of(
+                Column.left("OPERATION"),
+                Column.right("CLIENTS"),
+                Column.right("OPS/S"),
+                Column.right("MEDIAN"),
+                Column.right("P99"),
+                Column.right("MAX"),
+                Column.right("FAILED"));
+        for (BenchMeasurement part : parts) {
+            table.row(
+                    part.operation(),
+                    part.clients(),
+                    rate(part.operationsPerSecond()),
+                    time(part.medianMicros()),
+                    time(part.p99Micros()),
+                    time(part.longestMicros()),
+                    part.failed());
+        }
+        Table machines = Table.of(Column.left("NODE"), Column.right("FSYNC"), Column.right("CLIENT ROUND TRIP"));
+        nodes.forEach(node -> machines.row(node.id(), time(node.forceMicros()), time(node.roundTripMicros())));
+        return Report.of(KIND, this)
+                .line(
+                        context,
+                        "  leader ",
+                        leader,
+                        "  version ",
+                        version,
+                        "  value size ",
+                        HumanSize.of(settings.valueBytes()))
+                .line("")
+                .table(table)
+                .line("")
+                .table(machines)
+                .name(context);
+    }
+
+    static String rate(double perSecond) {
+        return String.format(Locale.ROOT, perSecond < 10 ? "%.1f" : "%,.0f", perSecond);
+    }
+
+    static String time(Long micros) {
+        if (micros == null) {
+            return "-";
+        }
+        double millis = micros / 1e3;
+        return String.format(Locale.ROOT, millis < 10 ? "%.2f ms" : "%,.0f ms", millis);
+    }
+
+    Optional<BenchMeasurement> part(String operation, int clients) {
+        return parts.stream()
+                .filter(part -> part.operation().equals(operation) && part.clients() == clients)
+                .findFirst();
+    }
+}

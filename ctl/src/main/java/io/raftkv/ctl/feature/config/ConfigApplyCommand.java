@@ -1,0 +1,200 @@
+package io.raftkv.ctl.feature.config;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.node.ConfigResponse;
+import io.raftkv.config.ConfigFile;
+import io.raftkv.config.EffectiveSetting;
+import io.raftkv.config.SettingSource;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.Operations;
+import io.raftkv.ctl.service.config.ConfigEdit;
+import io.raftkv.ctl.service.rolling.RollingChange;
+import io.raftkv.disk.TextFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkvctl config apply}. */
+@Command(
+        name = "apply",
+        description = {
+            "Change the nodes' configuration files and perform a rolling restart.",
+            "Only the specified settings are changed. Each agent validates its new file first, and"
+                    + " nothing is changed if any file is invalid.",
+            "If a node is unhealthy after its restart, its previous file is restored and the operation stops.",
+            "If the command is interrupted, continue with 'raftkvctl op resume' or roll back with 'raftkvctl op"
+                    + " abort'."
+        },
+        footer = {"raftkvctl config apply --set cache.max_size=100000", "raftkvctl config apply config.yaml --dry-run"})
+final class ConfigApplyCommand extends CtlCommand {
+    /** Nodes that differ in these may not understand each other. */
+    private static final Set<String> OF_STAGES =
+            Set.of("tls.enabled", "tls.plain", "raft.tls.enabled", "raft.tls.plain", "auth.anonymous");
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "FILE",
+            description = "Apply the settings in this file, except node-specific ones such as the node ID."
+                    + " Other settings are not changed.")
+    private Path file;
+
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            description = "Change a setting, for example" + " 'cache.max_size=100000'.")
+    private List<String> set = List.of();
+
+    @Option(names = "--unset", paramLabel = "KEY", description = "Remove this setting, so that its default applies.")
+    private List<String> unset = List.of();
+
+    @Option(names = "--node", paramLabel = "ID", description = "Change only this node (default: all members).")
+    private List<String> nodes = List.of();
+
+    @Mixin
+    private ChangeOptions change;
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        ClusterStatus status = invocation.survey().take();
+        List<String> ids = RollingChange.chosen(invocation.context().name(), invocation.output(), status, nodes);
+        requireUp(status, ids);
+        List<ConfigEdit> edits = edits(invocation, status, ids);
+        if (edits.isEmpty()) {
+            invocation.done("there is nothing to change");
+            return ExitCode.OK;
+        }
+        RollingChange rolling = RollingChange.plan(
+                invocation.context().name(),
+                invocation.cluster(),
+                invocation.client(),
+                invocation::hasToken,
+                status,
+                ids);
+        ConfigApply kind = new ConfigApply(invocation);
+        Procedure procedure = kind.procedure(rolling, edits);
+        if (!new Confirmation(invocation, change).permitsRolling(Plan.of(procedure), rolling)) {
+            return ExitCode.OK;
+        }
+        new Operations(invocation).carryOutAndPrint(kind, procedure);
+        return ExitCode.OK;
+    }
+
+    private static void requireUp(ClusterStatus status, List<String> ids) {
+        status.nodes().stream()
+                .filter(node -> ids.contains(node.id()) && !node.isUp())
+                .findFirst()
+                .ifPresent(node -> {
+                    throw new CtlException(
+                            ExitCode.REFUSED,
+                            node.id() + " is down, so its configuration file cannot be located",
+                            "raftkvctl node start " + node.id() + ", or select the other nodes with --node");
+                });
+    }
+
+    private List<ConfigEdit> edits(Invocation invocation, ClusterStatus status, List<String> ids) throws IOException {
+        List<ConfigEdit> edits = new ArrayList<>();
+        if (file != null) {
+            edits.addAll(ofFile(invocation, status, ids));
+        }
+        for (String pair : set) {
+            int equals = pair.indexOf('=');
+            if (equals < 1) {
+                throw new CtlException(ExitCode.USAGE, "--set " + pair + ": KEY=VALUE is expected");
+            }
+            edits.add(new ConfigEdit(pair.substring(0, equals).strip(), pair.substring(equals + 1)));
+        }
+        unset.forEach(key -> edits.add(new ConfigEdit(key.strip(), null)));
+        if (edits.isEmpty() && file == null) {
+            throw new CtlException(
+                    ExitCode.USAGE, "no changes were specified", "--set KEY=VALUE, --unset KEY, or a FILE");
+        }
+        edits.forEach(edit -> requireFit(edit, ids));
+        boolean closes = edits.stream()
+                .anyMatch(edit -> edit.key().equals("auth.enabled")
+                        && edit.value() != null
+                        && List.of("true", "yes", "on")
+                                .contains(edit.value().strip().toLowerCase(Locale.ROOT)));
+        if (closes && !invocation.hasToken()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "with auth.enabled, every request needs a token, and this context has none: you"
+                            + " and your clients would be locked out",
+                    "use raftkvctl access enable instead; add --plain for authentication without TLS");
+        }
+        return edits;
+    }
+
+    private static void requireFit(ConfigEdit edit, List<String> ids) {
+        if (OF_STAGES.contains(edit.key())) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    edit.key() + " cannot be changed on its own: nodes or clients could no longer communicate",
+                    "raftkvctl access enable, or raftkvctl access disable");
+        }
+        if (ConfigFile.isSecret(edit.key())) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    edit.key() + " is a secret and must not be passed on the command line",
+                    "it is set in /etc/raftkv/raftkv.env on each host, and changed with: raftkvctl access rotate");
+        }
+        boolean perNode = ConfigFile.read("", new byte[0]).settings().stream()
+                .anyMatch(setting -> setting.key().equals(edit.key()) && setting.perNode());
+        if (perNode && ids.size() > 1) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    edit.key() + " is node-specific: " + ids.size() + " nodes cannot share one value",
+                    "--node ID");
+        }
+    }
+
+    /** What the file sets, and some node has differently. */
+    private List<ConfigEdit> ofFile(Invocation invocation, ClusterStatus status, List<String> ids) throws IOException {
+        ConfigFile read = ConfigFile.read(file.toString(), TextFile.bytes(file));
+        if (!read.problems().isEmpty()) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "an agent would not start with this file: "
+                            + read.problems().get(0),
+                    "raftkvctl config validate " + file);
+        }
+        List<ConfigResponse> running = status.nodes().stream()
+                .filter(node -> ids.contains(node.id()))
+                .map(NodeStatus::http)
+                .map(http -> invocation.client().at(http).config())
+                .toList();
+        List<ConfigEdit> edits = new ArrayList<>();
+        for (EffectiveSetting setting : read.settings()) {
+            if (setting.source() != SettingSource.FILE || setting.perNode()) {
+                continue;
+            }
+            if (ConfigFile.isSecret(setting.key())) {
+                invocation.warn(setting.key() + " is a secret and is not changed on the nodes");
+                continue;
+            }
+            String wanted = setting.value().orElse("");
+            boolean differs = running.stream()
+                    .flatMap(config -> config.settings().stream())
+                    .anyMatch(each -> each.key().equals(setting.key()) && !Objects.equals(each.value(), wanted));
+            if (differs) {
+                edits.add(new ConfigEdit(setting.key(), wanted));
+            }
+        }
+        return edits;
+    }
+}

@@ -1,0 +1,252 @@
+package io.raftkv.ctl.feature.config;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.node.ConfigResponse;
+import io.raftkv.config.ConfigFile;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.RemoteFile;
+import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.Table;
+import io.raftkv.ctl.base.output.TextStyle;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.feature.config.ConfigDiffCommand.ConfigDiffReport.NodeView;
+import io.raftkv.ctl.feature.config.ConfigDiffCommand.ConfigDiffReport.Pending;
+import io.raftkv.ctl.service.config.ComparedSettingValue;
+import io.raftkv.ctl.service.config.ConfigTable;
+import io.raftkv.ctl.service.config.KeyDifference;
+import io.raftkv.disk.TextFile;
+import io.raftkv.util.ProblemWords;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkvctl config diff}. */
+@Command(
+        name = "diff",
+        description = {
+            "Compare the nodes' active settings with each other or with a file.",
+            "Each node's active settings are also compared with the configuration file on its host."
+                    + " Exits with code 0 if nothing differs, 1 if there are differences, or 3 if a node could"
+                    + " not be compared."
+        },
+        footer = {"raftkvctl config diff", "raftkvctl config diff config.yaml --node node2"})
+public final class ConfigDiffCommand extends CtlCommand {
+    @Parameters(paramLabel = "FILE", arity = "0..1", description = "A config.yaml on this machine to compare with.")
+    private Path file;
+
+    @Option(
+            names = "--node",
+            paramLabel = "ID",
+            description = "Compare only this node. With FILE, also compare its ID, addresses and directories.")
+    private String only;
+
+    @Option(
+            names = "--all",
+            description = "Also show settings that are expected to differ: IDs, addresses and directories.")
+    private boolean all;
+
+    @Option(names = "--no-hosts", description = "Do not read the files on the hosts.")
+    private boolean noHosts;
+
+    private final List<NodeView> views = new ArrayList<>();
+    private final List<Pending> pending = new ArrayList<>();
+    private CtlException refusal;
+
+    @Override
+    protected ExitCode run(Invocation invocation) {
+        ConfigTable table = new ConfigTable();
+        if (file != null) {
+            table.addFile(localFile());
+        }
+        for (NodeStatus node : nodes(invocation)) {
+            look(invocation, node).ifPresent(config -> table.addNode(node.id(), config));
+        }
+        if (views.stream().noneMatch(NodeView::compared)) {
+            throw refusal != null
+                    ? refusal
+                    : new CtlException(ExitCode.UNHEALTHY, "no node is reachable", "raftkvctl status");
+        }
+        boolean ownKeysCount = file != null && only != null;
+        List<KeyDifference> shown = table.differences().stream()
+                .filter(each -> all || ownKeysCount || !each.perNode())
+                .toList();
+        boolean differs = !pending.isEmpty() || shown.stream().anyMatch(each -> ownKeysCount || !each.perNode());
+        String name = file == null ? null : file.toString();
+        invocation.print(new ConfigDiffReport(name, differs, List.copyOf(views), shown, List.copyOf(pending)).report());
+        if (!views.stream().allMatch(NodeView::compared)) {
+            return ExitCode.PARTIAL;
+        }
+        return differs ? ExitCode.FAILURE : ExitCode.OK;
+    }
+
+    private ConfigFile localFile() {
+        try {
+            ConfigFile read = ConfigFile.read(file.toString(), TextFile.bytes(file));
+            if (!read.problems().isEmpty()) {
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        "an agent would not start with this file: "
+                                + read.problems().get(0),
+                        "raftkvctl config validate " + file);
+            }
+            return read;
+        } catch (NoSuchFileException e) {
+            throw new CtlException(ExitCode.NOT_FOUND, "there is no file " + file);
+        } catch (IOException e) {
+            // Not 1, which says that something differs.
+            throw new CtlException(ExitCode.USAGE, file + " cannot be read: " + ProblemWords.reason(e));
+        }
+    }
+
+    private List<NodeStatus> nodes(Invocation invocation) {
+        ClusterStatus status = invocation.survey().take();
+        return only == null ? status.nodes() : List.of(status.require(only));
+    }
+
+    private Optional<ConfigResponse> look(Invocation invocation, NodeStatus node) {
+        try {
+            if (!node.isUp()) {
+                return missed(invocation, node, "it is unreachable");
+            }
+            ConfigResponse config = invocation.client().at(node.http()).config();
+            String fileProblem = noHosts || config.file() == null
+                    ? null
+                    : invocation
+                            .context()
+                            .node(node.id())
+                            .map(entry -> lookAtHost(invocation, entry, config))
+                            .orElse(null);
+            views.add(new NodeView(node.id(), node.http(), true, null, config.file(), fileProblem));
+            return Optional.of(config);
+        } catch (CtlException e) {
+            refusal = refusal == null ? e : refusal;
+            return missed(invocation, node, e.getMessage());
+        }
+    }
+
+    private Optional<ConfigResponse> missed(Invocation invocation, NodeStatus node, String problem) {
+        views.add(new NodeView(node.id(), node.http(), false, problem, null, null));
+        invocation.warn(node.id() + " was not compared: " + problem);
+        return Optional.empty();
+    }
+
+    /** Not every user can reach the hosts: what cannot be read there is reported, but is not a failure. */
+    private String lookAtHost(Invocation invocation, NodeEntry entry, ConfigResponse running) {
+        String problem;
+        try {
+            ConfigFile onHost = new RemoteFile(invocation.hosts().host(entry), running.file()).settings();
+            if (onHost.problems().isEmpty()) {
+                List<KeyDifference> changes = ConfigTable.pending(entry.id(), running, onHost);
+                if (!changes.isEmpty()) {
+                    pending.add(new Pending(entry.id(), running.file(), changes));
+                }
+                return null;
+            }
+            problem = "the node would not start with " + running.file() + " on its host: "
+                    + onHost.problems().get(0);
+            invocation.warn(entry.id() + ": " + problem);
+        } catch (CtlException e) {
+            problem = e.getMessage();
+            invocation.warn("the file on the host of " + entry.id() + " was not compared: " + problem);
+        }
+        return problem;
+    }
+
+    /**
+     * What {@code config diff} found.
+     *
+     * @param file that was compared, {@code null} for the nodes among each other
+     * @param differs whether something differs that should not
+     * @param pending per node, what its host's file would change at the next restart
+     */
+    record ConfigDiffReport(
+            String file,
+            boolean differs,
+            List<NodeView> nodes,
+            List<KeyDifference> differences,
+            List<Pending> pending) {
+
+        /**
+         * @param problem why it was not compared, else {@code null}
+         * @param file that it was started with
+         * @param fileProblem why that one was not looked at on its host, else {@code null}
+         */
+        record NodeView(String id, String http, boolean compared, String problem, String file, String fileProblem) {}
+
+        record Pending(String node, String file, List<KeyDifference> changes) {}
+
+        Report report() {
+            Report report = Report.of("ConfigDifference", this);
+            List<String> compared =
+                    nodes.stream().filter(NodeView::compared).map(NodeView::id).toList();
+            List<String> columns = new ArrayList<>(compared);
+            if (file != null) {
+                columns.add(0, ConfigTable.FILE);
+            }
+            if (!differences.isEmpty()) {
+                report.table(table(columns, differences));
+            }
+            report.line(summary(compared));
+            for (Pending each : pending) {
+                report.line(
+                                Cell.of(each.node(), TextStyle.STRONG),
+                                ": " + each.file()
+                                        + " on its host differs from the active settings; a restart would change:")
+                        .table(table(List.of(each.node(), ConfigTable.FILE), each.changes()));
+            }
+            differences.forEach(each -> report.name(each.key()));
+            return report;
+        }
+
+        private Cell summary(List<String> compared) {
+            String what = (file == null ? "" : file + " and ") + String.join(", ", compared);
+            long expected = differences.stream().filter(KeyDifference::perNode).count();
+            if (differences.isEmpty()) {
+                return Cell.of(
+                        file == null && compared.size() == 1
+                                ? what + ": no other node to compare with"
+                                : what + ": no difference",
+                        file == null && compared.size() == 1 ? TextStyle.PLAIN : TextStyle.GOOD);
+            }
+            String count = differences.size() + (differences.size() == 1 ? " key differs" : " keys differ");
+            return Cell.of(
+                    what + ": " + count
+                            + (expected == 0 ? "" : ", " + expected + " of them are expected to differ between nodes"),
+                    differs ? TextStyle.WARNING : TextStyle.PLAIN);
+        }
+
+        private static Table table(List<String> columns, List<KeyDifference> rows) {
+            List<String> headings = new ArrayList<>(columns);
+            headings.add(0, "KEY");
+            Table table = Table.withHeadings(headings.toArray(String[]::new));
+            for (KeyDifference row : rows) {
+                List<Object> cells = new ArrayList<>();
+                cells.add(row.key());
+                columns.forEach(column -> cells.add(Cell.of(shown(row.values().get(column)))));
+                table.row(cells.toArray());
+            }
+            return table;
+        }
+
+        /** Shows the source of a value that is not from the file, because nobody would find it there. */
+        private static String shown(ComparedSettingValue value) {
+            if (value == null || value.value() == null) {
+                return null;
+            }
+            boolean elsewhere =
+                    value.source().equals("environment") || value.source().equals("flag");
+            return elsewhere ? value.value() + " (" + value.source() + ")" : value.value();
+        }
+    }
+}

@@ -1,0 +1,374 @@
+package io.raftkv.ctl.feature.context;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.Endpoint;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.context.ContextFile;
+import io.raftkv.ctl.base.context.ContextStore;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.context.PrometheusEndpoint;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.Table;
+import io.raftkv.ctl.cli.ContextNameCompletions;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.GlobalOptions;
+import io.raftkv.ctl.cli.GroupCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.feature.context.ContextCommand.ContextAddCommand;
+import io.raftkv.ctl.feature.context.ContextCommand.ContextListCommand;
+import io.raftkv.ctl.feature.context.ContextCommand.ContextRemoveCommand;
+import io.raftkv.ctl.feature.context.ContextCommand.ContextShowCommand;
+import io.raftkv.ctl.feature.context.ContextCommand.ContextUseCommand;
+import io.raftkv.util.Check;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkvctl context}. */
+@Command(
+        name = "context",
+        description = "Manage contexts, which store each cluster's endpoints and credentials.",
+        subcommands = {
+            ContextListCommand.class,
+            ContextShowCommand.class,
+            ContextUseCommand.class,
+            ContextAddCommand.class,
+            ContextRemoveCommand.class
+        })
+public final class ContextCommand extends GroupCommand {
+    /** {@code raftkvctl context add}. */
+    @Command(
+            name = "add",
+            description = {
+                "Add or replace the context for a cluster.",
+                "Specify the cluster's nodes with --endpoints, or with one --node option per node."
+            },
+            footer = {
+                "raftkvctl context add prod --endpoints https://kv1:8080,https://kv2:8080 --ca ca.pem --protect",
+                "raftkvctl context add dev --node id=node1,http=http://kv1:8080,ssh=admin@kv1,sudo=true"
+            })
+    static final class ContextAddCommand extends CtlCommand {
+        @Parameters(paramLabel = "NAME", description = "Name of the context.")
+        private String name;
+
+        @Option(names = "--protect", description = "Require typing the context's name to confirm every change.")
+        private boolean isProtected;
+
+        @Option(
+                names = "--cluster-id",
+                paramLabel = "UUID",
+                description = "Reject nodes that report a different cluster ID.")
+        private String clusterId;
+
+        @Option(
+                names = "--node",
+                paramLabel = "id=ID,http=URL[,ssh=HOST][,service=NAME][,data_dir=DIR][,sudo=true]",
+                description = {
+                    "Add a node to the inventory, the context's list of nodes. Repeat the option for each node. Set"
+                            + " 'ssh' to the host's SSH destination (default: this machine).",
+                    "The default 'service' is 'raftkv', and the default 'data_dir' is /var/lib/raftkv. Set"
+                            + " 'sudo=true' if the user on the host is not root but has passwordless sudo."
+                })
+        private List<String> nodes = List.of();
+
+        @Option(
+                names = "--prometheus",
+                paramLabel = "URL",
+                description = "Prometheus server that monitors the cluster. The 'timeline' and 'report' commands"
+                        + " show its alerts.")
+        private String prometheus;
+
+        @Option(
+                names = "--login-file",
+                paramLabel = "FILE",
+                description = "File containing USER:PASSWORD, if Prometheus requires authentication.")
+        private Path loginFile;
+
+        @Option(names = "--replace", description = "Replace an existing context with the same name.")
+        private boolean replace;
+
+        @Override
+        protected ExitCode run(Invocation invocation) {
+            ContextFile file = invocation.contextStore().writable();
+            if (file.context(name).isPresent() && !replace) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        "there is already a context '" + name + "' in " + file.path(),
+                        "add --replace to replace it");
+            }
+            Context context = context(invocation.givenOptions());
+            ContextFile changed = file.with(context);
+            if (changed.contexts().size() == 1) {
+                changed = changed.withCurrent(name);
+            }
+            changed.save();
+            invocation.print(Report.of(
+                            "ContextChange",
+                            Map.of("name", name, "file", file.path().toString()))
+                    .line("added ", name, " to ", file.path())
+                    .name(name));
+            return ExitCode.OK;
+        }
+
+        private Context context(GlobalOptions given) {
+            List<NodeEntry> inventory =
+                    nodes.stream().map(ContextAddCommand::node).toList();
+            List<String> urls = new ArrayList<>(given.givenEndpoints());
+            if (urls.isEmpty()) {
+                inventory.forEach(node -> urls.add(node.http()));
+            }
+            if (urls.isEmpty()) {
+                throw new CtlException(ExitCode.USAGE, "a context needs --endpoints or --node");
+            }
+            urls.forEach(Endpoint::parse);
+            if (prometheus == null && loginFile != null) {
+                throw new CtlException(ExitCode.USAGE, "--login-file needs --prometheus");
+            }
+            Optional<Path> login = Optional.ofNullable(loginFile).map(Path::toAbsolutePath);
+            try {
+                return new Context(
+                        name,
+                        isProtected,
+                        Optional.ofNullable(clusterId),
+                        urls,
+                        given.givenTokenFile().map(Path::toAbsolutePath),
+                        given.givenTls().absolute(),
+                        inventory,
+                        Optional.ofNullable(prometheus).map(url -> new PrometheusEndpoint(url, login)));
+            } catch (IllegalArgumentException e) {
+                throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
+            }
+        }
+
+        private static NodeEntry node(String text) {
+            try {
+                return parsed(text);
+            } catch (IllegalArgumentException e) {
+                throw new CtlException(ExitCode.USAGE, "--node: " + e.getMessage(), null, e);
+            }
+        }
+
+        private static NodeEntry parsed(String text) {
+            Map<String, String> fields = new HashMap<>();
+            for (String part : text.split(",")) {
+                int equals = part.indexOf('=');
+                String key = equals < 0 ? part : part.substring(0, equals).strip();
+                if (equals < 0
+                        || !List.of("id", "http", "ssh", "service", "data_dir", "sudo")
+                                .contains(key)) {
+                    throw new CtlException(
+                            ExitCode.USAGE, "--node: cannot parse '" + part + "'", "id=node1,http=http://node1:8080");
+                }
+                fields.put(key, part.substring(equals + 1).strip());
+            }
+            if (!fields.containsKey("id") || !fields.containsKey("http")) {
+                throw new CtlException(ExitCode.USAGE, "--node needs id and http", "id=node1,http=http://node1:8080");
+            }
+            return new NodeEntry(
+                    fields.get("id"),
+                    Endpoint.parse(fields.get("http")).toString(),
+                    Optional.ofNullable(fields.get("ssh")),
+                    Optional.ofNullable(fields.get("service")),
+                    Optional.ofNullable(fields.get("data_dir")).map(Path::of),
+                    flag(fields.getOrDefault("sudo", "false")));
+        }
+
+        private static boolean flag(String text) {
+            Check.argument(text.equals("true") || text.equals("false"), "sudo must be true or false, not '%s'", text);
+            return text.equals("true");
+        }
+    }
+
+    /** {@code raftkvctl context list}. */
+    @Command(
+            name = "list",
+            description = "List the contexts.",
+            footer = {"raftkvctl context list"})
+    static final class ContextListCommand extends CtlCommand {
+
+        private record Item(
+                String name,
+                boolean current,
+                @JsonProperty("protected") boolean isProtected,
+                List<String> endpoints,
+                int nodes) {}
+
+        private record Items(List<Item> contexts) {}
+
+        @Override
+        protected ExitCode run(Invocation invocation) {
+            ContextStore store = invocation.contextStore();
+            String current = store.currentName().orElse("");
+            List<Item> items = store.contexts().stream()
+                    .map(context -> item(context, current))
+                    .toList();
+            Table table = Table.withHeadings("CURRENT", "NAME", "PROTECTED", "ENDPOINTS", "NODES");
+            for (Item item : items) {
+                table.row(
+                        item.current() ? "*" : "",
+                        item.name(),
+                        item.isProtected() ? "yes" : "",
+                        String.join(",", item.endpoints()),
+                        item.nodes());
+            }
+            invocation.print(Report.of("ContextList", new Items(items))
+                    .table(table, "no clusters yet; to add one: raftkvctl context add --help")
+                    .names(items.stream().map(Item::name).toList()));
+            return ExitCode.OK;
+        }
+
+        private static Item item(Context context, String current) {
+            return new Item(
+                    context.name(),
+                    context.name().equals(current),
+                    context.isProtected(),
+                    context.endpoints(),
+                    context.nodes().size());
+        }
+    }
+
+    /** {@code raftkvctl context show}. */
+    @Command(
+            name = "show",
+            description = "Show the current context or a named context.",
+            footer = {"raftkvctl context show", "raftkvctl context show prod"})
+    static final class ContextShowCommand extends CtlCommand {
+        @Parameters(
+                arity = "0..1",
+                paramLabel = "NAME",
+                completionCandidates = ContextNameCompletions.class,
+                description = "Name of the context (default: the current context).")
+        private String name;
+
+        private record Node(String id, String http, String ssh, String service, String dataDir, boolean sudo) {}
+
+        private record Shown(
+                String name,
+                @JsonProperty("protected") boolean isProtected,
+                String clusterId,
+                List<String> endpoints,
+                String tokenFile,
+                String prometheus,
+                List<Node> nodes) {}
+
+        @Override
+        protected ExitCode run(Invocation invocation) {
+            Context context = name == null
+                    ? invocation.context()
+                    : invocation.contextStore().require(name);
+            Shown shown = new Shown(
+                    context.name(),
+                    context.isProtected(),
+                    context.clusterId().orElse(null),
+                    context.endpoints(),
+                    context.tokenFile().map(Path::toString).orElse(null),
+                    context.prometheus().map(PrometheusEndpoint::url).orElse(null),
+                    context.nodes().stream().map(ContextShowCommand::node).toList());
+            Report report = Report.of("Context", shown)
+                    .line("name        ", shown.name())
+                    .line("protected   ", shown.isProtected() ? "yes" : "no")
+                    .line("cluster ID  ", context.clusterId().orElse("any"))
+                    .line("endpoints   ", String.join(", ", shown.endpoints()))
+                    .line(
+                            "token file  ",
+                            context.tokenFile().map(Path::toString).orElse("none"))
+                    .name(shown.name());
+            context.prometheus().ifPresent(server -> report.line("prometheus  ", server.url()));
+            if (!shown.nodes().isEmpty()) {
+                Table table = Table.withHeadings("NODE", "HTTP", "SSH", "SERVICE", "DATA DIR", "SUDO");
+                shown.nodes()
+                        .forEach(node -> table.row(
+                                node.id(),
+                                node.http(),
+                                node.ssh(),
+                                node.service(),
+                                node.dataDir(),
+                                node.sudo() ? "yes" : null));
+                report.line().table(table);
+            }
+            invocation.print(report);
+            return ExitCode.OK;
+        }
+
+        /** With defaults filled in; a node that needs no ssh may be no service at all. */
+        private static Node node(NodeEntry entry) {
+            boolean remote = entry.ssh().isPresent();
+            return new Node(
+                    entry.id(),
+                    entry.http(),
+                    entry.ssh().orElse(null),
+                    remote ? entry.serviceName() : entry.service().orElse(null),
+                    (remote ? Optional.of(entry.dataDirectory()) : entry.dataDir())
+                            .map(Path::toString)
+                            .orElse(null),
+                    entry.sudo());
+        }
+    }
+
+    /** {@code raftkvctl context use}. */
+    @Command(
+            name = "use",
+            description = "Set the current context.",
+            footer = {"raftkvctl context use prod"})
+    static final class ContextUseCommand extends CtlCommand {
+        @Parameters(
+                paramLabel = "NAME",
+                completionCandidates = ContextNameCompletions.class,
+                description = "Name of the context.")
+        private String name;
+
+        @Override
+        protected ExitCode run(Invocation invocation) {
+            ContextStore store = invocation.contextStore();
+            Context context = store.require(name);
+            store.writable().withCurrent(context.name()).save();
+            invocation.print(Report.of("ContextChoice", Map.of("current_context", name))
+                    .line("now using ", name)
+                    .name(name));
+            for (String variable : List.of("RAFTKVCTL_CONTEXT", "RAFTKVCTL_ENDPOINTS")) {
+                String value = invocation.environment().getOrDefault(variable, "");
+                if (!value.isBlank() && !value.equals(name)) {
+                    invocation.warn("commands in this shell still use " + value + ", because " + variable
+                            + " is set; to switch: unset " + variable);
+                }
+            }
+            return ExitCode.OK;
+        }
+    }
+
+    /** {@code raftkvctl context remove}. */
+    @Command(
+            name = "remove",
+            description = "Remove a context without changing its cluster.",
+            footer = {"raftkvctl context remove staging"})
+    static final class ContextRemoveCommand extends CtlCommand {
+        @Parameters(
+                paramLabel = "NAME",
+                completionCandidates = ContextNameCompletions.class,
+                description = "Name of the context.")
+        private String name;
+
+        @Override
+        protected ExitCode run(Invocation invocation) {
+            ContextFile file = invocation.contextStore().writable();
+            if (file.context(name).isEmpty()) {
+                throw new CtlException(ExitCode.NOT_FOUND, "there is no context '" + name + "' in " + file.path());
+            }
+            file.without(name).save();
+            invocation.print(Report.of(
+                            "ContextChange",
+                            Map.of("name", name, "file", file.path().toString()))
+                    .line("removed ", name, " from ", file.path())
+                    .name(name));
+            return ExitCode.OK;
+        }
+    }
+}

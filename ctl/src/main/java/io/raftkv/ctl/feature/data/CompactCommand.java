@@ -1,0 +1,132 @@
+package io.raftkv.ctl.feature.data;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.node.CompactResponse;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.Column;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.HumanSize;
+import io.raftkv.ctl.base.output.InterruptHook;
+import io.raftkv.ctl.base.output.Progress;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.Table;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code raftkvctl compact}. */
+@Command(
+        name = "compact",
+        description = {
+            "Reclaim the disk space used by deleted values, one node at a time.",
+            "Each node compacts its database, takes and verifies a snapshot, and deletes older snapshots"
+                    + " and WAL segments. The node keeps serving clients. Existing backups still hold the"
+                    + " deleted values.",
+            "Exits with code 3 if some nodes were not fully compacted. The default --timeout is six"
+                    + " hours per node."
+        },
+        footer = {"raftkvctl compact", "raftkvctl compact --node node2"})
+public final class CompactCommand extends CtlCommand {
+    private static final Duration TIMEOUT = Duration.ofHours(6);
+
+    @Option(names = "--node", paramLabel = "ID", description = "Compact only this node.")
+    private String only;
+
+    @Mixin
+    private ChangeOptions change;
+
+    private record Result(List<CompactResponse> nodes) {}
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        ClusterStatus status = invocation.survey().take();
+        if (!status.hasLeader()) {
+            throw new CtlException(
+                    ExitCode.REFUSED, "compaction needs a leader, and no leader is reachable", "raftkvctl doctor");
+        }
+        List<NodeStatus> nodes = only != null
+                ? List.of(status.require(only))
+                : status.nodes().stream()
+                        .filter(NodeStatus::isMember)
+                        .sorted(Comparator.comparing(node -> node.id().equals(status.leader())))
+                        .toList();
+        if (!new Confirmation(invocation, change).aloud().permits(plan(invocation, nodes))) {
+            return ExitCode.OK;
+        }
+        List<CompactResponse> compacted = new ArrayList<>();
+        List<CtlException> failures = new ArrayList<>();
+        for (NodeStatus node : nodes) {
+            try {
+                compacted.add(compact(invocation, node));
+            } catch (CtlException e) {
+                invocation.warn(node.id() + " was not compacted: " + e.getMessage());
+                failures.add(e);
+            }
+        }
+        if (compacted.isEmpty() && !failures.isEmpty()) {
+            throw failures.get(0);
+        }
+        invocation.print(report(compacted));
+        return failures.isEmpty() && compacted.stream().allMatch(node -> node.warning() == null)
+                ? ExitCode.OK
+                : ExitCode.PARTIAL;
+    }
+
+    private static Plan plan(Invocation invocation, List<NodeStatus> nodes) {
+        return new Plan(
+                "Compact " + invocation.context().name(),
+                nodes.stream()
+                        .map(node -> node.id() + ": compact the database, then delete older snapshots and WAL segments")
+                        .toList(),
+                List.of(
+                        "deleted and overwritten values can then be recovered only from a backup",
+                        "existing backups still hold the deleted values",
+                        "the next incremental backup becomes a full backup, and a lagging node will"
+                                + " need a snapshot"));
+    }
+
+    private static CompactResponse compact(Invocation invocation, NodeStatus node) {
+        if (!node.isUp()) {
+            throw new CtlException(ExitCode.REFUSED, node.id() + " is down", "raftkvctl node start " + node.id());
+        }
+        CompactResponse result;
+        try (InterruptHook ignored = InterruptHook.tell(
+                        invocation.output(),
+                        () -> "interrupted; " + node.id() + " continues compacting in the background");
+                Progress progress = invocation.output().waiting("compacting " + node.id())) {
+            result = invocation
+                    .agentOf(node)
+                    .withTimeout(invocation.givenTimeout().orElse(TIMEOUT))
+                    .compact();
+        }
+        if (result.warning() != null) {
+            invocation.warn(node.id() + ": " + result.warning());
+        }
+        return result;
+    }
+
+    private static Report report(List<CompactResponse> compacted) {
+        Table table = Table.of(
+                Column.left("NODE"), Column.right("FREE BEFORE"), Column.right("FREE AFTER"), Column.right("TIME"));
+        compacted.forEach(node -> table.row(
+                node.nodeId(),
+                HumanSize.of(node.freeBytesBefore()),
+                HumanSize.of(node.freeBytesAfter()),
+                HumanDuration.of(Duration.ofMillis(node.durationMs()))));
+        return Report.of("Compaction", new Result(compacted))
+                .table(table)
+                .names(compacted.stream().map(CompactResponse::nodeId).toList());
+    }
+}

@@ -1,0 +1,81 @@
+package io.raftkv.ctl.feature.data;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
+import io.raftkv.ctl.base.host.OfflineAgent;
+import io.raftkv.ctl.base.host.OfflineRunResult;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Output;
+import io.raftkv.ctl.base.output.OutputFormat;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.DataDirectoryLocation;
+import io.raftkv.ctl.cli.DataDirectoryOptions;
+import io.raftkv.ctl.cli.Invocation;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Mixin;
+
+/** A command that the agent's program carries out on a stopped node's data. */
+abstract class OfflineDataCommand extends CtlCommand {
+    @Mixin
+    private DataDirectoryOptions stopped;
+
+    /** Of {@code raftkv-agent offline}, without format and directory. */
+    abstract List<String> arguments();
+
+    /** Whether the result is many objects, one a line. */
+    boolean isStream() {
+        return false;
+    }
+
+    @Override
+    protected final ExitCode run(Invocation invocation) {
+        DataDirectoryLocation place = stopped.place(invocation);
+        return show(invocation.output(), place.agent(), arguments(), List.of(place.directory()), isStream());
+    }
+
+    /**
+     * Has the agent's program do it, and hands its result on in the format that was asked for.
+     *
+     * @param stream whether the result is many objects, one a line
+     */
+    static ExitCode show(Output output, OfflineAgent agent, List<String> options, List<String> paths, boolean stream) {
+        boolean structured = output.format() == OutputFormat.JSON || output.format() == OutputFormat.YAML;
+        List<String> arguments = new ArrayList<>(options);
+        arguments.addAll(List.of("-o", structured ? "json" : "table", "--"));
+        arguments.addAll(paths);
+        StringBuilder whole = new StringBuilder();
+        OfflineRunResult result = agent.run(arguments, line -> {
+            if (!structured) {
+                output.printLine(line);
+            } else if (stream) {
+                output.printNext(report(line));
+            } else {
+                whole.append(line).append('\n');
+            }
+        });
+        if (!whole.isEmpty()) {
+            output.print(report(whole.toString()));
+        }
+        result.remarks().forEach(output::say);
+        return result.exitCode();
+    }
+
+    private static Report report(String json) {
+        try {
+            ObjectNode data = (ObjectNode) Json.mapper().readTree(json);
+            JsonNode kind = data.remove("kind");
+            return Report.of(kind.asText(), data);
+        } catch (JsonProcessingException | ClassCastException e) {
+            throw new CtlException(
+                    ExitCode.FAILURE,
+                    "raftkv-agent on that host did not return JSON: " + json.strip(),
+                    "check that the CLI and the agent have the same version: raftkv-agent --version",
+                    e);
+        }
+    }
+}

@@ -1,0 +1,400 @@
+package io.raftkv.ctl.feature.data;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.node.SnapshotResponse;
+import io.raftkv.ctl.base.cluster.AtOnce;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.SourceNode;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.AgentBinaryLocator;
+import io.raftkv.ctl.base.host.Host;
+import io.raftkv.ctl.base.host.HostCommand;
+import io.raftkv.ctl.base.host.OfflineAgent;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.Column;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.HumanSize;
+import io.raftkv.ctl.base.output.Progress;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.Table;
+import io.raftkv.ctl.base.output.TextStyle;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.GroupCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.feature.data.SnapshotCommand.SnapshotCreateCommand;
+import io.raftkv.ctl.feature.data.SnapshotCommand.SnapshotDiffCommand;
+import io.raftkv.ctl.feature.data.SnapshotCommand.SnapshotInspectCommand;
+import io.raftkv.ctl.feature.data.SnapshotCommand.SnapshotListCommand;
+import io.raftkv.disk.LocalDisk;
+import io.raftkv.snapshot.FoundSnapshot;
+import io.raftkv.snapshot.ManifestFile;
+import io.raftkv.snapshot.PublishedSnapshot;
+import io.raftkv.snapshot.SnapshotInvalidException;
+import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.snapshot.SnapshotStore;
+import io.raftkv.snapshot.SnapshotVerification;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkvctl snapshot}. */
+@Command(
+        name = "snapshot",
+        description = "Take, list, inspect and compare snapshots.",
+        subcommands = {
+            SnapshotCreateCommand.class,
+            SnapshotListCommand.class,
+            SnapshotInspectCommand.class,
+            SnapshotDiffCommand.class
+        })
+public final class SnapshotCommand extends GroupCommand {
+    /** {@code raftkvctl snapshot create}. */
+    @Command(
+            name = "create",
+            description = {
+                "Take a snapshot, and wait until it is durable.",
+                "The snapshot is taken on an up-to-date follower, unless you specify --node. The default"
+                        + " --timeout is ten minutes."
+            },
+            footer = {"raftkvctl snapshot create", "raftkvctl snapshot create --node node2"})
+    static final class SnapshotCreateCommand extends CtlCommand {
+        @Option(names = "--node", paramLabel = "ID", description = "Take the snapshot on this node.")
+        private String node;
+
+        @Mixin
+        private ChangeOptions change;
+
+        private record Created(String node, SnapshotResponse created) {}
+
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            ClusterStatus status = invocation.survey().take();
+            SourceNode source = source(status);
+            String id = source.node().id();
+            Plan plan = new Plan(
+                    "Snapshot on " + id + " of " + invocation.context().name(),
+                    List.of("take a snapshot on " + id + " (" + source.why() + ")"),
+                    List.of());
+            if (!new Confirmation(invocation, change).permitsUnasked(plan)) {
+                return ExitCode.OK;
+            }
+            invocation.say("Source " + id + " (" + source.why() + ")");
+            SnapshotResponse created;
+            try (Progress ignored = invocation.output().waiting("snapshot on " + id)) {
+                created = invocation
+                        .agentOf(source.node())
+                        .withTimeout(invocation.givenTimeout().orElse(SourceNode.SNAPSHOT_WITHIN))
+                        .snapshot();
+            }
+            invocation.print(Report.of("Snapshot", new Created(id, created))
+                    .line(
+                            id + ":" + created.snapshot(),
+                            "  index " + created.index() + "  term " + created.term(),
+                            "  " + HumanSize.of(created.sizeBytes()),
+                            "  " + HumanDuration.of(Duration.ofMillis(created.durationMs())))
+                    .name(created.snapshot()));
+            if (created.warning() != null) {
+                invocation.warn(created.warning());
+            }
+            return ExitCode.OK;
+        }
+
+        /** Without a leader nobody knows who has every acknowledged write. The answer says so, and the snapshot helps. */
+        private SourceNode source(ClusterStatus status) {
+            if (node != null) {
+                return SourceNode.named(status, node);
+            }
+            return status.hasLeader()
+                    ? SourceNode.choose(status)
+                    : SourceNode.furthestFirst(status).get(0);
+        }
+    }
+
+    /** {@code raftkvctl snapshot diff}. */
+    @Command(
+            name = "diff",
+            description = {
+                "Compare two snapshots on this machine.",
+                "The output covers added, removed and changed keys, and membership changes. Values are"
+                        + " never shown. The agents that took the snapshots may be running."
+            },
+            footer = {"raftkvctl snapshot diff /var/tmp/raftkv-old /var/lib/raftkv --keys 20"})
+    static final class SnapshotDiffCommand extends CtlCommand {
+        @Option(
+                names = "--keys",
+                paramLabel = "N",
+                defaultValue = "0",
+                description = "Show the names of the first N keys that differ.")
+        private int keys;
+
+        @Parameters(
+                index = "0",
+                paramLabel = "A",
+                description = "First snapshot: a 'snapshot-<index>' directory, or a data directory to use its newest"
+                        + " snapshot.")
+        private Path a;
+
+        @Parameters(
+                index = "1",
+                paramLabel = "B",
+                description = "Second snapshot, usually the later one, in the same form as A.")
+        private Path b;
+
+        @Override
+        protected ExitCode run(Invocation invocation) {
+            String program = AgentBinaryLocator.find(invocation.environment()).toString();
+            OfflineAgent agent = new OfflineAgent(invocation.hosts().thisMachine(), program, false);
+            return OfflineDataCommand.show(
+                    invocation.output(),
+                    agent.throwaway(),
+                    List.of("snapshot-diff", "--keys=" + keys),
+                    List.of(a.toAbsolutePath().toString(), b.toAbsolutePath().toString()),
+                    false);
+        }
+    }
+
+    /** {@code raftkvctl snapshot inspect}. */
+    @Command(
+            name = "inspect",
+            description = {
+                "Verify a snapshot on this machine and show its details.",
+                "Exits with code 11 if the snapshot is corrupt."
+            },
+            footer = {"raftkvctl snapshot inspect /var/lib/raftkv"})
+    static final class SnapshotInspectCommand extends CtlCommand {
+        @Parameters(
+                paramLabel = "DIR",
+                description = "A 'snapshot-<index>' directory, or a data directory to use its newest snapshot.")
+        private Path directory;
+
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            Path snapshot = snapshot();
+            SnapshotManifest manifest = SnapshotVerification.FULL.verify(new LocalDisk(), snapshot);
+            String members = manifest.members().stream()
+                    .map(member -> member.id() + " (" + member.suffrage() + ")")
+                    .collect(Collectors.joining(", "));
+            invocation.print(Report.of("SnapshotManifest", manifest)
+                    .line("snapshot    ", snapshot)
+                    .line("cluster     ", manifest.clusterId(), "  epoch ", manifest.epoch())
+                    .line("index       ", manifest.index(), "  term ", manifest.term())
+                    .line("revision    ", manifest.revision())
+                    .line("keys        ", manifest.keyCount(), "  ", HumanSize.of(manifest.dataBytes()))
+                    .line("state hash  ", manifest.stateHash())
+                    .line("members     ", members)
+                    .line("created     ", Instant.ofEpochMilli(manifest.createdMillis()), " by ", manifest.createdBy())
+                    .line(
+                            "files       ",
+                            manifest.files().size(),
+                            ", ",
+                            HumanSize.of(manifest.sizeBytes()),
+                            ", all SHA-256 checksums match")
+                    .name(snapshot.toString()));
+            return ExitCode.OK;
+        }
+
+        private Path snapshot() throws IOException {
+            if (!Files.isDirectory(directory.resolve("snapshots"))) {
+                return directory;
+            }
+            return new SnapshotStore(new LocalDisk(), directory)
+                    .newest()
+                    .orElseThrow(() -> new CtlException(
+                            ExitCode.NOT_FOUND,
+                            directory + " has no usable snapshot",
+                            "raftkvctl snapshot list --data-dir " + directory))
+                    .directory();
+        }
+    }
+
+    /** {@code raftkvctl snapshot list}. */
+    @Command(
+            name = "list",
+            description = {
+                "List each node's snapshots.",
+                "The command reads the data directory of every node in the context, locally or over SSH."
+                        + " With --data-dir, it reads only that local directory. The agents do not need"
+                        + " to be running."
+            },
+            footer = {"raftkvctl snapshot list", "raftkvctl snapshot list --data-dir /var/lib/raftkv"})
+    static final class SnapshotListCommand extends CtlCommand {
+        /** Of each snapshot: its path, its files with their sizes, and its manifest, each ended by a NUL. */
+        private static final String LIST = """
+                [ ! -e "$1" ] || ls -- "$1" >/dev/null || exit
+                for snapshot in "$1"/snapshots/snapshot-*; do
+                    [ -d "$snapshot" ] || continue
+                    printf '%s\\0' "$snapshot"
+                    find "$snapshot" -type f -printf '%P %s\\n'
+                    printf '\\0'
+                    cat -- "$snapshot/$2" | tr -d '\\0'
+                    printf '\\0'
+                done
+                """;
+
+        @Option(
+                names = "--data-dir",
+                paramLabel = "DIR",
+                description = "List only the snapshots in this data directory.")
+        private Path dataDirectory;
+
+        record Item(
+                String node,
+                String path,
+                Long index,
+                Long term,
+                Long epoch,
+                Long keys,
+                Long sizeBytes,
+                Long createdMillis,
+                String problem) {}
+
+        private record Items(List<Item> snapshots) {}
+
+        private record Place(String node, Path directory) {}
+
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            List<Item> items = new ArrayList<>();
+            List<NodeEntry> remote = dataDirectory != null
+                    ? List.of()
+                    : invocation.context().nodes().stream()
+                            .filter(node -> node.ssh().isPresent())
+                            .toList();
+            List<Place> places = places(invocation);
+            if (places.isEmpty() && remote.isEmpty()) {
+                throw new CtlException(
+                        ExitCode.NOT_FOUND,
+                        "the context has no local data directory and no SSH host",
+                        "--data-dir DIR");
+            }
+            for (Place place : places) {
+                for (FoundSnapshot found : new SnapshotStore(new LocalDisk(), place.directory()).found()) {
+                    items.add(item(
+                            place.node(),
+                            found.directory().toString(),
+                            found.snapshot().map(PublishedSnapshot::manifest),
+                            found.problem()));
+                }
+            }
+            List<Optional<List<Item>>> answers = AtOnce.each(remote, node -> {
+                try {
+                    return Optional.of(on(invocation.hosts().host(node), node.dataDirectory()));
+                } catch (CtlException e) {
+                    invocation.warn("the snapshots of " + node.id() + " are not listed: " + e.getMessage());
+                    return Optional.empty();
+                }
+            });
+            answers.forEach(answer -> answer.ifPresent(items::addAll));
+            Table table = Table.of(
+                    Column.left("NODE"),
+                    Column.right("INDEX"),
+                    Column.right("TERM"),
+                    Column.right("EPOCH"),
+                    Column.right("KEYS"),
+                    Column.right("SIZE"),
+                    Column.right("AGE"),
+                    Column.left("STATE"),
+                    Column.left("PATH").wide());
+            items.forEach(item -> addRow(table, item));
+            invocation.print(Report.of("SnapshotList", new Items(items))
+                    .table(table)
+                    .names(items.stream().map(Item::path).toList()));
+            if (items.stream().anyMatch(item -> item.problem() != null)) {
+                return ExitCode.DAMAGED;
+            }
+            return places.isEmpty() && answers.contains(Optional.empty()) ? ExitCode.PARTIAL : ExitCode.OK;
+        }
+
+        /** With the tools of the host, so that the version of its agent does not matter. */
+        static List<Item> on(Host host, Path data) {
+            String[] parts = host.require(HostCommand.of(
+                                    "sh", "-c", LIST, "list snapshots", data.toString(), SnapshotManifest.FILE_NAME)
+                            .asRoot(host.usesSudo()))
+                    .text()
+                    .split("\0", -1);
+            List<Item> items = new ArrayList<>();
+            for (int i = 0; i + 2 < parts.length; i += 3) {
+                try {
+                    SnapshotManifest manifest =
+                            ManifestFile.decode(Path.of(parts[i]), parts[i + 2].getBytes(StandardCharsets.UTF_8));
+                    List<String> files = parts[i + 1].lines().toList();
+                    Optional<String> problem = manifest.files().stream()
+                            .filter(file -> !files.contains(file.name() + " " + file.sizeBytes()))
+                            .map(file -> "file " + file.name() + " is missing or has the wrong size")
+                            .findFirst();
+                    items.add(item(
+                            host.node(),
+                            parts[i],
+                            problem.isEmpty() ? Optional.of(manifest) : Optional.empty(),
+                            problem.orElse(null)));
+                } catch (SnapshotInvalidException e) {
+                    items.add(item(host.node(), parts[i], Optional.empty(), e.reason()));
+                }
+            }
+            items.sort(Comparator.comparing(Item::index, Comparator.nullsLast(Comparator.reverseOrder())));
+            return items;
+        }
+
+        private List<Place> places(Invocation invocation) {
+            if (dataDirectory != null) {
+                return List.of(new Place("-", dataDirectory));
+            }
+            List<Place> places = new ArrayList<>();
+            for (NodeEntry node : invocation.context().nodes()) {
+                node.dataDir()
+                        .filter(directory -> node.isLocal() && Files.isDirectory(directory))
+                        .ifPresent(directory -> places.add(new Place(node.id(), directory)));
+            }
+            return places;
+        }
+
+        private static Item item(String node, String path, Optional<SnapshotManifest> usable, String problem) {
+            if (usable.isEmpty()) {
+                return new Item(node, path, null, null, null, null, null, null, problem);
+            }
+            SnapshotManifest manifest = usable.get();
+            return new Item(
+                    node,
+                    path,
+                    manifest.index(),
+                    manifest.term(),
+                    manifest.epoch(),
+                    manifest.keyCount(),
+                    manifest.sizeBytes(),
+                    manifest.createdMillis(),
+                    null);
+        }
+
+        private static void addRow(Table table, Item item) {
+            Duration age = item.createdMillis() == null
+                    ? null
+                    : Duration.ofMillis(Math.max(0, System.currentTimeMillis() - item.createdMillis()));
+            table.row(
+                    item.node(),
+                    item.index(),
+                    item.term(),
+                    item.epoch(),
+                    item.keys(),
+                    item.sizeBytes() == null ? null : HumanSize.of(item.sizeBytes()),
+                    age == null ? null : HumanDuration.of(age),
+                    item.problem() == null ? Cell.of("usable", TextStyle.GOOD) : Cell.of(item.problem(), TextStyle.BAD),
+                    item.path());
+        }
+    }
+}

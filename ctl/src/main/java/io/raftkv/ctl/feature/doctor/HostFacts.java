@@ -1,0 +1,120 @@
+package io.raftkv.ctl.feature.doctor;
+
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.ClockOffset;
+import io.raftkv.ctl.base.host.Host;
+import io.raftkv.ctl.base.host.HostCommand;
+import io.raftkv.ctl.base.host.Hosts;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * What the machine of a node says that its agent does not know, or cannot say any more.
+ *
+ * @param clockOffsetSeconds how far its clock is ahead of this machine's
+ * @param clockErrorSeconds how wrong that may be, because asking took time
+ * @param byHand what a person types here to run a line there
+ */
+record HostFacts(
+        Map<String, String> facts, double clockOffsetSeconds, double clockErrorSeconds, UnaryOperator<String> byHand) {
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+    private static final int OVERLOAD = 4;
+
+    /**
+     * One fact a line. What a machine does not have, or this user may not see, is left out. Only what the agent itself
+     * keeps in its data directory has to belong to it, and only errors of the disk below it count: an empty floppy drive
+     * reports some, too.
+     */
+    private static final String FACTS = """
+            data=$1 unit=$2
+            shift 2
+            uptime=$(cut -d . -f 1 /proc/uptime)
+            echo "uptime=$uptime"
+            awk -v processors="$(nproc)" '{ printf "load=%d\\nload15=%d\\n", $1 / processors, $3 / processors }' /proc/loadavg
+            systemctl show --property=User,LoadState,MemoryMax,NRestarts,ActiveEnterTimestampMonotonic "$unit" 2>/dev/null
+            for port in "$@"; do
+                ss -Hltnp "sport = :$port" 2>/dev/null |
+                    sed -n "s/.*users:((\\"\\([^\\"]*\\)\\",pid=\\([0-9]*\\).*/listener=$port \\2 \\1/p"
+            done | head -n 1
+            [ -e "$data" ] || exit 0
+            df --output=ipcent,target "$data" | sed -n 's/^ *\\([0-9]*\\)% */inodes=\\1\\nmount=/p'
+            # What procedures set aside, with seconds and KiB, the oldest first; of interest once the disk fills up.
+            [ "$(df --output=pcent "$data" | tr -dc 0-9)" -lt 80 ] ||
+                for old in "$data".backup.* "$data".removed.* "$data".aborted-* \\
+                    "$data"/set-aside/*.backup.* "$data"/set-aside/*.removed.* "$data"/set-aside/*.aborted-*; do
+                    [ ! -d "$old" ] || echo "$(($(date +%s) - $(stat -c %Z "$old"))) $(du -sk "$old" | cut -f 1) $old"
+                done | sort -rn | awk '{ print "old" NR "=" $0 }'
+            disk=$(df --output=source "$data" | tail -n 1)
+            disks=$(echo $(basename "$disk"; lsblk -nrso NAME "$disk" 2>/dev/null) | tr ' ' '|')
+            dmesg 2>/dev/null | awk -v now="$uptime" -v disks="[ (]($disks)[,) ]" -F '[][]' '
+                /I.O error|critical .* error|EXT4-fs error|XFS .*[Ee]rror/ && $3 ~ disks && now - $2 < 86400 {
+                    age = now - $2
+                    line = $3
+                }
+                END { if (line) printf "disk_error_age=%d\\ndisk_error=%s\\n", age, line }'
+            user=$(systemctl show --property=User --value "$unit" 2>/dev/null)
+            [ -z "$user" ] || {
+                find -L "$data" -maxdepth 0 ! -user "$user"
+                find -L "$data"/*.wal "$data"/raft "$data"/snapshots "$data"/published "$data"/state "$data"/joining \\
+                    "$data"/audit "$data"/LOCK ! -user "$user"
+            } 2>/dev/null | head -n 1 | while read -r file; do
+                echo "foreign=$file"
+                stat -L -c owner=%U "$file"
+            done
+            """;
+
+    static HostFacts at(Hosts hosts, NodeEntry node, List<Integer> ports) {
+        Host host = hosts.host(node);
+        ClockOffset clock = host.clock();
+        List<String> arguments =
+                new ArrayList<>(List.of("inspect the host", node.dataDirectory().toString(), node.serviceName()));
+        ports.forEach(port -> arguments.add(port.toString()));
+        Map<String, String> facts = new HashMap<>();
+        for (String line : run(host, FACTS, arguments).lines().toList()) {
+            int equals = line.indexOf('=');
+            if (equals > 0 && equals < line.length() - 1) {
+                facts.put(line.substring(0, equals), line.substring(equals + 1).strip());
+            }
+        }
+        return new HostFacts(facts, clock.millis() / 1e3, clock.errorMillis() / 1e3, line -> hosts.byHand(node, line));
+    }
+
+    private static String run(Host host, String script, List<String> arguments) {
+        List<String> command = new ArrayList<>(List.of("sh", "-c", script));
+        command.addAll(arguments);
+        return host.run(HostCommand.of(command.toArray(String[]::new))
+                        .asRoot(host.usesSudo())
+                        .within(TIMEOUT))
+                .text();
+    }
+
+    Optional<String> fact(String name) {
+        return Optional.ofNullable(facts.get(name));
+    }
+
+    Optional<Long> number(String name) {
+        return fact(name).filter(text -> text.matches("\\d{1,18}")).map(Long::valueOf);
+    }
+
+    /**
+     * How many processes want each of its processors, if that is so many that whatever runs there is late.
+     *
+     * @param average {@code load} of the last minute, {@code load15} of the last 15 minutes
+     */
+    Optional<Long> overload(String average) {
+        return number(average).filter(processes -> processes >= OVERLOAD);
+    }
+
+    /** How long its service has been running, if it is. */
+    Optional<Duration> serviceUptime() {
+        return number("uptime")
+                .flatMap(uptime -> number("ActiveEnterTimestampMonotonic")
+                        .filter(micros -> micros > 0)
+                        .map(micros -> Duration.ofSeconds(Math.max(0, uptime - micros / 1_000_000))));
+    }
+}

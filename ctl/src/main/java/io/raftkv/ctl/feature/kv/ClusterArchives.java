@@ -1,0 +1,92 @@
+package io.raftkv.ctl.feature.kv;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.backup.BackupKey;
+import io.raftkv.ctl.base.context.NamedRepository;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.KeyFileOption;
+import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.service.repository.CatalogueEntry;
+import io.raftkv.ctl.service.repository.Repository;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The backups of one cluster.
+ *
+ * @param all in the catalogue, also those whose archive is missing
+ * @param present with an archive of the right size
+ * @param configured key file of the repository in the context file
+ */
+record ClusterArchives(
+        Repository repository,
+        List<CatalogueEntry> all,
+        List<CatalogueEntry> present,
+        KeyFileOption option,
+        Optional<Path> configured,
+        Optional<BackupKey> key) {
+
+    static Optional<ClusterArchives> find(
+            Invocation invocation, RepositoryOption option, KeyFileOption keyFile, Optional<String> known)
+            throws IOException {
+        Optional<NamedRepository> location = location(invocation, option);
+        if (location.isEmpty()) {
+            return Optional.empty();
+        }
+        Repository repository = RepositoryOption.open(invocation, location.get());
+        List<CatalogueEntry> all = repository.catalogue().entries();
+        List<String> clusters =
+                all.stream().map(CatalogueEntry::clusterId).distinct().toList();
+        if (known.isEmpty() && clusters.size() > 1) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    repository.location() + " has backups of " + clusters.size()
+                            + " clusters, and no node is reachable to identify this cluster",
+                    "set the cluster ID in a context: raftkvctl context add NAME --cluster-id " + clusters.get(0)
+                            + " --endpoints URL");
+        }
+        String cluster = known.or(() -> clusters.stream().findFirst()).orElse("");
+        if (!clusters.isEmpty() && !clusters.contains(cluster)) {
+            invocation.output().remark(repository.location() + " only has backups of other clusters");
+        }
+        Optional<Path> configured = location.get().keyFile();
+        Optional<Path> file = keyFile.file(invocation, configured);
+        return Optional.of(new ClusterArchives(
+                repository,
+                of(cluster, all),
+                of(cluster, repository.present()),
+                keyFile,
+                configured,
+                file.isEmpty() ? Optional.empty() : Optional.of(BackupKey.read(file.get()))));
+    }
+
+    private static List<CatalogueEntry> of(String cluster, List<CatalogueEntry> entries) {
+        return entries.stream()
+                .filter(entry -> entry.clusterId().equals(cluster))
+                .toList();
+    }
+
+    /** Whoever has no repository at all still has the log of the nodes. */
+    private static Optional<NamedRepository> location(Invocation invocation, RepositoryOption option) {
+        try {
+            return Optional.of(option.location(invocation));
+        } catch (CtlException e) {
+            boolean none = e.exitCode() == ExitCode.USAGE
+                    && invocation.contextStore().repositories().isEmpty();
+            if (none) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /** An archive as a file on this machine. */
+    Path file(CatalogueEntry entry) throws IOException {
+        Path file = repository.file(entry);
+        option.requireEncrypted(configured, List.of(file));
+        return file;
+    }
+}

@@ -1,0 +1,12 @@
+package io.raftkv.ctl.feature.kv;
+
+import io.raftkv.ctl.base.client.KeyLife;
+import java.util.Optional;
+
+/**
+ * What a person said about a file.
+ *
+ * @param store whose export it is
+ * @param leased what becomes of keys with a lease of etcd or a session of Consul, whose time no export has
+ */
+record ImportFileOptions(Optional<SourceStore> store, KeyLife leased) {}

@@ -1,0 +1,36 @@
+package io.raftkv.ctl.feature.kv;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CtlException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The key that a command is about. Keys are bytes; most are text. */
+final class KeyArgument {
+    @Parameters(index = "0", paramLabel = "KEY", description = "The key. If it begins with '-', put '--' before it.")
+    private String key;
+
+    @Option(names = "--key-base64", description = "Decode KEY from base64, for binary keys.")
+    private boolean base64;
+
+    String text() {
+        return key;
+    }
+
+    byte[] bytes() {
+        return decode(key, base64);
+    }
+
+    static byte[] decode(String key, boolean base64) {
+        if (key.isEmpty()) {
+            throw new CtlException(ExitCode.USAGE, "the key is empty");
+        }
+        try {
+            return base64 ? Base64.getDecoder().decode(key) : key.getBytes(StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
+            throw new CtlException(ExitCode.USAGE, "the key is not base64: " + e.getMessage(), null, e);
+        }
+    }
+}

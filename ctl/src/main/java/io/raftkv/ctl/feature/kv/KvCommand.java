@@ -1,0 +1,346 @@
+package io.raftkv.ctl.feature.kv;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.KeyLife;
+import io.raftkv.ctl.base.client.KeyQuery;
+import io.raftkv.ctl.base.client.StoredEntry;
+import io.raftkv.ctl.base.client.WriteCondition;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.Column;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanSize;
+import io.raftkv.ctl.base.output.OutputFormat;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.Table;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.GroupCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.KeyPrefix;
+import io.raftkv.ctl.cli.Redacted;
+import io.raftkv.ctl.feature.kv.KvCommand.KvGetCommand;
+import io.raftkv.ctl.feature.kv.KvCommand.KvListCommand;
+import io.raftkv.ctl.feature.kv.KvCommand.KvPutCommand;
+import io.raftkv.ctl.service.keys.KeyPages;
+import io.raftkv.ctl.service.keys.KeyRecord;
+import io.raftkv.ctl.service.keys.TimedWrites;
+import io.raftkv.disk.TextFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkvctl kv}. */
+@Command(
+        name = "kv",
+        description = "Read, write and watch keys.",
+        subcommands = {
+            KvGetCommand.class,
+            KvPutCommand.class,
+            KvDeleteCommand.class,
+            KvListCommand.class,
+            KvWatchCommand.class,
+            KvHistoryCommand.class,
+            KvImportCommand.class,
+            KvExportCommand.class
+        })
+public final class KvCommand extends GroupCommand {
+    /** {@code raftkvctl kv get}. */
+    @Command(
+            name = "get",
+            description = {
+                "Print a key's value to stdout, byte for byte.",
+                "With '-o wide', the command shows the key's revision, size, and remaining TTL or session instead."
+                        + " With '-o json' or '-o yaml', the value is base64-encoded.",
+                "Exits with code 4 if the key does not exist."
+            },
+            footer = {
+                "raftkvctl kv get config/color",
+                "raftkvctl kv get config/color -o wide",
+                "raftkvctl kv get images/logo --to logo.png"
+            })
+    static final class KvGetCommand extends CtlCommand {
+        @Mixin
+        private KeyArgument key;
+
+        @Option(
+                names = "--stale",
+                description = "Read from one node's local state. Works without a leader, but may return outdated data.")
+        private boolean stale;
+
+        @Option(names = "--to", paramLabel = "FILE", description = "Write the value to this file.")
+        private Path file;
+
+        /** @param expiresInMs rounded up to a second */
+        private record Value(
+                String key,
+                String value,
+                String encoding,
+                long revision,
+                int sizeBytes,
+                Long expiresInMs,
+                String session) {}
+
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            StoredEntry entry = invocation.client().read(key.bytes(), stale);
+            int size = entry.value().length;
+            if (file != null) {
+                Files.write(file, entry.value());
+                invocation.say(size + " bytes, revision " + entry.revision() + ", written to " + file);
+                return ExitCode.OK;
+            }
+            OutputFormat format = invocation.output().format();
+            if (format == OutputFormat.TABLE) {
+                writeRaw(invocation, entry.value());
+                return ExitCode.OK;
+            }
+            String base64 = Base64.getEncoder().encodeToString(entry.value());
+            KeyLife life = entry.life();
+            Long left = life instanceof KeyLife.Timed timed ? timed.leftMillis() : null;
+            String session = life instanceof KeyLife.OfSession bound ? bound.id() : null;
+            Table table = life.equals(KeyLife.PERMANENT)
+                    ? Table.withHeadings("KEY", "REVISION", "SIZE").row(key.text(), entry.revision(), size)
+                    : Table.withHeadings("KEY", "REVISION", "SIZE", LifeWords.HEADING)
+                            .row(key.text(), entry.revision(), size, LifeWords.of(life));
+            Value value = new Value(key.text(), base64, "base64", entry.revision(), size, left, session);
+            invocation.print(Report.of("KeyValue", value).table(table).name(key.text()));
+            return ExitCode.OK;
+        }
+
+        /** Exactly the value; on a terminal, a line end follows, so that the prompt starts on a new line. */
+        private static void writeRaw(Invocation invocation, byte[] value) {
+            invocation.output().raw(value);
+            boolean endsOpen = value.length > 0 && value[value.length - 1] != '\n';
+            if (endsOpen && invocation.output().console().outTerminal()) {
+                invocation.output().raw(new byte[] {'\n'});
+            }
+        }
+    }
+
+    /** {@code raftkvctl kv put}. */
+    @Command(
+            name = "put",
+            description = {
+                "Set a key's value from an argument, a file or stdin.",
+                "Without --ttl, the key does not expire, even if it previously had a TTL or a session.",
+                "Exits with code 6 if the --if-revision or --if-absent condition is not met. Code 6 can also mean"
+                        + " that an agent is too old for --ttl. Exits with code 8 if the outcome of the write is"
+                        + " unknown."
+            },
+            footer = {
+                "raftkvctl kv put config/color blue",
+                "raftkvctl kv put config/app --file app.json --if-absent",
+                "raftkvctl kv put flags/maintenance on --ttl 30m"
+            })
+    static final class KvPutCommand extends CtlCommand {
+        @Mixin
+        private KeyArgument key;
+
+        @Redacted
+        @Parameters(
+                index = "1",
+                arity = "0..1",
+                paramLabel = "VALUE",
+                description = "The value (default: '-', to read it from stdin).")
+        private String value;
+
+        @Option(names = "--file", paramLabel = "FILE", description = "Read the value from this file.")
+        private Path file;
+
+        @Option(
+                names = "--ttl",
+                paramLabel = "TIME",
+                description = "Expire the key after this time, from 1s to 366d. Once a cluster has used a TTL,"
+                        + " it cannot be downgraded to version 1.1.")
+        private String ttl;
+
+        @ArgGroup
+        private ConditionOptions condition;
+
+        @Mixin
+        private ChangeOptions change;
+
+        private record Written(String key, long revision, int sizeBytes, Long ttlMs) {}
+
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            KeyLife life = TimedWrites.option("--ttl", ttl);
+            byte[] content = content(invocation);
+            String ends =
+                    life.ttl().map(time -> "  expires " + LifeWords.of(life)).orElse("");
+            TimedWrites timed = new TimedWrites(
+                    invocation::client, invocation.output(), life.ttl().map(time -> key.bytes()));
+            Plan plan = new Plan(
+                    "Put " + key.text() + " in " + invocation.context().name(),
+                    List.of("write " + content.length + " bytes" + ends),
+                    timed.consequences());
+            if (!new Confirmation(invocation, change).permitsEveryday(plan)) {
+                return ExitCode.OK;
+            }
+            WriteCondition when = condition == null ? WriteCondition.ALWAYS : condition.toCondition();
+            timed.begin();
+            long revision = invocation.client().put(key.bytes(), content, when, life.ttl());
+            Long ttlMillis = life.ttl().map(Duration::toMillis).orElse(null);
+            invocation.print(Report.of("KeyWritten", new Written(key.text(), revision, content.length, ttlMillis))
+                    .line(key.text(), "  revision ", revision, ends)
+                    .name(key.text()));
+            return ExitCode.OK;
+        }
+
+        private byte[] content(Invocation invocation) throws IOException {
+            if (file != null) {
+                if (value != null) {
+                    throw new CtlException(ExitCode.USAGE, "specify a value or --file, not both");
+                }
+                return TextFile.bytes(file, SizeLimits.VALUE_BYTES_MAX);
+            }
+            if (value != null && !value.equals("-")) {
+                return value.getBytes(StandardCharsets.UTF_8);
+            }
+            if (value == null && invocation.output().console().inTerminal()) {
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        "no value was given",
+                        "raftkvctl kv put KEY VALUE, --file FILE, or - for stdin");
+            }
+            byte[] content =
+                    TextFile.bytes("stdin", invocation.output().console().in(), SizeLimits.VALUE_BYTES_MAX);
+            if (content.length == 0) {
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        "standard input is empty, so there is no value to write",
+                        "to write an empty value: raftkvctl kv put KEY ''; to write a value that begins"
+                                + " with -: raftkvctl kv put KEY -- VALUE");
+            }
+            return content;
+        }
+    }
+
+    /** {@code raftkvctl kv list}. */
+    @Command(
+            name = "list",
+            description = {
+                "List keys in sorted order.",
+                "Keys are read in pages. Each page is consistent, but the list as a whole is not."
+            },
+            footer = {"raftkvctl kv list config/", "raftkvctl kv list jobs/ --reverse --limit 10 --values"})
+    static final class KvListCommand extends CtlCommand {
+        @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "List only keys with this prefix.")
+        private String prefix;
+
+        @Option(
+                names = "--prefix",
+                arity = "0..1",
+                paramLabel = "PREFIX",
+                description = "The same as the PREFIX argument.")
+        private String prefixOption;
+
+        @Option(names = "--start", paramLabel = "KEY", description = "Start at this key.")
+        private String start;
+
+        @Option(names = "--end", paramLabel = "KEY", description = "Stop before this key.")
+        private String end;
+
+        @Option(names = "--limit", paramLabel = "N", description = "Show at most N keys (default: all).")
+        private long limit;
+
+        @Option(names = "--reverse", description = "List keys in descending order.")
+        private boolean reverse;
+
+        @Option(
+                names = "--values",
+                description = "Also show each key's revision, size, and remaining TTL or session. JSON and YAML output"
+                        + " also includes the value.")
+        private boolean values;
+
+        @Option(
+                names = "--stale",
+                description = "Read from one node's local state. Works without a leader, but may return outdated data.")
+        private boolean stale;
+
+        private record Keys(List<JsonNode> keys, int count) {}
+
+        @Override
+        protected ExitCode run(Invocation invocation) {
+            if (limit < 0) {
+                throw new CtlException(ExitCode.USAGE, "--limit must not be negative: " + limit);
+            }
+            boolean withValues = values || invocation.output().format() == OutputFormat.WIDE;
+            int page = KeyPages.firstPage(withValues);
+            KeyQuery query = new KeyQuery(
+                    KeyPrefix.choose(invocation, prefix, prefixOption),
+                    Optional.ofNullable(start),
+                    Optional.ofNullable(end),
+                    reverse,
+                    withValues,
+                    stale,
+                    limit > 0 ? (int) Math.min(limit, page) : page,
+                    Optional.empty());
+            KeyPages pages = new KeyPages(invocation.client(), query, limit);
+            List<JsonNode> keys = new ArrayList<>();
+            for (Optional<JsonNode> next = pages.next(); next.isPresent(); next = pages.next()) {
+                keys.add(next.get());
+            }
+            Report report = Report.of("KeyList", new Keys(keys, keys.size()));
+            if (withValues) {
+                report.table(table(keys));
+            }
+            for (JsonNode key : keys) {
+                String name =
+                        key.isTextual() ? key.textValue() : key.path("key").asText();
+                report.name(name);
+                if (!withValues) {
+                    report.line(Cell.of(name));
+                }
+            }
+            invocation.print(report);
+            return ExitCode.OK;
+        }
+
+        private static Table table(List<JsonNode> keys) {
+            List<Object[]> rows = new ArrayList<>();
+            boolean anyEnds = false;
+            for (JsonNode each : keys) {
+                KeyRecord item = KeyRecord.parse(each);
+                String size = HumanSize.of(item.value().length);
+                rows.add(new Object[] {each.path("key").asText(), item.revision(), size, LifeWords.of(item.life())});
+                anyEnds |= !item.life().equals(KeyLife.PERMANENT);
+            }
+            Column[] columns = {
+                Column.left("KEY"), Column.right("REVISION"), Column.right("SIZE"), Column.left(LifeWords.HEADING)
+            };
+            int shown = anyEnds ? columns.length : columns.length - 1;
+            Table table = Table.of(Arrays.copyOf(columns, shown));
+            rows.forEach(row -> table.row(Arrays.copyOf(row, shown)));
+            return table;
+        }
+    }
+
+    /** One of the conditions under which a key may be written. */
+    static final class ConditionOptions {
+        @Option(names = "--if-revision", paramLabel = "N", description = "Write only if the key has this revision.")
+        private Long revision;
+
+        @Option(names = "--if-absent", description = "Write only if the key does not exist.")
+        private boolean absent;
+
+        WriteCondition toCondition() {
+            return absent ? WriteCondition.IF_ABSENT : WriteCondition.ifRevision(revision);
+        }
+    }
+}

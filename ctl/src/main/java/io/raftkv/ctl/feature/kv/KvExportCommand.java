@@ -1,0 +1,308 @@
+package io.raftkv.ctl.feature.kv;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
+import io.raftkv.ctl.base.client.KeyQuery;
+import io.raftkv.ctl.base.context.HomePath;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanSize;
+import io.raftkv.ctl.base.output.InterruptHook;
+import io.raftkv.ctl.base.output.Progress;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.VisibleText;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.KeyPrefix;
+import io.raftkv.ctl.service.keys.KeyPages;
+import io.raftkv.ctl.service.keys.KeyRecord;
+import io.raftkv.ctl.service.keys.LosslessUtf8;
+import io.raftkv.util.ProblemWords;
+import java.io.BufferedOutputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkvctl kv export}. */
+@Command(
+        name = "export",
+        description = {
+            "Export keys as NDJSON, or as files in a directory tree.",
+            "NDJSON records include a key's remaining TTL as 'ttl_ms'; a directory export does not preserve TTLs."
+                    + " Keys that are attached to sessions, such as locks, are skipped.",
+            "Keys are read in pages. Each page is consistent, but the export as a whole is not. For a point-in-time"
+                    + " copy, use 'raftkvctl backup create'.",
+            "Exits with code 3 if a key cannot be written as a file."
+        },
+        footer = {"raftkvctl kv export keys.ndjson", "raftkvctl kv export --prefix config/ --dir exported-config"})
+final class KvExportCommand extends CtlCommand {
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "FILE",
+            description = "NDJSON file to write (default: '-', for stdout). An argument that ends with '/' is"
+                    + " treated as a key prefix.")
+    private String file;
+
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            description = "Write one file per key into this empty directory, using the key as the path.")
+    private Path directory;
+
+    @Option(
+            names = "--prefix",
+            paramLabel = "TEXT",
+            description = "Export only keys with this prefix. With --dir, the prefix is removed from the file names.")
+    private String prefix;
+
+    private record Refused(String key, String reason) {}
+
+    /**
+     * @param withTtl how many of the exported keys have one
+     * @param ofSessions keys that were left out
+     */
+    private record Summary(long exported, long bytes, List<Refused> refused, long withTtl, long ofSessions) {}
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        if (prefix == null && file != null && file.endsWith("/") && !Files.isDirectory(HomePath.of(file))) {
+            invocation.say(
+                    "'" + file + "' ends with /, so it is used as the prefix; to export into a directory, use --dir");
+            prefix = file;
+            file = null;
+        } else if (file != null && directory != null) {
+            invocation.warn("'" + file + "' is ignored, because --dir is given; to select keys, use --prefix");
+        }
+        KeyQuery query = KeyQuery.ofPrefix(KeyPrefix.choose(invocation, null, prefix), true, KeyPages.firstPage(true));
+        KeyPages pages = new KeyPages(invocation.client(), query, 0);
+        boolean toStdout = directory == null && (file == null || file.equals("-"));
+        Summary summary;
+        try (Progress progress = invocation.output().progress("export", 0)) {
+            summary = toStdout
+                    ? toLines(
+                            pages, NdjsonTarget.to(invocation.output().console().out()), progress)
+                    : directory != null ? toTree(pages, progress) : toFile(invocation, pages, progress);
+        }
+        for (Refused refused : summary.refused()) {
+            invocation.warn(refused.key() + ": " + refused.reason());
+        }
+        if (directory != null && summary.withTtl() > 0) {
+            invocation.warn(LifeWords.keys(summary.withTtl(), "has", "have")
+                    + " a TTL, which a directory export does not preserve; to keep TTLs, export without"
+                    + " --dir");
+        }
+        String words = "exported " + summary.exported() + " keys"
+                + (summary.ofSessions() > 0 ? ", " + summary.ofSessions() + " skipped (attached to sessions)" : "")
+                + "  " + HumanSize.of(summary.bytes());
+        if (toStdout) {
+            invocation.say(words);
+        } else {
+            invocation.print(Report.of("ExportSummary", summary).line(words).name(String.valueOf(summary.exported())));
+        }
+        return summary.refused().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
+    }
+
+    private Summary toFile(Invocation invocation, KeyPages pages, Progress progress) throws IOException {
+        try (NdjsonTarget target = NdjsonTarget.file(HomePath.of(file));
+                InterruptHook ignored = InterruptHook.tell(invocation.output(), () -> {
+                    target.discard();
+                    return "interrupted: " + file + " was not written; run the command again";
+                })) {
+            Summary summary = toLines(pages, target, progress);
+            target.publish();
+            return summary;
+        }
+    }
+
+    private static Summary toLines(KeyPages pages, NdjsonTarget target, Progress progress) throws IOException {
+        Summary summary = copy(pages, progress, "keys", item -> {
+            target.write(item);
+            return Optional.empty();
+        });
+        target.flush();
+        return summary;
+    }
+
+    private Summary toTree(KeyPages pages, Progress progress) throws IOException {
+        DirectoryTarget target = new DirectoryTarget(directory, prefix == null ? "" : prefix);
+        return copy(pages, progress, "files", item -> target.write(item.key(), item.value()));
+    }
+
+    private interface Target {
+        /** @return why the key cannot be written there; empty when it was */
+        Optional<String> write(KeyRecord item) throws IOException;
+    }
+
+    /** @param unit what the progress counts */
+    private static Summary copy(KeyPages pages, Progress progress, String unit, Target target) throws IOException {
+        List<Refused> refused = new ArrayList<>();
+        long count = 0;
+        long bytes = 0;
+        long withTtl = 0;
+        long ofSessions = 0;
+        for (Optional<JsonNode> next = pages.next(); next.isPresent(); next = pages.next()) {
+            KeyRecord item = KeyRecord.parse(next.get());
+            if (item.isOfSession()) {
+                ofSessions++;
+                continue;
+            }
+            Optional<String> problem = target.write(item);
+            if (problem.isPresent()) {
+                refused.add(new Refused(new String(item.key(), StandardCharsets.UTF_8), problem.get()));
+                continue;
+            }
+            count++;
+            bytes += item.value().length;
+            withTtl += item.life().ttl().isPresent() ? 1 : 0;
+            progress.note(count + " " + unit);
+            progress.advance(item.value().length);
+        }
+        return new Summary(count, bytes, List.copyOf(refused), withTtl, ofSessions);
+    }
+
+    /**
+     * An empty directory that keys become files of. A key that would leave it, or collides with another, is refused.
+     */
+    public static final class DirectoryTarget {
+        private static final int NAME_BYTES_MAX = 255;
+
+        private final Path root;
+        private final String prefix;
+
+        /** @param prefix taken off each key */
+        public DirectoryTarget(Path root, String prefix) throws IOException {
+            this.root = root;
+            this.prefix = prefix;
+            Files.createDirectories(root);
+            try (Stream<Path> content = Files.list(root)) {
+                if (content.findAny().isPresent()) {
+                    throw new CtlException(
+                            ExitCode.REFUSED, root + " is not empty", "specify a new or empty directory");
+                }
+            }
+        }
+
+        /** @return why the key cannot become a file; empty when it was written */
+        public Optional<String> write(byte[] key, byte[] value) throws IOException {
+            Optional<String> text = LosslessUtf8.decode(key);
+            if (text.isEmpty()) {
+                return Optional.of("the key is not UTF-8");
+            }
+            String name = text.get().startsWith(prefix) ? text.get().substring(prefix.length()) : text.get();
+            List<String> segments = Arrays.asList(name.split("/", -1));
+            for (String segment : segments) {
+                if (segment.isEmpty() || segment.equals(".") || segment.equals("..") || segment.indexOf('\0') >= 0) {
+                    return Optional.of("the key is not a relative path");
+                }
+                if (segment.getBytes(java.nio.charset.StandardCharsets.UTF_8).length > NAME_BYTES_MAX) {
+                    return Optional.of("a path segment of the key is too long for a file name");
+                }
+            }
+            try {
+                return writeBelow(root.resolve(name), value);
+            } catch (InvalidPathException e) {
+                return Optional.of("the key is not a valid path on this system: " + e.getReason());
+            }
+        }
+
+        private Optional<String> writeBelow(Path file, byte[] value) throws IOException {
+            if (!file.normalize().startsWith(root.normalize())) {
+                return Optional.of("the key resolves to a path outside the directory");
+            }
+            for (Path parent = file.getParent(); !parent.equals(root); parent = parent.getParent()) {
+                if (Files.isRegularFile(parent)) {
+                    return Optional.of(
+                            "it collides with the key that was written to the file " + root.relativize(parent));
+                }
+            }
+            if (Files.isDirectory(file)) {
+                return Optional.of("it collides with longer keys that needed a directory of this name");
+            }
+            try {
+                Files.createDirectories(file.getParent());
+                Files.write(file, value);
+                return Optional.empty();
+            } catch (FileSystemException e) {
+                throw new IOException("cannot write " + file + ": " + ProblemWords.reason(e), e);
+            }
+        }
+    }
+
+    /** Writes one JSON object per line. A file appears under its name only when it is complete. */
+    public static final class NdjsonTarget implements Closeable {
+        private final OutputStream out;
+        private final Path temporary;
+        private final Path file;
+
+        private NdjsonTarget(OutputStream out, Path temporary, Path file) {
+            this.out = out;
+            this.temporary = temporary;
+            this.file = file;
+        }
+
+        /** Onto a stream that stays open. */
+        public static NdjsonTarget to(OutputStream out) {
+            return new NdjsonTarget(out, null, null);
+        }
+
+        public static NdjsonTarget file(Path file) throws IOException {
+            Path temporary = file.resolveSibling(file.getFileName() + ".partial");
+            return new NdjsonTarget(
+                    new BufferedOutputStream(Files.newOutputStream(temporary), 1 << 16), temporary, file);
+        }
+
+        public void write(KeyRecord item) throws IOException {
+            String line = Json.mapper().writeValueAsString(item.toJson());
+            out.write(VisibleText.ofMessage(line).getBytes(StandardCharsets.UTF_8));
+            out.write('\n');
+        }
+
+        public void flush() throws IOException {
+            out.flush();
+        }
+
+        /** Forces the file and gives it its name. */
+        public void publish() throws IOException {
+            out.close();
+            try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
+                channel.force(true);
+            }
+            Files.move(temporary, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+        }
+
+        /**
+         * Takes away what is not complete, while another thread may still be writing it; for the end of the process.
+         */
+        public void discard() {
+            try {
+                Files.deleteIfExists(temporary);
+            } catch (IOException e) {
+                // the process is ending, and the name says that the file is partial
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            if (temporary != null) {
+                out.close();
+                Files.deleteIfExists(temporary);
+            }
+        }
+    }
+}

@@ -1,0 +1,308 @@
+package io.raftkv.ctl.feature.kv;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.backup.RestoreTarget;
+import io.raftkv.ctl.base.host.HostCommand;
+import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.Column;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanSize;
+import io.raftkv.ctl.base.output.HumanTime;
+import io.raftkv.ctl.base.output.OutputFormat;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.Table;
+import io.raftkv.ctl.base.output.TextStyle;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.KeyFileOption;
+import io.raftkv.ctl.cli.KeyPrefix;
+import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.cli.WorkDirectoryOption;
+import io.raftkv.ctl.feature.kv.FoundChanges.Gap;
+import io.raftkv.ctl.feature.kv.FoundChanges.Item;
+import io.raftkv.ctl.feature.kv.FoundChanges.KeyEvent;
+import io.raftkv.ctl.service.repository.BackupChains;
+import io.raftkv.ctl.service.repository.PointNotCoveredException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkvctl kv history}. */
+@Command(
+        name = "history",
+        description = {
+            "Show when keys were written and deleted, oldest change first.",
+            "Use this command to find the point in time to pass to 'raftkvctl restore keys'.",
+            "The history is read from the repository's backups and the nodes' WALs. Periods that neither"
+                    + " source covers are shown as gaps. This machine needs raftkv-agent and enough disk space for"
+                    + " all of the cluster's data.",
+            "Deletions caused by an expired TTL or the end of a session are marked. The history does not"
+                    + " record who made a change.",
+            "Exits with code 3 if a backup could not be read or no node was reachable."
+        },
+        footer = {
+            "raftkvctl kv history config/color --values",
+            "raftkvctl kv history --prefix config/ --since 7d --repo /var/backups/raftkv"
+        })
+final class KvHistoryCommand extends CtlCommand {
+    private static final int LIMIT_MAX = 1_000_000;
+    /** What the table shows of a value, and enough to cut it from. */
+    private static final int SHORT_VALUE = 40;
+
+    private static final int SHORT_VALUE_BYTES = 4 * SHORT_VALUE;
+
+    @Parameters(arity = "0..*", paramLabel = "KEY", description = "Show these keys.")
+    private List<String> keys = List.of();
+
+    @Option(
+            names = "--prefix",
+            paramLabel = "PREFIX",
+            description = "Show the keys that begin with PREFIX. Can be repeated.")
+    private List<String> prefixes = List.of();
+
+    @Option(names = "--key-base64", description = "Decode KEY from base64, for binary keys.")
+    private boolean base64;
+
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            defaultValue = "1d",
+            description = "Show changes since this time: an age such as 12h or 30d, or '2026-01-02 03:04' (default:"
+                    + " 1d). A longer period requires reading more backups.")
+    private String since;
+
+    @Option(names = "--until", paramLabel = "TIME", description = "Show changes up to this time (default: now).")
+    private String until;
+
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            defaultValue = "1000",
+            description = "Show only the N most recent changes (default: 1000).")
+    private int limit;
+
+    @Option(
+            names = "--values",
+            description = "Also show the beginning of each value. JSON and YAML output includes the whole value.")
+    private boolean values;
+
+    @Mixin
+    private RepositoryOption repository;
+
+    @Mixin
+    private KeyFileOption keyFile;
+
+    @Mixin
+    private WorkDirectoryOption workDirectory;
+
+    private record History(String since, String until, List<KeyEvent> changes, List<ShownGap> gaps, long leftOut) {}
+
+    /** @param reason {@code null} if no backup was made that could tell */
+    private record ShownGap(String from, String to, String reason) {
+        static ShownGap of(Gap gap) {
+            return new ShownGap(gap.from().toString(), gap.to().toString(), gap.reason());
+        }
+    }
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        if (keys.isEmpty() && prefixes.isEmpty()) {
+            throw new CtlException(
+                    ExitCode.USAGE, "no keys were given", "specify one or more keys, or --prefix PREFIX");
+        }
+        prefixes.forEach(prefix -> KeyPrefix.warnIfPattern(invocation, prefix));
+        if (!base64) {
+            keys.forEach(key -> KeyPrefix.warnIfPrefix(invocation, key));
+        }
+        if (limit < 1 || limit > LIMIT_MAX) {
+            throw new CtlException(ExitCode.USAGE, "--limit must be between 1 and " + LIMIT_MAX);
+        }
+        Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+        Instant from = time("--since", since, now);
+        Instant to = until == null ? now : time("--until", until, now);
+        if (from.isAfter(to)) {
+            throw new CtlException(ExitCode.USAGE, "--since is after --until");
+        }
+        KeyHistoryQuery query = new KeyHistoryQuery(words(invocation.output().format()), from, to, until == null);
+        Path directory = workDirectory.choose(invocation);
+        HistorySources sources = HistorySources.find(invocation, repository, keyFile);
+        FoundChanges found = new FoundChanges(limit);
+        boolean whole = HistoryReading.run(invocation, sources, query, directory, found);
+        List<Item> items = found.items();
+        invocation.print(report(query, found, items));
+        if (found.leftOut() > 0) {
+            invocation.say(
+                    found.leftOut() + " older changes are not shown; raise --limit, or set --until to an earlier time");
+        }
+        wayBack(invocation, items, sources).ifPresent(invocation::say);
+        return whole ? ExitCode.OK : ExitCode.PARTIAL;
+    }
+
+    private static Instant time(String option, String text, Instant now) {
+        try {
+            return HumanTime.parse(text, now, ZoneId.systemDefault());
+        } catch (IllegalArgumentException e) {
+            throw new CtlException(ExitCode.USAGE, option + ": " + e.getMessage(), null, e);
+        }
+    }
+
+    /** Keys travel as base64: whatever is in them, an option is not what they look like. */
+    private List<String> words(OutputFormat format) {
+        List<String> words = new ArrayList<>(List.of("--base64"));
+        for (String key : keys) {
+            words.add("--key=" + Base64.getEncoder().encodeToString(KeyArgument.decode(key, base64)));
+        }
+        for (String prefix : prefixes) {
+            words.add("--prefix=" + Base64.getEncoder().encodeToString(prefix.getBytes(StandardCharsets.UTF_8)));
+        }
+        if (values) {
+            boolean program = format == OutputFormat.JSON || format == OutputFormat.YAML;
+            words.add("--values=" + (program ? Integer.MAX_VALUE : SHORT_VALUE_BYTES));
+        }
+        return words;
+    }
+
+    private Report report(KeyHistoryQuery query, FoundChanges found, List<Item> items) {
+        List<KeyEvent> changes = new ArrayList<>();
+        List<Column> columns = new ArrayList<>(List.of(
+                Column.left("TIME"),
+                Column.right("INDEX").wide(),
+                Column.right("REVISION"),
+                Column.left("CHANGE"),
+                Column.right("SIZE"),
+                Column.left("KEY")));
+        if (values) {
+            columns.add(Column.left("VALUE"));
+        }
+        Table table = Table.of(columns.toArray(Column[]::new));
+        for (Item item : items) {
+            if (item instanceof KeyEvent event) {
+                changes.add(event);
+                table.row(cells(event));
+            } else if (item instanceof Gap gap) {
+                table.remark(Cell.of(
+                        "gap: no history from " + toTheSecond(gap.from()) + " to " + toTheSecond(gap.to()),
+                        TextStyle.WARNING));
+                if (gap.reason() != null) {
+                    table.remark(Cell.of("  " + gap.reason(), TextStyle.WARNING));
+                }
+            }
+        }
+        History history = new History(
+                query.since().toString(),
+                query.until().toString(),
+                changes,
+                found.gaps().stream().map(ShownGap::of).toList(),
+                found.leftOut());
+        Report report = Report.of("KeyHistory", history);
+        if (!table.isEmpty()) {
+            report.table(table);
+        }
+        if (changes.stream().allMatch(KeyEvent::isEarlier)) {
+            report.line("no change since " + toTheSecond(query.since())
+                    + (found.gaps().isEmpty() ? "" : " in the available history")
+                    + "; use --since to search further back");
+        }
+        changes.stream().map(KeyEvent::key).distinct().forEach(report::name);
+        return report;
+    }
+
+    private Object[] cells(KeyEvent event) {
+        List<Object> cells = new ArrayList<>();
+        cells.add(event.isEarlier() ? "earlier" : event.time() == null ? "in between" : event.time());
+        cells.add(event.index());
+        cells.add(event.revision());
+        cells.add(event.change() + (event.cause() == null ? "" : " " + LifeWords.ofCause(event.cause())));
+        cells.add(event.sizeBytes() == null ? null : HumanSize.of(event.sizeBytes()));
+        cells.add(event.isText() ? event.key() : "base64:" + event.key());
+        if (values) {
+            cells.add(shortened(event));
+        }
+        return cells.toArray();
+    }
+
+    private static String shortened(KeyEvent event) {
+        if (event.value() == null) {
+            return null;
+        }
+        String text = (event.encoding().equals("utf8") ? "" : "base64:") + event.value();
+        int[] points = text.codePoints().limit(SHORT_VALUE).toArray();
+        String begin = new String(points, 0, points.length);
+        boolean whole = begin.length() == text.length() && event.sizeBytes() <= SHORT_VALUE_BYTES;
+        return whole ? text : begin + "…";
+    }
+
+    private static String toTheSecond(Instant time) {
+        return time.truncatedTo(ChronoUnit.SECONDS).toString();
+    }
+
+    /** How to bring back what the last change took away; empty if none did. A key that came to its end was not taken away. */
+    private Optional<String> wayBack(Invocation invocation, List<Item> items, HistorySources sources) {
+        boolean anyEnded = items.stream().anyMatch(item -> item instanceof KeyEvent event && event.cause() != null);
+        String lost = "the last change" + (anyEnded ? " by a client" : "");
+        for (int i = items.size() - 1; i >= 0; i--) {
+            if (items.get(i) instanceof KeyEvent event && event.replaced() && event.isText() && event.cause() == null) {
+                Instant before = event.time() == null
+                        ? Instant.parse(event.notBefore())
+                        : Instant.parse(event.time()).minusMillis(1);
+                return Optional.of(notCovered(before, sources)
+                        .map(reason -> "restore keys cannot undo " + lost + ": " + reason
+                                + "\n  to rewrite the keys manually, get their full values with --values -o json")
+                        .orElseGet(
+                                () -> "to undo " + lost + ":\n  " + restoreLine(invocation, event, before, sources)));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Decided as {@code restore keys} does: what no backup has yet is backed up first. */
+    private static Optional<String> notCovered(Instant time, HistorySources sources) {
+        if (sources.archives().isEmpty()) {
+            return sources.unreachable()
+                    .map(CtlException::getMessage)
+                    .or(() -> Optional.of("no repository is configured"));
+        }
+        try {
+            BackupChains.of(sources.archives().get().present()).choose(new RestoreTarget.AtTime(time), "");
+            return Optional.empty();
+        } catch (PointNotCoveredException e) {
+            boolean soon = e.after().isEmpty()
+                    && e.before().isPresent()
+                    && sources.living().isPresent();
+            return soon ? Optional.empty() : Optional.of("no backup covers that time");
+        }
+    }
+
+    /** Means the same cluster and repository as this command. */
+    private String restoreLine(Invocation invocation, KeyEvent event, Instant before, HistorySources sources) {
+        List<String> words = new ArrayList<>(List.of("raftkvctl", "restore", "keys"));
+        boolean likeAnOption = event.key().startsWith("-");
+        if (!likeAnOption) {
+            words.add(event.key());
+        }
+        words.addAll(List.of("--to-time", before.toString()));
+        if (event.change().equals("put")) {
+            words.add("--overwrite");
+        }
+        if (repository.isGiven()) {
+            words.addAll(List.of(
+                    "--repo", sources.archives().orElseThrow().repository().location()));
+        }
+        invocation.givenOptions().contextName().ifPresent(name -> words.addAll(List.of("--context", name)));
+        if (likeAnOption) {
+            words.addAll(List.of("--", event.key()));
+        }
+        return HostCommand.of(words.toArray(String[]::new)).line();
+    }
+}

@@ -1,0 +1,237 @@
+package io.raftkv.ctl.feature.kv;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.context.HomePath;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.HumanSize;
+import io.raftkv.ctl.base.output.InterruptHook;
+import io.raftkv.ctl.base.output.Progress;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.keys.KeyRecord;
+import io.raftkv.ctl.service.keys.TimedWrites;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkvctl kv import}. */
+@Command(
+        name = "import",
+        description = {
+            "Import keys from JSON, CSV, a directory tree, or an etcd or Consul export.",
+            "JSON input consists of objects with the fields 'key', 'value' and, optionally, 'encoding'. CSV input"
+                    + " needs the header 'key,value'. For etcd, import the output of 'etcdctl get \"\" --prefix"
+                    + " --write-out=json'. For Consul, import the output of 'consul kv export' with '--from=consul'.",
+            "The field 'ttl_ms' or 'expires_in_ms' (in CSV, the column 'ttl_ms') sets a key's TTL. The TTL starts"
+                    + " when the key is imported and is at least one second. Keys that are attached to a RaftKV"
+                    + " session are skipped.",
+            "The format of the whole input is validated before anything is written. --dry-run also lists"
+                    + " keys that exceed the cluster's size limits, and exits with code 3 if there are any."
+                    + " Without the admin role, it can only warn about keys that exceed the default limits.",
+            "An import is safe to repeat, because it sets each key to the same value again.",
+            "Exits with code 3 if only some keys were imported. Exits with code 6 if an agent is too old to support"
+                    + " the TTLs in the input."
+        },
+        footer = {
+            "raftkvctl kv import keys.ndjson",
+            "raftkvctl kv import --dir ./config --prefix config/ --dry-run",
+            "raftkvctl kv import etcd-export.json --from etcd --lease-ttl 5m"
+        })
+final class KvImportCommand extends CtlCommand {
+    private static final int FAILURES_SHOWN_MAX = 10;
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "FILE",
+            description = "JSON or CSV file to read (default: '-', for" + " stdin).")
+    private String file;
+
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            description = "Import each file under this directory, using its relative path as the key.")
+    private Path directory;
+
+    @Option(names = "--prefix", paramLabel = "TEXT", description = "With --dir, add this prefix to each key.")
+    private String prefix = "";
+
+    @Option(
+            names = "--include",
+            paramLabel = "GLOB",
+            description = "With --dir, import only matching files, such as '*.pom'.")
+    private String include;
+
+    @Option(
+            names = "--from",
+            paramLabel = "STORE",
+            description = "Store that the file was exported from: 'raftkv', 'etcd' or 'consul'. Needed only if the"
+                    + " format cannot be detected.")
+    private SourceStore from;
+
+    @Option(
+            names = "--lease-ttl",
+            paramLabel = "TIME",
+            description = "TTL for keys that have an etcd lease or a Consul session (default: no expiry)."
+                    + " Allow enough time for the applications to rewrite the keys that they still use.")
+    private String leaseTtl;
+
+    @Option(names = "--skip-existing", description = "Skip keys that already exist, e.g. after an interruption.")
+    private boolean skipExisting;
+
+    @Mixin
+    private ChangeOptions change;
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        try (RecordSource source = source(invocation)) {
+            if (source instanceof CheckedFile checked) {
+                checked.losses().forEach(invocation::warn);
+            }
+            if (change.dryRun()) {
+                source.skipped().forEach(reason -> invocation.warn("skipped " + reason));
+            }
+            if (count(source) == 0) {
+                invocation.warn(
+                        include == null ? name() + " has no keys" : "no file in " + name() + " matches " + include);
+            }
+            TtlKeySummary expiring = source instanceof CheckedFile checked ? checked.timed() : TtlKeySummary.NONE;
+            TimedWrites timed = new TimedWrites(invocation::client, invocation.output(), expiring.first());
+            List<String> consequences = new ArrayList<>();
+            consequences.add("existing keys are " + (skipExisting ? "skipped" : "overwritten"));
+            if (expiring.count() > 0) {
+                consequences.add(LifeWords.keys(expiring.count(), "gets", "get") + " a TTL, counted from the import");
+            }
+            consequences.addAll(timed.consequences());
+            Plan plan = new Plan(
+                    "Import into " + invocation.context().name(),
+                    List.of("write the contents of " + name() + contents(source)),
+                    consequences);
+            if (!new Confirmation(invocation, change).permitsEveryday(plan)) {
+                checkSizes(invocation, source);
+                return ExitCode.OK;
+            }
+            timed.begin();
+            try (Progress progress = invocation.output().progress("import", source.totalBytes());
+                    KeyImport copy = new KeyImport(invocation.client(), progress, skipExisting);
+                    InterruptHook ignored = InterruptHook.tell(
+                            invocation.output(),
+                            () -> "interrupted after " + copy.written()
+                                    + " keys; to continue, repeat the command with --skip-existing")) {
+                ImportSummary summary = copy.run(source);
+                progress.close();
+                return conclude(invocation, summary, copy.stopped());
+            }
+        }
+    }
+
+    /** Completes a dry run by naming the records that the cluster would refuse. */
+    private static void checkSizes(Invocation invocation, RecordSource source) throws IOException {
+        SizeLimits limits = SizeLimits.of(invocation);
+        long oversized = 0;
+        for (TransferRecord next = source.next(); next != null; next = source.next()) {
+            Optional<String> violation = limits.violation(next);
+            if (violation.isPresent() && ++oversized <= FAILURES_SHOWN_MAX) {
+                invocation.warn(violation.get());
+            }
+        }
+        if (oversized > FAILURES_SHOWN_MAX) {
+            invocation.warn("and " + (oversized - FAILURES_SHOWN_MAX) + " more");
+        }
+        if (oversized > 0 && limits.confirmed()) {
+            throw new CtlException(
+                    ExitCode.PARTIAL,
+                    LifeWords.keys(oversized, "is", "are") + " too large to be imported",
+                    "raise the limit on all nodes, or remove these keys from the input");
+        }
+    }
+
+    private RecordSource source(Invocation invocation) throws IOException {
+        if (directory != null) {
+            if (file != null) {
+                throw new CtlException(ExitCode.USAGE, "specify a file or --dir, not both");
+            }
+            if (from != null || leaseTtl != null) {
+                String option = from != null ? "--from" : "--lease-ttl";
+                throw new CtlException(ExitCode.USAGE, option + " cannot be combined with --dir");
+            }
+            return new DirectorySource(directory, prefix, Optional.ofNullable(include));
+        }
+        if (include != null || !prefix.isEmpty()) {
+            throw new CtlException(ExitCode.USAGE, "--prefix and --include need --dir");
+        }
+        ImportFileOptions told =
+                new ImportFileOptions(Optional.ofNullable(from), TimedWrites.option("--lease-ttl", leaseTtl));
+        if (file == null || file.equals("-")) {
+            if (file == null && invocation.output().console().inTerminal()) {
+                throw new CtlException(
+                        ExitCode.USAGE, "nothing to import", "specify a file, --dir DIR, or - for stdin");
+            }
+            return CheckedFile.keep("stdin", invocation.output().console().in(), told);
+        }
+        return CheckedFile.open(HomePath.of(file), told);
+    }
+
+    private String name() {
+        return directory != null ? directory.toString() : file == null || file.equals("-") ? "stdin" : file;
+    }
+
+    private static long count(RecordSource source) {
+        return source instanceof DirectorySource tree ? tree.fileCount() : ((CheckedFile) source).count();
+    }
+
+    private static String contents(RecordSource source) {
+        return ": " + count(source) + (source instanceof DirectorySource ? " files, " : " keys, ")
+                + HumanSize.of(source.totalBytes());
+    }
+
+    private static ExitCode conclude(Invocation invocation, ImportSummary summary, CtlException stopped) {
+        summary.skipped().forEach(reason -> invocation.warn("skipped " + reason));
+        summary.failed().stream()
+                .limit(FAILURES_SHOWN_MAX)
+                .forEach(each -> invocation.warn(each.origin() + ": " + each.reason() + " (key "
+                        + KeyRecord.displayName(each.key().getBytes(StandardCharsets.UTF_8)) + ")"));
+        if (summary.failed().size() > FAILURES_SHOWN_MAX) {
+            invocation.warn("and " + (summary.failed().size() - FAILURES_SHOWN_MAX) + " more");
+        }
+        if (stopped != null && summary.written() == 0) {
+            throw stopped;
+        }
+        invocation.print(report(summary));
+        if (stopped != null) {
+            throw new CtlException(
+                    ExitCode.PARTIAL,
+                    "the import stopped after " + summary.written() + " keys: " + stopped.getMessage(),
+                    "repeat the command: it sets the same values again, or skips existing keys with --skip-existing",
+                    stopped);
+        }
+        return summary.failed().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
+    }
+
+    private static Report report(ImportSummary summary) {
+        double seconds = Math.max(summary.durationMs(), 1) / 1000.0;
+        return Report.of("ImportSummary", summary)
+                .line(
+                        "imported " + summary.written() + " keys",
+                        summary.existing() > 0 ? ", " + summary.existing() + " already existed" : "",
+                        summary.failed().isEmpty()
+                                ? ""
+                                : ", " + summary.failed().size() + " failed",
+                        "  " + HumanSize.of(summary.bytes()),
+                        " in " + HumanDuration.of(Duration.ofMillis(summary.durationMs())),
+                        "  " + Math.round(summary.written() / seconds) + " keys/s")
+                .name(String.valueOf(summary.written()));
+    }
+}

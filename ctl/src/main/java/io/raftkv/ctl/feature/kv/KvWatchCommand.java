@@ -1,0 +1,185 @@
+package io.raftkv.ctl.feature.kv;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.kv.WatchChange;
+import io.raftkv.ctl.base.client.WatchBookmark;
+import io.raftkv.ctl.base.client.WatchStreamQuery;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.OutputFormat;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.cli.ChildCommand;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.KeyPrefix;
+import java.io.IOException;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code raftkvctl kv watch}. */
+@Command(
+        name = "watch",
+        description = {
+            "Stream changes to keys, or run a command when keys change.",
+            "Each change is shown once, in order. If a node fails, the watch resumes on another node, or"
+                    + " waits until one is available.",
+            "COMMAND runs once at startup and again after each change. Changes that arrive during a run trigger one"
+                    + " more run, and a failed run is retried. COMMAND does not receive the changes, so it must read"
+                    + " the keys, for example with 'raftkvctl kv get'.",
+            "Nodes keep only recent changes. A watch that falls too far behind therefore misses changes. With"
+                    + " --initial or COMMAND, it then continues from the current state. Otherwise, it exits with"
+                    + " code 6."
+        },
+        footer = {
+            "raftkvctl kv watch config/",
+            "raftkvctl kv watch config/ --initial -o json",
+            "raftkvctl kv watch nginx/ -- /usr/local/bin/update-nginx-config"
+        })
+final class KvWatchCommand extends CtlCommand {
+    @Spec
+    private CommandSpec spec;
+
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "PREFIX",
+            description = "Watch keys with this prefix. Use '' for all keys.")
+    private String prefix;
+
+    @Option(names = "--prefix", arity = "0..1", paramLabel = "PREFIX", description = "The same as the PREFIX argument.")
+    private String prefixOption;
+
+    @Parameters(
+            index = "1..*",
+            paramLabel = "COMMAND",
+            description =
+                    "Command and arguments to run, after '--'. " + Reaction.REVISION + " is set in its environment.")
+    private List<String> command = List.of();
+
+    @Option(
+            names = "--after",
+            paramLabel = "REVISION",
+            description = "Start after this revision (default: the current revision).")
+    private Long after;
+
+    @Option(
+            names = "--initial",
+            description = "Show all existing keys first, and show them again if changes were missed.")
+    private boolean initial;
+
+    @Option(names = "--once", description = "Exit after the first change. A batch counts as one change.")
+    private boolean once;
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        resolvePrefix(invocation);
+        if (command.isEmpty()) {
+            show(invocation);
+        } else {
+            react(invocation, program());
+        }
+        return ExitCode.OK;
+    }
+
+    /** In {@code --prefix PREFIX -- COMMAND}, the parser assigns the program's name to the PREFIX argument. */
+    private void resolvePrefix(Invocation invocation) {
+        if (prefixOption != null && prefix != null) {
+            List<String> words =
+                    Stream.concat(Stream.of(prefix), command.stream()).toList();
+            if (ChildCommand.behindDelimiter(spec, words).isPresent()) {
+                command = words;
+                prefix = null;
+            }
+        }
+        prefix = KeyPrefix.choose(invocation, prefix, prefixOption)
+                .orElseThrow(() -> new CtlException(
+                        ExitCode.USAGE, "no prefix was given", "raftkvctl kv watch PREFIX, or '' for all keys"));
+    }
+
+    private void show(Invocation invocation) throws IOException {
+        OptionalLong start = after == null ? OptionalLong.empty() : OptionalLong.of(after);
+        boolean values = invocation.output().format() != OutputFormat.NAME;
+        try (KeyWatch watch = new KeyWatch(invocation, new WatchStreamQuery(prefix, start, initial, values))) {
+            WatchBookmark bookmark = watch.next();
+            announce(invocation);
+            for (; ; bookmark = watch.next()) {
+                if (bookmark.reset() || !bookmark.changes().isEmpty()) {
+                    invocation.output().printMore(report(bookmark));
+                }
+                if (once && !bookmark.reset() && !bookmark.changes().isEmpty()) {
+                    return;
+                }
+            }
+        } catch (WatchGapException gap) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    gap.getMessage(),
+                    "add --initial to start from the current keys; for older changes: raftkvctl kv history KEY",
+                    gap);
+        }
+    }
+
+    private void react(Invocation invocation, List<String> program) throws IOException {
+        try (Reaction reaction = new Reaction(invocation, new ChildCommand(program, invocation));
+                KeyWatch watch =
+                        new KeyWatch(invocation, new WatchStreamQuery(prefix, OptionalLong.empty(), false, false))) {
+            long first = watch.nextAcrossGaps().revision();
+            announce(invocation);
+            reaction.begin(first);
+            while (true) {
+                WatchBookmark bookmark = watch.nextAcrossGaps();
+                if (bookmark.reset() || !bookmark.changes().isEmpty()) {
+                    reaction.ask(bookmark.revision());
+                }
+            }
+        }
+    }
+
+    /** From this line on, a script can be sure that no change escapes. */
+    private void announce(Invocation invocation) {
+        invocation.say("watching " + (prefix.isEmpty() ? "all keys" : prefix) + "; press Ctrl-C to stop");
+    }
+
+    private List<String> program() {
+        if (after != null || initial || once) {
+            throw new CtlException(ExitCode.USAGE, "--after, --initial and --once cannot be combined with a command");
+        }
+        return ChildCommand.behindDelimiter(spec, command)
+                .orElseThrow(() -> new CtlException(
+                        ExitCode.USAGE,
+                        "kv watch accepts one prefix; a command must follow --",
+                        "raftkvctl kv watch PREFIX -- COMMAND"));
+    }
+
+    private static Report report(WatchBookmark bookmark) {
+        Report report = Report.of("KeysChanged", bookmark);
+        if (bookmark.reset()) {
+            report.line(
+                    bookmark.revision(),
+                    "  reset   current keys: ",
+                    bookmark.changes().size());
+        }
+        for (WatchChange change : bookmark.changes()) {
+            String key = change.keyEncoding() == null ? change.key() : "base64:" + change.key();
+            String cause = change.cause() == null ? "" : "  " + LifeWords.ofCause(change.cause());
+            report.line(change.revision(), "  ", "%-6s".formatted(change.op()), "  ", key, value(change), cause);
+            report.name(change.key());
+        }
+        return report;
+    }
+
+    private static String value(WatchChange change) {
+        if (Boolean.TRUE.equals(change.omitted())) {
+            return "  (too large to show; use kv get)";
+        }
+        if (change.value() == null) {
+            return "";
+        }
+        return "  " + (change.encoding() == null ? "" : "base64:") + change.value();
+    }
+}

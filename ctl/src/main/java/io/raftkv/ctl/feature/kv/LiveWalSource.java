@@ -1,0 +1,86 @@
+package io.raftkv.ctl.feature.kv;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.node.WalResponse;
+import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupStart.Continuation;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.BackupStream;
+import io.raftkv.ctl.base.client.BackupTransferOptions;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.SourceNode;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.backup.TemporaryPlace;
+import io.raftkv.disk.LocalDisk;
+import io.raftkv.snapshot.FileDigest;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The node whose log reaches back furthest.
+ *
+ * @param agent only this one
+ * @param led whether a leader can confirm that it has everything that was acknowledged
+ */
+record LiveWalSource(String id, AgentClient agent, LiveWalRange log, boolean led) {
+
+    /** @throws CtlException if there is none */
+    static LiveWalSource choose(Invocation invocation, ClusterStatus status) {
+        if (status.clusterId() == null || status.epoch() == null) {
+            throw new CtlException(
+                    ExitCode.FAILURE, "no node is reachable", "raftkvctl status --context " + status.name());
+        }
+        boolean led = status.hasLeader();
+        List<SourceNode> nodes = led ? SourceNode.inOrder(status) : SourceNode.furthestFirst(status);
+        Duration patience = invocation.givenTimeout().orElse(SourceNode.SNAPSHOT_WITHIN);
+        Optional<LiveWalSource> best = Optional.empty();
+        Optional<CtlException> refusal = Optional.empty();
+        for (SourceNode node : nodes) {
+            AgentClient agent = invocation.agentOf(node.node());
+            try {
+                WalResponse wal = agent.withTimeout(invocation.timeout()).wal();
+                if (best.isEmpty() || wal.firstIndex() < best.get().log().firstIndex()) {
+                    LiveWalRange log = new LiveWalRange(status.epoch(), wal.firstIndex(), wal.sizeBytes());
+                    best = Optional.of(new LiveWalSource(node.node().id(), agent.withTimeout(patience), log, led));
+                }
+            } catch (CtlException e) {
+                refusal = Optional.of(e);
+            }
+        }
+        Optional<CtlException> why = refusal;
+        return best.orElseThrow(why::orElseThrow);
+    }
+
+    /** Why there may be more than it tells. */
+    Optional<CtlException> doubt() {
+        return led
+                ? Optional.empty()
+                : Optional.of(new CtlException(
+                        ExitCode.NO_LEADER,
+                        "the cluster has no leader, so other nodes may have newer writes than " + id));
+    }
+
+    /**
+     * Brings its log here.
+     *
+     * @param after the backup whose end it is to follow
+     * @param past without that: whether all is wanted that the node has, or only its state of now
+     * @param file that does not exist
+     */
+    void fetch(Optional<Continuation> after, boolean past, Path file, BackupProgress progress) throws IOException {
+        BackupTransferOptions terms = new BackupTransferOptions(!led, 0);
+        try (BackupStream stream = past && after.isEmpty() ? agent.pastBackup(terms) : agent.backup(terms, after)) {
+            TemporaryPlace.requireRoom(file.getParent(), 2 * stream.contentBytes());
+            try (OutputStream target = Files.newOutputStream(file)) {
+                stream.copyTo(target, done -> progress.progress(done, Math.max(done, stream.contentBytes())));
+            }
+            stream.requireArrived(FileDigest.sha256(new LocalDisk(), file));
+        }
+    }
+}

@@ -1,0 +1,12 @@
+package io.raftkv.ctl.feature.kv;
+
+import java.util.Optional;
+
+/** @param first of the keys with a ttl */
+record TtlKeySummary(long count, Optional<byte[]> first) {
+    static final TtlKeySummary NONE = new TtlKeySummary(0, Optional.empty());
+
+    TtlKeySummary with(TransferRecord next) {
+        return next.ttl().isEmpty() ? this : new TtlKeySummary(count + 1, first.or(() -> Optional.of(next.key())));
+    }
+}

@@ -1,0 +1,205 @@
+package io.raftkv.ctl.feature.lock;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.kv.SessionApi;
+import io.raftkv.ctl.base.client.Deadline;
+import io.raftkv.ctl.base.journal.Operator;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.Output;
+import io.raftkv.ctl.cli.ChildCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.LeafCommand;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code raftkvctl lock}. */
+@Command(
+        name = "lock",
+        description = {
+            "Run a command while holding a distributed lock.",
+            "Waits indefinitely for the lock unless you specify --wait or --no-wait. The lock is renewed"
+                    + " automatically while COMMAND runs, and released when COMMAND ends.",
+            "Normally exits with COMMAND's exit code. Exits with code 9 if the lock is lost. With --wait or"
+                    + " --no-wait, code 9 can also mean that another client holds the lock.",
+            "If the lock cannot be renewed, or if 'raftkvctl lock' itself is killed, COMMAND and its child processes"
+                    + " are stopped before the lock expires.",
+            "COMMAND can read from a terminal on stdin but cannot open /dev/tty, so 'sudo' and 'ssh' cannot prompt"
+                    + " for a password."
+        },
+        footer = {
+            "raftkvctl lock migrate --wait 10m -- ./migrate-database.sh",
+            "# Skip the job if another host is already running it",
+            "raftkvctl lock nightly --no-wait --conflict-exit-code 0 -- ./nightly-job.sh"
+        })
+public final class LockCommand extends LeafCommand {
+    private static final String PREFIX = "locks/";
+    private static final Duration FOR_EVER = Duration.ofDays(36_500);
+    private static final int STATUS_MAX = 255;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Parameters(
+            index = "0",
+            paramLabel = "NAME",
+            description = "Name of the lock. The lock's key is '" + PREFIX + "NAME'.")
+    private String name;
+
+    @Parameters(
+            index = "1..*",
+            paramLabel = "COMMAND",
+            description = "Command and arguments to run, after '--'. Its environment contains the lock's key in "
+                    + Supervision.KEY + " and the fencing token in " + Supervision.FENCE + ".")
+    private List<String> words = List.of();
+
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            description = "Time after which the lock expires unless it is renewed, from 1s to 10m (default: 30s)."
+                    + " COMMAND keeps running through a cluster outage of up to a third of the TTL.")
+    private String ttl;
+
+    @Option(names = "--wait", paramLabel = "TIME", description = "Give up if the lock is not free within this time.")
+    private String wait;
+
+    @Option(names = "--no-wait", description = "Give up immediately if the lock is held.")
+    private boolean noWait;
+
+    @Option(
+            names = "--value",
+            paramLabel = "TEXT",
+            description = "Value of the lock's key (default: user, host, PID, command and time).")
+    private String value;
+
+    @Option(
+            names = "--conflict-exit-code",
+            paramLabel = "CODE",
+            description =
+                    "Exit code to use if another client holds the lock (default: 9). With 0, no error is printed.")
+    private Integer conflictStatus = ExitCode.LOCKED.value();
+
+    @Override
+    protected int exitStatus(Invocation invocation) throws IOException {
+        ChildCommand command = new ChildCommand(program(), invocation);
+        Timing timing = timing();
+        Deadline patience = Deadline.in(patience());
+        checkTheRest();
+        String program = command.program().getFileName().toString();
+        Shell shell = Shell.find();
+        Claim claim =
+                Claim.of(PREFIX + name, Operator.of(invocation.environment()), program, Optional.ofNullable(value));
+        AnyNode nodes = new AnyNode(invocation.client(), timing.headStart());
+        Output output = invocation.output();
+        Acquisition acquisition = new Acquisition(nodes, timing, claim, invocation.timeout(), output);
+        try (Signals signals = new Signals()) {
+            try (HeldLock lock = acquisition.acquire(patience)) {
+                Optional<Integer> interrupted = signals.endOfWaiting();
+                if (interrupted.isPresent()) {
+                    return interrupted.get();
+                }
+                signals.handleTerminalSignals();
+                return new Supervision(command, shell, lock, signals, output).await();
+            } catch (LockConflictException conflict) {
+                return giveUp(conflict, output);
+            } catch (InterruptedException signal) {
+                return signals.endOfWaiting().orElse(ExitCode.INTERRUPTED.value());
+            } finally {
+                signals.endOfWaiting();
+                acquisition.release();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return ExitCode.INTERRUPTED.value();
+        }
+    }
+
+    private int giveUp(LockConflictException conflict, Output output) {
+        if (conflictStatus != 0) {
+            throw new HeldByAnotherException(conflict, conflictStatus);
+        }
+        output.detail(conflict.getMessage());
+        return 0;
+    }
+
+    private List<String> program() {
+        return ChildCommand.behindDelimiter(spec, words)
+                .orElseThrow(() -> new CtlException(
+                        ExitCode.USAGE,
+                        "lock requires one name, followed by -- and a command",
+                        "raftkvctl lock NAME -- COMMAND"));
+    }
+
+    private Timing timing() {
+        Duration time = ttl == null ? SessionApi.SESSION_TTL_DEFAULT : duration("--ttl", ttl);
+        require(
+                time.compareTo(SessionApi.TTL_MIN) >= 0 && time.compareTo(SessionApi.SESSION_TTL_MAX) <= 0,
+                "--ttl must be from 1s to 10m; it does not limit how long the command runs");
+        return new Timing(time);
+    }
+
+    private Duration patience() {
+        if (wait == null) {
+            return noWait ? Duration.ZERO : FOR_EVER;
+        }
+        require(!noWait, "--wait cannot be combined with --no-wait");
+        return Collections.min(List.of(duration("--wait", wait), FOR_EVER));
+    }
+
+    private void checkTheRest() {
+        require(!name.isBlank(), "the lock name is empty");
+        // It would look like the name that others use, and exclude none of them.
+        require(
+                name.equals(name.strip()) && name.chars().noneMatch(Character::isISOControl),
+                "the lock name begins or ends with a space, or contains a control character such as a"
+                        + " carriage return");
+        require(conflictStatus >= 0 && conflictStatus <= STATUS_MAX, "--conflict-exit-code must be from 0 to 255");
+        require(
+                value == null || value.getBytes(StandardCharsets.UTF_8).length <= SessionApi.WAITING_VALUE_BYTES_MAX,
+                "--value must not be longer than " + SessionApi.WAITING_VALUE_BYTES_MAX + " bytes");
+    }
+
+    private static Duration duration(String option, String text) {
+        try {
+            return HumanDuration.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new CtlException(ExitCode.USAGE, option + ": " + e.getMessage(), null, e);
+        }
+    }
+
+    private static void require(boolean condition, String message) {
+        if (!condition) {
+            throw new CtlException(ExitCode.USAGE, message);
+        }
+    }
+
+    /** Ends raftkvctl with the status that the user has chosen. */
+    private static final class HeldByAnotherException extends CtlException {
+        private static final long serialVersionUID = 1L;
+
+        private final int status;
+
+        HeldByAnotherException(LockConflictException conflict, int status) {
+            super(
+                    ExitCode.LOCKED,
+                    conflict.getMessage(),
+                    "to wait for the lock, use --wait 1h; raftkvctl runbook show lock",
+                    conflict);
+            this.status = status;
+        }
+
+        @Override
+        public int exitStatus() {
+            return status;
+        }
+    }
+}

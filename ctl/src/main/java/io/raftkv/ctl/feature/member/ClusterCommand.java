@@ -1,0 +1,11 @@
+package io.raftkv.ctl.feature.member;
+
+import io.raftkv.ctl.cli.GroupCommand;
+import picocli.CommandLine.Command;
+
+/** {@code raftkvctl cluster}. */
+@Command(
+        name = "cluster",
+        description = "Create or destroy a cluster, or list its members.",
+        subcommands = {ClusterNodesCommand.class, ClusterCreateCommand.class, ClusterDestroyCommand.class})
+public final class ClusterCommand extends GroupCommand {}

@@ -1,0 +1,314 @@
+package io.raftkv.ctl.feature.member;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.Quorum;
+import io.raftkv.ctl.base.client.Endpoint;
+import io.raftkv.ctl.base.cluster.Node;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.AgentPackage;
+import io.raftkv.ctl.base.host.Host;
+import io.raftkv.ctl.base.host.HostException;
+import io.raftkv.ctl.base.host.HostProblem;
+import io.raftkv.ctl.base.host.Software;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Progress;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.GivenValue;
+import io.raftkv.ctl.cli.InitialAccess;
+import io.raftkv.ctl.cli.InitialAccessCompletions;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.config.ConfigEdit;
+import io.raftkv.ctl.service.credentials.ClusterCertificates;
+import io.raftkv.ctl.service.credentials.ClusterSecret;
+import io.raftkv.ctl.service.credentials.NodeTlsSettings;
+import io.raftkv.ctl.service.credentials.Protection;
+import io.raftkv.tls.CertificateNames;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkvctl cluster create}. */
+@Command(
+        name = "create",
+        description = {
+            "Create a cluster on new hosts over SSH.",
+            "Installs, configures and starts an agent on each host, and saves a context on this"
+                    + " machine. Each host needs an SSH user with sudo, and must be able to reach the other"
+                    + " hosts on ports 7000 and 8080.",
+            "A secured cluster uses TLS on both ports and requires a token. Its CA and your token are stored with"
+                    + " the context. With --yes, the cluster is unsecured unless you add '--access secured'.",
+            "If the command is interrupted, continue with 'raftkvctl op resume' or roll back with 'raftkvctl op"
+                    + " abort'."
+        },
+        footer = {"raftkvctl cluster create kv1 kv2 kv3 --name prod --package raftkv-agent.deb --access secured"})
+final class ClusterCreateCommand extends CtlCommand {
+    private static final Duration COPY_MAX = Duration.ofMinutes(10);
+    private static final int RAFT_PORT = 7000;
+    private static final int HTTP_PORT = 8080;
+    /** As {@code storage.reserve} has it by default. */
+    private static final long RESERVE_BYTES = 512L << 20;
+
+    @Parameters(
+            arity = "1..9",
+            paramLabel = "HOST",
+            description = "SSH destination: HOST or USER@HOST. The node ID is derived from the host name.")
+    private List<String> hosts;
+
+    @Option(names = "--name", required = true, paramLabel = "NAME", description = "Name of the cluster's context.")
+    private String name;
+
+    @Option(
+            names = "--package",
+            required = true,
+            paramLabel = "FILE",
+            description = "The raftkv-agent package to install (.deb or .rpm).")
+    private Path file;
+
+    @Option(
+            names = "--access",
+            paramLabel = "MODE",
+            completionCandidates = InitialAccessCompletions.class,
+            description = "Either 'secured' (TLS and authentication from the first start) or 'unsecured' (any"
+                    + " client can read and write). If you confirm at the prompt, the default is 'secured'. With"
+                    + " --yes, or if the command cannot prompt, the default is 'unsecured'.")
+    private InitialAccess access;
+
+    @Option(
+            names = "--tls-name",
+            paramLabel = "HOST",
+            split = ",",
+            description = "Additional host name for every node's certificate, such as a load balancer's.")
+    private List<String> tlsNames = List.of();
+
+    @Mixin
+    private ChangeOptions change;
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        boolean asked = invocation.canAsk() && !change.yes();
+        boolean closed = access == null ? asked : access.isSecured();
+        requireTlsNames(closed);
+        AgentPackage agent = AgentPackage.of(file);
+        List<NodeEntry> nodes = nodes(closed);
+        GivenValue.parse(() -> ClusterKind.context(name, nodes));
+        Optional<Context> known = invocation.contextStore().writable().context(name);
+        if (known.filter(each -> !each.nodes().equals(nodes) && !each.nodes().equals(nodes(!closed)))
+                .isPresent()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "context '" + name + "' already exists with different nodes",
+                    "choose another --name, or raftkvctl context remove " + name);
+        }
+        if (access == null && !closed) {
+            invocation.warn("the cluster will be unsecured: any client that can reach port " + HTTP_PORT
+                    + " can read and write. Add --access secured to enable TLS and authentication, or --access"
+                    + " unsecured to suppress this warning");
+        }
+        List<JoiningNode> arrivals = arrivals(invocation, nodes, agent, closed);
+        MemberChange wanted = new MemberChange(
+                name,
+                null,
+                arrivals,
+                List.of(),
+                remarks(invocation, nodes, closed),
+                closed ? new SecureBootstrapOptions(tlsNames) : null);
+        return new ClusterKind(invocation).carryOut(wanted, change);
+    }
+
+    private void requireTlsNames(boolean closed) {
+        for (String host : tlsNames) {
+            if (!closed) {
+                throw new CtlException(ExitCode.USAGE, "--tls-name requires a secured cluster", "add --access secured");
+            }
+            if (!CertificateNames.isHost(host)) {
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        "--tls-name: '" + host + "' is not a valid host name or IP address",
+                        "use ASCII, without a scheme or port: --tls-name kv.example.com");
+            }
+        }
+    }
+
+    private List<NodeEntry> nodes(boolean secure) {
+        List<NodeEntry> nodes = new ArrayList<>();
+        List<String> targets = hosts.stream()
+                .flatMap(given -> Pattern.compile("[\\s,]+").splitAsStream(given))
+                .filter(given -> !given.isEmpty())
+                .map(given -> given.replaceFirst("^(?i:https?)://", "").replaceFirst("/+$", ""))
+                .toList();
+        List<String> ids = ids(targets.stream().map(ClusterCreateCommand::host).toList());
+        for (String target : targets) {
+            String host = host(target);
+            String id = ids.get(nodes.size());
+            boolean bare = host.matches("[0-9a-fA-F:]*:[0-9a-fA-F:]*:[0-9a-fA-F:]*"); // IPv6 without its brackets
+            Endpoint http =
+                    Endpoint.parse((secure ? "https://" : "") + (bare ? "[" + host + "]" : host) + ":" + HTTP_PORT);
+            nodes.add(NewMachine.entry(id, http, target));
+        }
+        return nodes;
+    }
+
+    /** @param target for ssh: a name, {@code user@name} or {@code ssh://user@name:port} */
+    private static String host(String target) {
+        String place = target.replaceFirst("^ssh://", "");
+        String host = place.substring(place.indexOf('@') + 1);
+        return place.equals(target) ? host : host.replaceFirst(":\\d+$", "");
+    }
+
+    /** The first part of each name, or as much of it as tells them apart; numbers get a name of their own. */
+    static List<String> ids(List<String> names) {
+        int longest = 1;
+        for (int parts = 1; parts <= longest; parts++) {
+            List<String> ids = new ArrayList<>();
+            for (String name : names) {
+                String[] labels = name.split("\\.");
+                boolean numbers = name.matches("[0-9.]+|.*:.*");
+                longest = numbers ? longest : Math.max(longest, labels.length);
+                ids.add(
+                        numbers
+                                ? "node" + (ids.size() + 1)
+                                : String.join(".", List.of(labels).subList(0, Math.min(parts, labels.length))));
+            }
+            if (Set.copyOf(ids).size() == ids.size()) {
+                return ids;
+            }
+        }
+        throw new CtlException(
+                ExitCode.USAGE, "a host is listed twice: " + String.join(" ", names), "list each host once");
+    }
+
+    private List<String> remarks(Invocation invocation, List<NodeEntry> nodes, boolean closed) {
+        Quorum quorum = new Quorum(nodes.size());
+        List<String> remarks = new ArrayList<>();
+        remarks.add("voters " + quorum.voters() + ", tolerated failures " + quorum.tolerates()
+                + quorum.evenWarning().map(warning -> " (" + warning + ")").orElse(""));
+        if (!closed) {
+            remarks.add(
+                    "the cluster is unsecured: any client that can reach port " + HTTP_PORT + " can read and write");
+            return remarks;
+        }
+        ClusterCertificates certificates = invocation.certificates(name);
+        for (NodeEntry node : nodes) {
+            if (certificates.hasForeign(node)) {
+                remarks.add(node.id() + ": " + certificates.nodeFile(node)
+                        + " is from another CA and will be set aside; to use it, specify --access"
+                        + " unsecured and then run raftkvctl access enable");
+            }
+        }
+        remarks.add("the cluster is secured: every client needs HTTPS, the CA certificate and a token"
+                + (access == null ? "; to allow unauthenticated clients: --access unsecured" : ""));
+        return remarks;
+    }
+
+    /** The first one founds. */
+    private List<JoiningNode> arrivals(Invocation invocation, List<NodeEntry> nodes, AgentPackage agent, boolean closed)
+            throws IOException {
+        List<JoiningNode> arrivals = new ArrayList<>();
+        try (Progress progress = invocation.output().waiting("checking the hosts")) {
+            for (NodeEntry node : nodes) {
+                progress.note(node.id());
+                look(invocation, node, nodes);
+            }
+            if (closed) {
+                ClusterSecret.forAll(invocation.hosts(), nodes).requireReady();
+            }
+            for (NodeEntry node : nodes) {
+                progress.note("copying " + agent.name() + " to " + node.id());
+                arrivals.add(arrival(invocation, node, nodes, agent, closed));
+            }
+        }
+        return arrivals;
+    }
+
+    private static void look(Invocation invocation, NodeEntry entry, List<NodeEntry> nodes) throws IOException {
+        Host host = invocation.hosts().host(entry);
+        Node node = invocation.cluster().node(entry);
+        MachineSurvey survey = new MachineSurvey(host);
+        survey.requireAccess();
+        survey.requireIdle(node.service());
+        MachineSurvey.requireWayFrom(
+                host,
+                nodes.stream()
+                        .flatMap(other -> List.of(address(other, RAFT_PORT), address(other, HTTP_PORT)).stream())
+                        .toList());
+        survey.requireSameTime(invocation.hosts().host(nodes.get(0)));
+        survey.requireRoom(node.files().view().usableBytes(entry.dataDirectory()), 0, RESERVE_BYTES);
+        if (MemberPlanner.hasData(node)) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    entry.id() + ": " + entry.dataDirectory() + " already contains data",
+                    "if the data is not needed, rename the directory on the host, then run this command again");
+        }
+    }
+
+    private static String address(NodeEntry node, int port) {
+        return Endpoint.parse(node.http()).host() + ":" + port;
+    }
+
+    private JoiningNode arrival(
+            Invocation invocation, NodeEntry node, List<NodeEntry> nodes, AgentPackage agent, boolean closed) {
+        Software software = invocation.hosts().service(node).software();
+        String before = software.installed().orElse(null);
+        String mark = software.bring(agent, COPY_MAX);
+        boolean founds = node.equals(nodes.get(0));
+        String others = String.join(
+                ",",
+                nodes.stream()
+                        .filter(other -> !other.equals(node))
+                        .map(NodeEntry::http)
+                        .toList());
+        List<ConfigEdit> edits = new ArrayList<>(List.of(
+                new ConfigEdit("raft.enabled", "true"),
+                new ConfigEdit("raft.node_id", node.id()),
+                new ConfigEdit("raft.advertise_addr", address(node, RAFT_PORT)),
+                new ConfigEdit("raft.bootstrap", Boolean.toString(founds))));
+        if (!others.isEmpty()) {
+            edits.add(new ConfigEdit("raft.join_addr", others));
+        }
+        if (closed) {
+            if (founds) {
+                requireClosable(software, mark);
+            }
+            ClusterCertificates certificates = invocation.certificates(name);
+            edits.addAll(Protection.OPEN.editsTo(
+                    Protection.CLOSED,
+                    new NodeTlsSettings(
+                            certificates.nodeFile(node), certificates.caFile(node), ClusterCertificates.PEER_NAME)));
+        }
+        return new JoiningNode(
+                MemberLocation.of(node),
+                address(node, RAFT_PORT),
+                founds ? null : UUID.randomUUID().toString(),
+                null,
+                false,
+                false,
+                false,
+                0,
+                new AgentInstallSpec(mark, agent.name(), before, null, null, edits));
+    }
+
+    private static void requireClosable(Software software, String mark) {
+        try {
+            InitialAccess.requireClosable(
+                    software.examine(mark).program(), "use a newer package or --access unsecured");
+        } catch (CtlException e) {
+            if (e instanceof HostException failed && failed.problem() == HostProblem.HOST_COMMAND_FAILED) {
+                return; // Java is missing, and comes with the package
+            }
+            software.tidy();
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.raftkv.ctl.feature.member;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.cluster.Node;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code raftkvctl cluster destroy}. */
+@Command(
+        name = "destroy",
+        description = {
+            "Stop all nodes of a cluster permanently and set their data aside.",
+            "The data is moved to another directory on each host, and nothing is deleted. To confirm, type the"
+                    + " context's name or pass it to --confirm. The --yes option is not sufficient, even for an"
+                    + " unprotected context.",
+            "If the command is interrupted, 'raftkvctl op abort' brings the cluster back."
+        },
+        footer = {
+            "raftkvctl cluster destroy --context staging --dry-run",
+            "raftkvctl cluster destroy --context staging --confirm staging"
+        })
+final class ClusterDestroyCommand extends CtlCommand {
+    @Mixin
+    private ChangeOptions change;
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        Context context = invocation.context();
+        List<LeavingNode> departures = new ArrayList<>();
+        for (NodeEntry node : NodeArgument.all(context)) {
+            if (invocation.hosts().isPlayground(node)) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        context.name() + " is a playground",
+                        "raftkvctl playground stop --name " + context.name());
+            }
+            Node there = invocation.cluster().node(node);
+            boolean runs = !there.service().status().isDown();
+            String aside = MemberPlanner.aside(there).orElse(null);
+            departures.add(new LeavingNode(node.id(), MemberLocation.of(node), aside, runs, false));
+        }
+        MemberChange wanted = new MemberChange(
+                context.name(),
+                invocation.survey().take().clusterId(),
+                List.of(),
+                departures,
+                List.of(
+                        "NO CLIENT CAN READ OR WRITE afterward",
+                        "all data is kept on the hosts, next to the data directories",
+                        "the agent binaries, their configuration and context " + context.name() + " are kept"));
+        return new ClusterKind(invocation).carryOut(wanted, change);
+    }
+}

@@ -1,0 +1,218 @@
+package io.raftkv.ctl.feature.member;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.cluster.JoinRequest;
+import io.raftkv.api.cluster.JoinResponse;
+import io.raftkv.ctl.base.client.Endpoint;
+import io.raftkv.ctl.base.cluster.Cluster;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.cluster.UnmetCondition;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.InterruptHook;
+import io.raftkv.ctl.base.output.Progress;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.credentials.DueCertificates;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkvctl join}. */
+@Command(
+        name = "join",
+        description = {
+            "Add a node to the cluster.",
+            "The node joins as a nonvoter and is promoted once it has caught up. The command is safe to repeat. To"
+                    + " bring back a removed node, add it first and then start its agent. Use --no-wait in that"
+                    + " case, so that the command does not wait for an agent that is not running yet.",
+            "With --install, the command first installs the agent on the host over SSH, copies a member's"
+                    + " configuration and starts the agent. If the installation is interrupted, continue with"
+                    + " 'raftkvctl op resume' or roll back with 'raftkvctl op abort'."
+        },
+        footer = {
+            "raftkvctl join node4 kv4.example.com",
+            "raftkvctl join node4 kv4.example.com --install --ssh admin@kv4.example.com"
+        })
+public class JoinCommand extends CtlCommand {
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+    /** Long enough for a machine that is booting. */
+    private static final Duration START_MAX = Duration.ofMinutes(1);
+
+    @Parameters(index = "0", paramLabel = "ID", description = "Node ID, as set in 'raft.node_id'.")
+    private String id;
+
+    @Parameters(index = "1", paramLabel = "HOST[:PORT]", description = "The node's Raft address (default port: 7000).")
+    private String host;
+
+    @Option(names = "--http", paramLabel = "URL", description = "The node's HTTP address (default: http://HOST:8080).")
+    private String http;
+
+    @Option(names = "--nonvoter", description = "Keep the node as a nonvoter after it has caught up.")
+    private boolean nonvoter;
+
+    @Option(names = "--no-wait", description = "Do not wait for the node to catch up.")
+    private boolean noWait;
+
+    @Option(names = "--install", description = "Install and configure the agent on HOST first.")
+    private boolean install;
+
+    @Mixin
+    private NewMachine machine;
+
+    @Mixin
+    private ChangeOptions change;
+
+    private record Joined(String nodeId, String suffrage, boolean alreadyMember, String clusterId) {}
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        String address = NewMachine.raftAddress(host);
+        requireFit();
+        return DueCertificates.of(
+                        invocation::contextStore, invocation.hosts(), invocation.output(), invocation.context())
+                .renewAfter(() -> join(invocation, address), change.dryRun());
+    }
+
+    private ExitCode join(Invocation invocation, String address) throws IOException {
+        ClusterStatus status = invocation.survey().take();
+        if (install) {
+            return install(invocation, status, address);
+        }
+        if (!new Confirmation(invocation, change).permits(plan(invocation, status, address))) {
+            return ExitCode.OK;
+        }
+        String url = http == null ? null : Endpoint.parse(http).toString();
+        JoinRequest request =
+                new JoinRequest(id, address, url, null, null, null, null, nonvoter ? Boolean.TRUE : null, null);
+        JoinResponse answer = invocation.changeMembers("join " + id, leader -> leader.join(request));
+        if (answer.warning() != null) {
+            invocation.warn(answer.warning());
+        }
+        // Without the lease: the cluster continues by itself, which can take hours with large data.
+        String suffrage = noWait ? answer.suffrage() : awaitCaughtUp(invocation);
+        invocation.print(Report.of("NodeJoined", new Joined(id, suffrage, answer.alreadyMember(), answer.clusterId()))
+                .line(id, answer.alreadyMember() ? " was already a member, " : " joined, ", suffrage)
+                .name(id));
+        return ExitCode.OK;
+    }
+
+    private void requireFit() {
+        if (!install && machine.isGiven()) {
+            throw new CtlException(ExitCode.USAGE, "--package and --ssh require --install", "add --install");
+        }
+        if (install && noWait) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "--no-wait cannot be used with --install, which waits until the node has caught up",
+                    "omit --no-wait; if you press Ctrl-C, continue later with raftkvctl op resume");
+        }
+    }
+
+    private ExitCode install(Invocation invocation, ClusterStatus status, String address) throws IOException {
+        JoiningNode arrival = new MemberPlanner(invocation, status)
+                .newcomer(machine.entry(id, address, http), address, nonvoter, machine.agent());
+        List<String> remarks = new ArrayList<>();
+        remarks.add(votersAfterwards(status));
+        if (arrival.aside() != null) {
+            remarks.add("the node's existing data is kept in " + arrival.aside());
+        }
+        MemberChange wanted = new MemberChange(status.name(), status.clusterId(), List.of(arrival), List.of(), remarks);
+        return new MembershipKind(invocation).carryOut(wanted, change);
+    }
+
+    private String votersAfterwards(ClusterStatus status) {
+        return nonvoter
+                ? "the node stays a nonvoter: the cluster tolerates as many failures as before"
+                : MemberPlanner.votersWith(status, 1);
+    }
+
+    private Plan plan(Invocation invocation, ClusterStatus status, String address) {
+        List<String> steps =
+                new ArrayList<>(List.of("add " + id + " (" + address + ") as a nonvoter", "wait for it to catch up"));
+        List<String> consequences = new ArrayList<>();
+        Optional<NodeStatus> known = status.node(id).filter(NodeStatus::isVoter);
+        if (nonvoter) {
+            consequences.add(votersAfterwards(status));
+        } else if (known.isEmpty()) {
+            steps.add("promote it to voter");
+            consequences.add(votersAfterwards(status));
+        }
+        return new Plan("Join " + id + " to " + invocation.context().name(), steps, consequences);
+    }
+
+    /** The leader carries the promotion out by itself; this only watches. */
+    private String awaitCaughtUp(Invocation invocation) {
+        Cluster cluster = invocation.cluster();
+        Duration timeout = invocation.givenTimeout().orElse(TIMEOUT);
+        try (Progress progress = invocation.output().waiting("waiting for " + id + " to catch up");
+                InterruptHook ignored = InterruptHook.tell(
+                        invocation.output(),
+                        () -> "interrupted: " + id + " was added, and joins automatically once it is running")) {
+            awaitStart(invocation, cluster);
+            cluster.patience()
+                    .until(
+                            timeout,
+                            () -> missing(cluster.status()),
+                            progress::note,
+                            words -> new CtlException(
+                                    ExitCode.TIMEOUT,
+                                    id + " joined, but did not catch up within " + HumanDuration.of(timeout),
+                                    "the node continues to catch up; to wait for it: raftkvctl wait"
+                                            + " --for=caught-up"));
+            return cluster.status().require(id).suffrage();
+        }
+    }
+
+    private void awaitStart(Invocation invocation, Cluster cluster) {
+        Duration timeout = invocation.givenTimeout().orElse(START_MAX);
+        if (!runs(cluster.status())) {
+            invocation.warn(id + " was added but is unreachable; if it is not running yet, start it now so that it"
+                    + " can join");
+        }
+        cluster.patience()
+                .answer(
+                        timeout,
+                        () -> Optional.of(cluster.status()).filter(this::runs),
+                        () -> new CtlException(
+                                ExitCode.TIMEOUT,
+                                id + " was added but did not respond within " + HumanDuration.of(timeout),
+                                "if the node is not running, start it and it joins automatically. To"
+                                        + " add a node before starting it, use --no-wait"));
+    }
+
+    private boolean runs(ClusterStatus status) {
+        return status.node(id)
+                .filter(node -> node.isUp() || node.answersLeader())
+                .isPresent();
+    }
+
+    /** As long as the leader says that it is on its way, it gets on. */
+    private Optional<UnmetCondition> missing(ClusterStatus status) {
+        NodeStatus node = status.node(id).orElse(null);
+        if (node != null && isThere(node)) {
+            return Optional.empty();
+        }
+        boolean getsOn = node != null && status.hasLeader() && node.isChanging();
+        String words =
+                node == null ? "not listed yet" : node.state() + (node.lag() == null ? "" : ", lag " + node.lag());
+        return Optional.of(new UnmetCondition(words, getsOn ? System.nanoTime() : Long.MIN_VALUE + 1));
+    }
+
+    /** Where this machine does not reach it, the leader's word counts. */
+    private boolean isThere(NodeStatus node) {
+        boolean caughtUp = (node.isUp() || node.answersLeader()) && node.isCaughtUp();
+        return caughtUp && (nonvoter || node.isVoter());
+    }
+}

@@ -1,0 +1,127 @@
+package io.raftkv.ctl.feature.member;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.cluster.TransferResponse;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.GroupCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.feature.member.LeaderCommand.LeaderShowCommand;
+import io.raftkv.ctl.feature.member.LeaderCommand.LeaderTransferCommand;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code raftkvctl leader}. */
+@Command(
+        name = "leader",
+        description = "Show the leader, or transfer leadership.",
+        subcommands = {LeaderShowCommand.class, LeaderTransferCommand.class})
+public final class LeaderCommand extends GroupCommand {
+    /** {@code raftkvctl leader show}. */
+    @Command(
+            name = "show",
+            description = "Show the current leader, or exit with code 7 if there is none.",
+            footer = {"raftkvctl leader show"})
+    static final class LeaderShowCommand extends CtlCommand {
+        private record Leader(String leader, Long term, String http, String address) {}
+
+        @Override
+        protected ExitCode run(Invocation invocation) {
+            ClusterStatus status = invocation.survey().take();
+            if (!status.hasLeader()) {
+                throw new CtlException(
+                        ExitCode.NO_LEADER,
+                        status.leader().isEmpty()
+                                ? "there is no leader"
+                                : "the nodes follow " + status.leader()
+                                        + ", but it is unreachable or no longer the leader",
+                        "raftkvctl wait --for=leader");
+            }
+            NodeStatus leader = status.node(status.leader()).orElseThrow();
+            invocation.print(
+                    Report.of("Leader", new Leader(leader.id(), status.term(), leader.http(), leader.address()))
+                            .line(leader.id(), "  term ", status.term(), "  ", leader.http())
+                            .name(leader.id()));
+            return ExitCode.OK;
+        }
+    }
+
+    /** {@code raftkvctl leader transfer}. */
+    @Command(
+            name = "transfer",
+            description = {
+                "Transfer leadership to another voter.",
+                "No node is stopped. The command returns once the new leader has committed an entry."
+            },
+            footer = {"raftkvctl leader transfer", "raftkvctl leader transfer --to node2"})
+    static final class LeaderTransferCommand extends CtlCommand {
+        @Option(
+                names = "--to",
+                paramLabel = "ID",
+                description = "The new leader (default: the up-to-date voter with the longest uptime).")
+        private String to;
+
+        @Mixin
+        private ChangeOptions change;
+
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            ClusterStatus status = invocation.survey().take();
+            if (to != null) {
+                checkTarget(status);
+                if (to.equals(status.leader())) {
+                    invocation.say(to + " is already the leader");
+                    print(invocation, new TransferResponse(to, status.term() == null ? 0 : status.term(), 0));
+                    return ExitCode.OK;
+                }
+            }
+            String target = to == null ? "the up-to-date voter with the longest uptime" : to;
+            String from = status.leader().isEmpty() ? "the leader" : status.leader();
+            Plan plan = new Plan(
+                    "Transfer leadership of " + invocation.context().name() + " from " + from + " to " + target,
+                    List.of(
+                            "wait for " + target + " to catch up",
+                            "transfer leadership",
+                            "wait until the new leader has committed an entry"),
+                    List.of("writes pause for a moment"));
+            if (!new Confirmation(invocation, change).permitsEveryday(plan)) {
+                return ExitCode.OK;
+            }
+            print(
+                    invocation,
+                    invocation.changeMembers("leader transfer", leader -> leader.transfer(Optional.ofNullable(to))));
+            return ExitCode.OK;
+        }
+
+        private void checkTarget(ClusterStatus status) {
+            NodeStatus node = status.require(to);
+            if (!node.isUp()) {
+                throw new CtlException(ExitCode.REFUSED, to + " is down");
+            }
+            if (!node.isVoter()) {
+                throw new CtlException(ExitCode.REFUSED, to + " is not a voter", "raftkvctl promote " + to);
+            }
+        }
+
+        private static void print(Invocation invocation, TransferResponse answer) {
+            invocation.print(Report.of("LeaderTransfer", answer)
+                    .line(
+                            answer.leader(),
+                            " is the leader  term " + answer.term(),
+                            "  " + HumanDuration.of(Duration.ofMillis(answer.durationMs())))
+                    .name(answer.leader()));
+        }
+    }
+}

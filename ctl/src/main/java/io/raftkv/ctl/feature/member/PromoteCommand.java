@@ -1,0 +1,46 @@
+package io.raftkv.ctl.feature.member;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.cluster.PromoteResponse;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkvctl promote}. */
+@Command(
+        name = "promote",
+        description = "Promote an up-to-date nonvoter to a voter (safe to repeat).",
+        footer = {"raftkvctl promote node4"})
+public final class PromoteCommand extends CtlCommand {
+    @Parameters(paramLabel = "ID", description = "Node ID.")
+    private String id;
+
+    @Mixin
+    private ChangeOptions change;
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        ClusterStatus status = invocation.survey().take();
+        Plan plan = new Plan(
+                "Promote " + id + " in " + invocation.context().name(),
+                List.of("make " + id + " a voter, if it is at most 100 entries behind"),
+                List.of(MemberPlanner.votersWith(status, 1)));
+        if (!new Confirmation(invocation, change).permits(plan)) {
+            return ExitCode.OK;
+        }
+        PromoteResponse answer = invocation.changeMembers("promote " + id, leader -> leader.promote(id));
+        invocation.print(Report.of("NodePromoted", answer)
+                .line(answer.nodeId(), "  ", answer.suffrage(), "  ", answer.status())
+                .name(answer.nodeId()));
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,131 @@
+package io.raftkv.ctl.feature.member;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.cluster.RemoveRequest;
+import io.raftkv.api.cluster.RemoveResponse;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkvctl remove}. */
+@Command(
+        name = "remove",
+        description = {
+            "Remove a node from the cluster, whether it is running or not.",
+            "A removed node cannot rejoin until you add it with 'raftkvctl join'. Exits with code 6 if the cluster"
+                    + " would lose quorum.",
+            "With --wipe, the node's host is cleaned up over SSH after all members have applied the removal. If the"
+                    + " cleanup is interrupted, continue with 'raftkvctl op resume'. Exits with code 3 if the node"
+                    + " was removed but its host is unreachable."
+        },
+        footer = {"raftkvctl remove node3", "raftkvctl remove node3 --wipe"})
+public class RemoveCommand extends CtlCommand {
+    @Parameters(paramLabel = "ID", description = "Node ID.")
+    private String id;
+
+    @Option(
+            names = "--accept-data-loss",
+            paramLabel = "CLUSTER_ID",
+            description = "Remove the node even if the cluster would lose quorum as a result. Specify the full"
+                    + " cluster ID, as shown by 'raftkvctl status -o json'.")
+    private String acceptDataLoss;
+
+    @Option(
+            names = "--wipe",
+            description = "Also stop and disable the node's service, and set its data aside on its host."
+                    + " Works for a node that was already removed, too.")
+    private boolean wipe;
+
+    @Option(names = "--delete-data", description = "With --wipe, delete the node's data instead of setting it aside.")
+    private boolean deleteData;
+
+    @Mixin
+    private ChangeOptions change;
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        requireFit();
+        ClusterStatus status = invocation.survey().take();
+        if (wipe) {
+            return wipe(invocation, status);
+        }
+        NodeStatus node = MemberPlanner.member(status, id);
+        if (acceptDataLoss == null) {
+            MemberPlanner.requireQuorum(status, node);
+        }
+        if (!new Confirmation(invocation, change).permits(plan(invocation, status, node))) {
+            return ExitCode.OK;
+        }
+        RemoveResponse answer = invocation.changeMembers(
+                "remove " + id, leader -> leader.remove(new RemoveRequest(id, acceptDataLoss)));
+        if (answer.warning() != null) {
+            invocation.warn(answer.warning());
+        }
+        invocation.print(Report.of("NodeRemoved", answer)
+                .line(id, " removed  voters " + answer.voters(), "  tolerates " + answer.tolerates())
+                .name(id));
+        return ExitCode.OK;
+    }
+
+    private void requireFit() {
+        if (deleteData && !wipe) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "--delete-data requires --wipe",
+                    "raftkvctl remove " + id + " --wipe --delete-data");
+        }
+        if (wipe && acceptDataLoss != null) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "--wipe cannot be used with --accept-data-loss, because the data of " + id
+                            + " may be the only copy",
+                    "remove the node first; once the cluster is healthy: raftkvctl remove " + id + " --wipe");
+        }
+    }
+
+    private ExitCode wipe(Invocation invocation, ClusterStatus status) throws IOException {
+        if (invocation.context().node(id).isEmpty()) {
+            MemberPlanner.member(status, id);
+        }
+        List<String> remarks = new ArrayList<>();
+        status.node(id).filter(NodeStatus::isVoter).ifPresent(node -> {
+            MemberPlanner.requireQuorum(status, node);
+            remarks.add(MemberPlanner.votersWith(status, -1));
+        });
+        LeavingNode departure = new MemberPlanner(invocation, status).departure(id, true, deleteData, remarks);
+        MemberChange wanted =
+                new MemberChange(status.name(), status.clusterId(), List.of(), List.of(departure), remarks);
+        return new MembershipKind(invocation).carryOutAndWipe(wanted, change);
+    }
+
+    private Plan plan(Invocation invocation, ClusterStatus status, NodeStatus node) {
+        List<String> steps = new ArrayList<>();
+        List<String> consequences = new ArrayList<>();
+        if (node.id().equals(status.leader())) {
+            steps.add("transfer leadership to another voter");
+        }
+        steps.add("remove " + id + " (" + node.role() + ", " + node.state() + ") from the Raft configuration");
+        steps.add("record the removal so that the node does not rejoin automatically");
+        if (node.isVoter()) {
+            consequences.add(MemberPlanner.votersWith(status, -1));
+        }
+        consequences.add("the node's process and data are left in place");
+        if (acceptDataLoss != null) {
+            consequences.add("DATA LOSS ACCEPTED: writes that only removed nodes have are lost");
+        }
+        return new Plan("Remove " + id + " from " + invocation.context().name(), steps, consequences);
+    }
+}

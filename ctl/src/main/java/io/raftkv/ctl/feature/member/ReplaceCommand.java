@@ -1,0 +1,131 @@
+package io.raftkv.ctl.feature.member;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.Quorum;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkvctl replace}. */
+@Command(
+        name = "replace",
+        description = {
+            "Rebuild a node from the other members, or replace it with a new host.",
+            "With only ID, the node's old data is set aside and the node receives a fresh copy from"
+                    + " the cluster. Use this form if the disk was lost or the agent rejects its data directory.",
+            "With NEW_ID and HOST, the new node is installed and added first. The old node is then"
+                    + " removed, whether it is running or not.",
+            "If the command is interrupted, continue with 'raftkvctl op resume'. Exits with code 6 if the cluster"
+                    + " would lose quorum."
+        },
+        footer = {
+            "# Rebuild node3 on the same host",
+            "raftkvctl replace node3",
+            "# Replace node3 with node4 on a new host",
+            "raftkvctl replace node3 node4 kv4.example.com"
+        })
+public final class ReplaceCommand extends CtlCommand {
+    @Parameters(index = "0", paramLabel = "ID", description = "ID of the node to rebuild or replace.")
+    private String id;
+
+    @Parameters(index = "1", arity = "0..1", paramLabel = "NEW_ID", description = "ID of the new node.")
+    private String newId;
+
+    @Parameters(
+            index = "2",
+            arity = "0..1",
+            paramLabel = "HOST[:PORT]",
+            description = "The new node's Raft address (default port: 7000).")
+    private String host;
+
+    @Option(
+            names = "--http",
+            paramLabel = "URL",
+            description = "The new node's HTTP address (default: http://HOST:8080).")
+    private String http;
+
+    @Mixin
+    private NewMachine machine;
+
+    @Option(
+            names = "--wipe",
+            description = "Also stop and disable the old node's service, and set its data aside on its host.")
+    private boolean wipe;
+
+    @Mixin
+    private ChangeOptions change;
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        requireFit();
+        ClusterStatus status = invocation.survey().take();
+        MemberPlanner planner = new MemberPlanner(invocation, status);
+        List<String> remarks = new ArrayList<>();
+        MemberChange wanted = newId == null ? comeback(status, planner, remarks) : exchange(status, planner, remarks);
+        MembershipKind kind = new MembershipKind(invocation);
+        return wipe ? kind.carryOutAndWipe(wanted, change) : kind.carryOut(wanted, change);
+    }
+
+    private void requireFit() {
+        if (newId != null && host == null) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "no host was specified for " + newId,
+                    "raftkvctl replace " + id + " " + newId + " HOST, or raftkvctl replace " + id
+                            + " to rebuild the node on the same host");
+        }
+        if (newId == null && (machine.isGiven() || http != null || wipe)) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "--http, --package, --ssh and --wipe require a new host",
+                    "raftkvctl replace " + id + " NEW_ID HOST");
+        }
+        if (id.equals(newId)) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "the new node needs a different ID, because both nodes are members during the replacement",
+                    "to rebuild " + id + " on the same host: raftkvctl replace " + id);
+        }
+    }
+
+    private MemberChange comeback(ClusterStatus status, MemberPlanner planner, List<String> remarks)
+            throws IOException {
+        JoiningNode arrival = planner.comeback(id);
+        boolean votes = status.node(id).filter(NodeStatus::isVoter).isPresent();
+        remarks.add(
+                votes
+                        ? "until " + id + " has caught up, the cluster has " + (status.voters() - 1)
+                                + " voters, of which " + new Quorum(status.voters() - 1).tolerates()
+                                + " may fail"
+                        : id + " is not a voter now, so quorum is not affected");
+        remarks.add(
+                arrival.aside() == null
+                        ? "there is no data on its disk"
+                        : "its old data is kept in " + arrival.aside());
+        return new MemberChange(status.name(), status.clusterId(), List.of(arrival), List.of(), remarks);
+    }
+
+    private MemberChange exchange(ClusterStatus status, MemberPlanner planner, List<String> remarks)
+            throws IOException {
+        NodeStatus old = MemberPlanner.member(status, id);
+        boolean nonvoter = !old.isVoter() && !old.isChanging();
+        String address = NewMachine.raftAddress(host);
+        NodeEntry entry = machine.entry(newId, address, http);
+        JoiningNode arrival = planner.newcomer(entry, address, nonvoter, machine.agent());
+        remarks.add(newId + " joins before " + id
+                + " leaves, so the cluster never tolerates fewer failures than it does now");
+        LeavingNode departure = planner.departure(id, wipe, false, remarks);
+        return new MemberChange(status.name(), status.clusterId(), List.of(arrival), List.of(departure), remarks);
+    }
+}

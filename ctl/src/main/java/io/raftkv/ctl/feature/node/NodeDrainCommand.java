@@ -1,0 +1,142 @@
+package io.raftkv.ctl.feature.node;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.node.DrainResponse;
+import io.raftkv.ctl.base.cluster.Cluster;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.HeldLease;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.InterruptHook;
+import io.raftkv.ctl.base.output.Progress;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.rolling.NodeDrain;
+import io.raftkv.ctl.service.rolling.QuorumGate;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkvctl node drain}. */
+@Command(
+        name = "drain",
+        description = {
+            "Take a node out of service without stopping it.",
+            "The node transfers leadership, rejects new requests and finishes those in progress. It"
+                    + " still votes and stores data.",
+            "Exits with code 6 if no other node would serve clients, or 8 if draining does not finish"
+                    + " within --timeout (default: 2m)."
+        },
+        footer = {"raftkvctl node drain node2 --timeout 5m"})
+final class NodeDrainCommand extends CtlCommand {
+    @Parameters(paramLabel = "ID", description = "Node ID.")
+    private String id;
+
+    @Option(names = "--accept-outage", description = "Drain the node even if no other node serves clients.")
+    private boolean acceptOutage;
+
+    @Mixin
+    private ChangeOptions change;
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        Cluster cluster = invocation.cluster();
+        ClusterStatus clusterStatus = cluster.status();
+        NodeStatus node = clusterStatus.require(id);
+        if (!node.isUp()) {
+            throw new CtlException(
+                    ExitCode.REFUSED, id + " is down, so there is nothing to drain", "raftkvctl node start " + id);
+        }
+        Optional<String> refusal = refusal(clusterStatus);
+        if (refusal.isPresent() && !acceptOutage) {
+            throw new CtlException(ExitCode.REFUSED, refusal.get(), "to drain it anyway: --accept-outage");
+        }
+        Confirmation confirmation = new Confirmation(invocation, change);
+        Plan plan = plan(invocation, clusterStatus, refusal);
+        boolean permitted = refusal.isPresent() ? confirmation.permits(plan) : confirmation.permitsEveryday(plan);
+        if (!permitted) {
+            return ExitCode.OK;
+        }
+        if (node.isDraining()) {
+            invocation.say(id + " is already drained, or is being drained");
+        }
+        invocation.print(report(drain(invocation, cluster, refusal.isPresent())));
+        return ExitCode.OK;
+    }
+
+    private DrainResponse drain(Invocation invocation, Cluster cluster, boolean outage) {
+        NodeDrain drain = new NodeDrain(cluster, id, Set.of());
+        String what = "drain " + id + " of " + invocation.context().name();
+        try (InterruptHook ignored = InterruptHook.tell(
+                        invocation.output(),
+                        () -> "interrupted; " + id + " may remain drained until you run raftkvctl node undrain " + id);
+                Progress progress = invocation.output().waiting(what)) {
+            if (outage) { // perhaps there is nobody to give a lease
+                return drain.run(progress::note);
+            }
+            try (HeldLease held = HeldLease.take(invocation.client(), "node " + what)) {
+                invocation.workUnder(held);
+                return drain.run(progress::note);
+            } finally {
+                invocation.workWithoutLease();
+            }
+        }
+    }
+
+    /** What a drain of it would cost, when that is all that the cluster has. */
+    private Optional<String> refusal(ClusterStatus clusterStatus) {
+        long serving = serving(clusterStatus);
+        if (!clusterStatus.hasLeader()) {
+            return Optional.of("there is no leader, so no other node could serve clients");
+        }
+        if (serving == 0) {
+            return Optional.of("no other node serves clients");
+        }
+        boolean leads = clusterStatus.leader().equals(id);
+        return leads && QuorumGate.isAlone(clusterStatus, id)
+                ? Optional.of("no other voter can become leader: " + id
+                        + " would remain the leader, and no client could write")
+                : Optional.empty();
+    }
+
+    private long serving(ClusterStatus clusterStatus) {
+        return clusterStatus.nodes().stream()
+                .filter(node -> !node.id().equals(id) && node.state().equals("up"))
+                .count();
+    }
+
+    private Plan plan(Invocation invocation, ClusterStatus clusterStatus, Optional<String> refusal) {
+        List<String> steps = new ArrayList<>();
+        if (clusterStatus.leader().equals(id) && !QuorumGate.isAlone(clusterStatus, id)) {
+            steps.add("transfer leadership to another voter");
+        }
+        steps.add(id + ": reject new requests from clients");
+        steps.add("wait for the requests in progress to finish");
+        List<String> consequences = new ArrayList<>();
+        refusal.ifPresent(words -> consequences.add("OUTAGE ACCEPTED: " + words));
+        consequences.add("the node still votes and stores data; it serves clients again after raftkvctl node undrain "
+                + id + " or a restart");
+        consequences.add("nodes that will serve clients: " + serving(clusterStatus) + " of "
+                + clusterStatus.nodes().size());
+        if (clusterStatus.tolerates() == 0 && clusterStatus.voters() > 1) {
+            consequences.add("the cluster tolerates no failure now: do not stop any node, not even a drained one");
+        }
+        return new Plan("Drain " + id + " of " + invocation.context().name(), steps, consequences);
+    }
+
+    private static Report report(DrainResponse answer) {
+        return Report.of("NodeDrain", answer)
+                .line(answer.nodeId(), "  ", answer.status(), "  ", NodeDrain.remaining(answer))
+                .name(answer.nodeId());
+    }
+}

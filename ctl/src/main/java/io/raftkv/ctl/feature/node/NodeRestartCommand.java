@@ -1,0 +1,66 @@
+package io.raftkv.ctl.feature.node;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.Operations;
+import io.raftkv.ctl.service.rolling.RollingChange;
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkvctl node restart}. */
+@Command(
+        name = "restart",
+        description = {
+            "Restart one node, or perform a rolling restart of all nodes.",
+            "Each node is drained and restarted, and must catch up before the next node is restarted."
+                    + " The leader is restarted last.",
+            "If the command is interrupted, continue with 'raftkvctl op resume' or roll back with 'raftkvctl op"
+                    + " abort'.",
+            "With three or more voters, the command exits with code 6 if a restart would cause an outage. With one"
+                    + " or two voters, an outage is unavoidable, and you confirm it by typing the context's name."
+        },
+        footer = {"raftkvctl node restart node2", "raftkvctl node restart --all"})
+final class NodeRestartCommand extends CtlCommand {
+    @Parameters(paramLabel = "ID", arity = "0..1", description = "Node ID.")
+    private String id;
+
+    @Option(names = "--all", description = "Restart all nodes: first the followers, then the leader.")
+    private boolean all;
+
+    @Mixin
+    private ChangeOptions change;
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        if (all == (id != null)) {
+            throw new CtlException(ExitCode.USAGE, "specify a node ID or --all");
+        }
+        ClusterStatus status = invocation.survey().take();
+        List<String> ids = RollingChange.chosen(
+                invocation.context().name(), invocation.output(), status, all ? List.of() : List.of(id));
+        RollingChange rolling = RollingChange.plan(
+                invocation.context().name(),
+                invocation.cluster(),
+                invocation.client(),
+                invocation::hasToken,
+                status,
+                ids);
+        RestartKind kind = new RestartKind(invocation);
+        Procedure procedure = kind.procedure(rolling);
+        if (new Confirmation(invocation, change).permitsRolling(Plan.of(procedure), rolling)) {
+            new Operations(invocation).carryOutAndPrint(kind, procedure);
+        }
+        return ExitCode.OK;
+    }
+}

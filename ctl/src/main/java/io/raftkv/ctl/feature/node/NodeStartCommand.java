@@ -1,0 +1,110 @@
+package io.raftkv.ctl.feature.node;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.Quorum;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.Service;
+import io.raftkv.ctl.base.host.ServiceState;
+import io.raftkv.ctl.base.host.ServiceStatus;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.InterruptHook;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code raftkvctl node start}. */
+@Command(
+        name = "start",
+        description = {
+            "Start a node's service, and wait until the node has caught up.",
+            "If the cluster has no quorum, the command waits only until the agent responds."
+        },
+        footer = {"raftkvctl node start node2"})
+final class NodeStartCommand extends CtlCommand {
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+
+    @Mixin
+    private NodeArgument node;
+
+    @Mixin
+    private ChangeOptions change;
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        NodeEntry entry = node.entry(invocation);
+        Service service = invocation.hosts().service(entry);
+        ServiceStatus before = service.status();
+        if (before.state() == ServiceState.RUNNING) {
+            invocation.say("the service of " + node.id() + " is already running" + silence(invocation));
+        }
+        if (!new Confirmation(invocation, change).permitsEveryday(plan(invocation, entry, before))) {
+            return ExitCode.OK;
+        }
+        NodeChange procedure = new NodeChange(invocation, TIMEOUT);
+        try (InterruptHook ignored = procedure.interruption()) {
+            service.start(procedure.left());
+            ClusterStatus after = procedure.await(
+                    node.id() + " to catch up",
+                    node.id() + " has not caught up",
+                    now -> hasCaughtUp(now) || isAlone(now),
+                    "raftkvctl node logs " + node.id());
+            if (!hasCaughtUp(after)) {
+                invocation.warn("the cluster has no quorum: " + node.id() + " is reachable but cannot catch up yet");
+            }
+            invocation.print(procedure.report(after, node.id(), service.status()));
+        }
+        return ExitCode.OK;
+    }
+
+    /** Waiting is right while it replays its log, and useless once it hangs. */
+    private String silence(Invocation invocation) {
+        boolean answers = invocation
+                .survey()
+                .take()
+                .node(node.id())
+                .filter(NodeStatus::isUp)
+                .isPresent();
+        return answers ? "" : ", but does not respond; if this continues: raftkvctl node restart " + node.id();
+    }
+
+    /**
+     * It answers, and there is nobody to catch up with. Without a leader it knows only the members of its last snapshot,
+     * so those count too that only the context names.
+     */
+    private boolean isAlone(ClusterStatus clusterStatus) {
+        boolean answers = clusterStatus.node(node.id()).orElseThrow().isUp();
+        long voting = clusterStatus.others(node.id(), NodeStatus::votes) + 1;
+        long unknown =
+                clusterStatus.hasLeader() ? 0 : clusterStatus.others(node.id(), other -> other.suffrage() == null);
+        return answers && !new Quorum(clusterStatus.voters() + (int) unknown).isReachedBy(voting);
+    }
+
+    private boolean hasCaughtUp(ClusterStatus clusterStatus) {
+        boolean leads = clusterStatus.leader().equals(node.id());
+        return clusterStatus.hasLeader()
+                && clusterStatus
+                        .node(node.id())
+                        .filter(each -> each.isUp() && (leads || each.isCaughtUp()))
+                        .isPresent();
+    }
+
+    private Plan plan(Invocation invocation, NodeEntry entry, ServiceStatus before) {
+        List<String> steps = new ArrayList<>();
+        if (before.state() != ServiceState.RUNNING) {
+            steps.add("start service " + entry.serviceName() + " (" + before.detail() + ") on "
+                    + entry.ssh().orElse("this machine"));
+        }
+        steps.add("wait until " + node.id() + " has caught up");
+        return new Plan("Start " + node.id() + " of " + invocation.context().name(), steps, List.of());
+    }
+}

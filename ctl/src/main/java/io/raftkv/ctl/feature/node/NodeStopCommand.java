@@ -1,0 +1,151 @@
+package io.raftkv.ctl.feature.node;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.Deadline;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.HeldLease;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.HostException;
+import io.raftkv.ctl.base.host.HostProblem;
+import io.raftkv.ctl.base.host.Service;
+import io.raftkv.ctl.base.host.ServiceStatus;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.InterruptHook;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.service.rolling.QuorumGate;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code raftkvctl node stop}. */
+@Command(
+        name = "stop",
+        description = {
+            "Stop a node's service.",
+            "Waits until the node is down and another node is the leader. The node remains a member, and"
+                    + " 'raftkvctl node start' brings it back. Exits with code 6 if stopping the node would"
+                    + " cause an outage."
+        },
+        footer = {"raftkvctl node stop node2"})
+final class NodeStopCommand extends CtlCommand {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration PASSING_MAX = Duration.ofSeconds(5);
+    private static final Duration LOOK = Duration.ofMillis(200);
+
+    @Mixin
+    private NodeArgument node;
+
+    @Mixin
+    private ChangeOptions change;
+
+    @Option(names = "--accept-outage", description = "Stop the node even if that causes an outage.")
+    private boolean acceptOutage;
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        NodeEntry entry = node.entry(invocation);
+        Service service = invocation.hosts().service(entry);
+        ServiceStatus before = service.status();
+        ClusterStatus clusterStatus = look(invocation);
+        Optional<String> refusal = refusal(clusterStatus);
+        boolean outage = refusal.isPresent();
+        if (outage && !acceptOutage && !before.isDown()) {
+            throw refused(refusal.get());
+        }
+        if (before.isDown()) {
+            invocation.say("the service of " + node.id() + " is already down");
+        }
+        if (!new Confirmation(invocation, change).permits(plan(invocation, entry, clusterStatus, refusal))) {
+            return ExitCode.OK;
+        }
+        NodeChange procedure = new NodeChange(invocation, TIMEOUT);
+        try (InterruptHook ignored = procedure.interruption()) {
+            if (outage || before.isDown()) { // perhaps there is nobody to give a lease
+                service.stop(procedure.left());
+            } else {
+                stopAlone(invocation, service, procedure);
+            }
+            return awaitAndPrint(invocation, procedure, service, outage);
+        }
+    }
+
+    /**
+     * While nobody else changes the cluster; somebody may have stopped another node since the question was asked.
+     */
+    private void stopAlone(Invocation invocation, Service service, NodeChange procedure) {
+        try (HeldLease held = HeldLease.take(invocation.client(), "node stop " + node.id())) {
+            Optional<String> refusal = refusal(look(invocation));
+            if (refusal.isPresent()) {
+                throw refused(refusal.get());
+            }
+            service.stop(procedure.left());
+        }
+    }
+
+    /** Gives an election, or others that are behind, a moment to pass; whoever accepts the outage need not wait. */
+    private ClusterStatus look(Invocation invocation) {
+        Deadline deadline = Deadline.in(PASSING_MAX);
+        while (true) {
+            ClusterStatus clusterStatus = invocation.survey().take();
+            if (acceptOutage || !QuorumGate.mayPass(clusterStatus, node.id()) || deadline.isOver()) {
+                return clusterStatus;
+            }
+            deadline.pause(LOOK);
+        }
+    }
+
+    private Optional<String> refusal(ClusterStatus clusterStatus) {
+        return clusterStatus.voters() == 0
+                ? Optional.of("no node returned the member list, so it is unknown whether the cluster"
+                        + " would keep running without " + node.id())
+                : QuorumGate.refusal(clusterStatus, node.id());
+    }
+
+    private static CtlException refused(String refusal) {
+        return new CtlException(
+                ExitCode.REFUSED, refusal, "bring the other nodes back first, or accept the outage: --accept-outage");
+    }
+
+    private ExitCode awaitAndPrint(Invocation invocation, NodeChange procedure, Service service, boolean outage) {
+        ServiceStatus after = service.status();
+        if (!after.isDown()) {
+            throw new HostException(
+                    HostProblem.SERVICE_FAILED,
+                    node.id() + ": stopped, but its service is " + after.state().word() + " again: " + after.detail(),
+                    "check whether something else starts it");
+        }
+        ClusterStatus last = procedure.await(
+                node.id() + " to be down" + (outage ? "" : " and another node to be the leader"),
+                node.id() + " is stopped, but"
+                        + (outage ? " another process responds at its address" : " no other node is the leader"),
+                now -> isDown(now) && (outage || now.hasLeader()),
+                "raftkvctl status");
+        invocation.print(procedure.report(last, node.id(), after));
+        return ExitCode.OK;
+    }
+
+    private boolean isDown(ClusterStatus clusterStatus) {
+        return !clusterStatus.node(node.id()).orElseThrow().isUp();
+    }
+
+    private Plan plan(Invocation invocation, NodeEntry entry, ClusterStatus clusterStatus, Optional<String> refusal) {
+        List<String> steps = new ArrayList<>();
+        steps.add("stop service " + entry.serviceName() + " on "
+                + entry.ssh().orElse("this machine")
+                + (node.id().equals(clusterStatus.leader()) ? "; the node transfers leadership first" : ""));
+        steps.add("wait until it is down" + (refusal.isPresent() ? "" : " and another node is the leader"));
+        List<String> consequences = new ArrayList<>(List.of("the node remains a member and keeps its data"));
+        refusal.filter(words -> acceptOutage).ifPresent(words -> consequences.add("OUTAGE ACCEPTED: " + words));
+        return new Plan("Stop " + node.id() + " of " + invocation.context().name(), steps, consequences);
+    }
+}

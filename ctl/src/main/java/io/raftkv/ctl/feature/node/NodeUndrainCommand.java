@@ -1,0 +1,87 @@
+package io.raftkv.ctl.feature.node;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.cluster.Cluster;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.cluster.UnmetCondition;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.Progress;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkvctl node undrain}: takes nothing from anybody, so it needs no lease. */
+@Command(
+        name = "undrain",
+        description = {
+            "Return a drained node to service, and wait until it is ready.",
+            "Exits with code 8 if the node is not ready within --timeout (default: 1m)."
+        },
+        footer = {"raftkvctl node undrain node2"})
+final class NodeUndrainCommand extends CtlCommand {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    @Parameters(paramLabel = "ID", description = "Node ID.")
+    private String id;
+
+    @Mixin
+    private ChangeOptions change;
+
+    private record Undrained(String nodeId, String status) {}
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        Cluster cluster = invocation.cluster();
+        ClusterStatus clusterStatus = cluster.status();
+        NodeStatus node = clusterStatus.require(id);
+        if (!node.isUp()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    id + " is down. It will serve clients once it is started, because a restart clears" + " the drain",
+                    "raftkvctl node start " + id);
+        }
+        Plan plan = new Plan(
+                "Undrain " + id + " of " + invocation.context().name(),
+                List.of(id + ": accept client requests", "wait until it is ready"),
+                List.of());
+        if (!new Confirmation(invocation, change).permitsUnasked(plan)) {
+            return ExitCode.OK;
+        }
+        if (!node.isDraining()) {
+            invocation.say(id + " is not drained");
+        }
+        cluster.node(id).undrain();
+        awaitReady(invocation, cluster);
+        invocation.print(Report.of("NodeUndrain", new Undrained(id, "serving"))
+                .line(id, "  serving")
+                .name(id));
+        return ExitCode.OK;
+    }
+
+    private void awaitReady(Invocation invocation, Cluster cluster) {
+        Duration timeout = invocation.givenTimeout().orElse(TIMEOUT);
+        try (Progress progress = invocation.output().waiting("waiting for " + id + " to be ready")) {
+            cluster.patience()
+                    .until(
+                            timeout,
+                            () -> cluster.node(id).isReady() ? Optional.empty() : Optional.of(new UnmetCondition("")),
+                            words -> progress.tick(),
+                            words -> new CtlException(
+                                    ExitCode.TIMEOUT,
+                                    id + " is no longer drained, but was not ready within " + HumanDuration.of(timeout),
+                                    "raftkvctl node describe " + id));
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package io.raftkv.ctl.feature.operation;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.cluster.LeaseResponse;
+import io.raftkv.ctl.base.cluster.CurrentLease;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.GroupCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.feature.operation.LeaseCommand.LeaseBreakCommand;
+import io.raftkv.ctl.feature.operation.LeaseCommand.LeaseShowCommand;
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code raftkvctl lease}. */
+@Command(
+        name = "lease",
+        description = {
+            "Show or break the operation lease, which allows one operation at a time.",
+            "The operation lease is a cluster-wide lock, unrelated to etcd's leases. While an operation such as a"
+                    + " restore or an upgrade holds it, other operations exit with code 9. Commands acquire, renew"
+                    + " and release the lease automatically. If the holder crashes, the lease expires."
+        },
+        subcommands = {LeaseShowCommand.class, LeaseBreakCommand.class})
+public final class LeaseCommand extends GroupCommand {
+    /** {@code raftkvctl lease break}. */
+    @Command(
+            name = "break",
+            description = {
+                "Revoke the operation lease (cluster-wide lock) from a hung operation.",
+                "Use this command only if you cannot stop the process that holds the lease. A crashed operation's"
+                        + " lease expires automatically.",
+                "To confirm, type the holder's name at the prompt or pass '--confirm HOLDER'. The --yes option is"
+                        + " not sufficient.",
+                "If the holder is still running, the cluster rejects its next change. Exits with code 9"
+                        + " if another operation has acquired the lease in the meantime."
+            },
+            footer = {"raftkvctl lease break --dry-run", "raftkvctl lease break"})
+    static final class LeaseBreakCommand extends CtlCommand {
+        @Mixin
+        private ChangeOptions change;
+
+        private record Broken(long lease, String holder, String operation) {}
+
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            LeaseResponse lease = CurrentLease.read(invocation.client());
+            if (!lease.held()) {
+                invocation.say("no operation holds the lease");
+                invocation.print(Report.of("LeaseBroken", new Broken(lease.lease(), null, null)));
+                return ExitCode.OK;
+            }
+            if (!new Confirmation(invocation, change).permits(plan(invocation, lease), lease.holder())) {
+                return ExitCode.OK;
+            }
+            CurrentLease.end(invocation.client(), lease);
+            invocation.print(Report.of("LeaseBroken", new Broken(lease.lease(), lease.holder(), lease.operation()))
+                    .line("lease ", lease.lease(), " of ", lease.holder(), " was revoked; the next operation can start")
+                    .name(lease.holder()));
+            return ExitCode.OK;
+        }
+
+        private static Plan plan(Invocation invocation, LeaseResponse lease) {
+            return new Plan(
+                    "Break the lease of " + lease.holder() + " in "
+                            + invocation.context().name(),
+                    List.of("revoke lease " + lease.lease() + " for '" + lease.operation() + "', held since "
+                            + lease.since()),
+                    List.of(
+                            "if " + lease.holder()
+                                    + " is still running, its next change is rejected and its operation"
+                                    + " remains incomplete",
+                            "if you do not break the lease: " + CurrentLease.until(lease)));
+        }
+    }
+
+    /** {@code raftkvctl lease show}. */
+    @Command(
+            name = "show",
+            description = "Show who holds the operation lease, for what, and until when.",
+            footer = {"raftkvctl lease show"})
+    static final class LeaseShowCommand extends CtlCommand {
+        @Override
+        protected ExitCode run(Invocation invocation) {
+            LeaseResponse lease = CurrentLease.read(invocation.client());
+            Report report = Report.of("Lease", lease);
+            if (!lease.held()) {
+                report.line("free: no operation holds the lease");
+            } else {
+                report.line("lease ", lease.lease(), "  ", lease.holder(), "  ", lease.operation())
+                        .line("  since  ", lease.since())
+                        .line("  status ", CurrentLease.until(lease))
+                        .line("  if that process is no longer running, break its lease: raftkvctl lease break")
+                        .name(lease.holder());
+            }
+            invocation.print(report);
+            return ExitCode.OK;
+        }
+    }
+}

@@ -1,0 +1,216 @@
+package io.raftkv.ctl.feature.operation;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.journal.LockedOperation;
+import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.base.journal.OperationKind;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.journal.StepState;
+import io.raftkv.ctl.base.journal.StoredOperation;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.GroupCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.Operations;
+import io.raftkv.ctl.feature.operation.OpCommand.OpAbortCommand;
+import io.raftkv.ctl.feature.operation.OpCommand.OpListCommand;
+import io.raftkv.ctl.feature.operation.OpCommand.OpResumeCommand;
+import io.raftkv.ctl.feature.operation.OpCommand.OpShowCommand;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkvctl op}. */
+@Command(
+        name = "op",
+        description = {
+            "Show, resume or roll back operations started on this machine.",
+            "An operation is one run of a multi-step command, such as a restore. Each user sees only"
+                    + " their own operations. Up to 200 finished operations are kept for 90 days. Unfinished"
+                    + " operations are kept indefinitely."
+        },
+        subcommands = {OpListCommand.class, OpShowCommand.class, OpResumeCommand.class, OpAbortCommand.class})
+public final class OpCommand extends GroupCommand {
+    /** A command that is about one operation. */
+    abstract static class OneOperationCommand extends CtlCommand {
+        @Parameters(
+                paramLabel = "ID",
+                completionCandidates = OperationIds.class,
+                description = "Operation ID, as shown by 'raftkvctl op list'.")
+        String id;
+    }
+
+    /** {@code raftkvctl op abort}. */
+    @Command(
+            name = "abort",
+            description = {
+                "Roll back an interrupted operation by undoing its steps in reverse order.",
+                "Exits with code 3 if a step could not be rolled back, 4 if there is no such operation,"
+                        + " 6 if it has already finished, or 9 if a process is still running it."
+            },
+            footer = {
+                "raftkvctl op abort 9f2c",
+                "# Mark the operation as failed without rolling it back",
+                "raftkvctl op abort 9f2c --as-it-stands"
+            })
+    static final class OpAbortCommand extends OneOperationCommand {
+        @Option(
+                names = "--as-it-stands",
+                description = "Mark the operation as failed without rolling it back. Use this if you repaired"
+                        + " the cluster in another way.")
+        private boolean asItStands;
+
+        @Mixin
+        private ChangeOptions change;
+
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            Operations operations = new Operations(invocation);
+            try (LockedOperation open = operations.store().open(id, invocation::warn)) {
+                invocation.requireContext(open.operation().begun().context());
+                boolean over = open.operation().ended().isPresent();
+                if (!over && !asItStands && !open.operation().aborting()) {
+                    invocation.kindOf(open.operation()).requireWayBack(open.operation());
+                }
+                if (!over
+                        && !new Confirmation(invocation, change).aloud().permits(plan(invocation, open.operation()))) {
+                    return ExitCode.OK;
+                }
+                Operation ended = asItStands
+                        ? operations.giveUp(open)
+                        : operations.abort(invocation.kindOf(open.operation()), open);
+                invocation.print(OperationReport.of(
+                        new StoredOperation(id, Optional.of(ended), Optional.empty(), Optional.empty())));
+                return ended.notUndone().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
+            }
+        }
+
+        private Plan plan(Invocation invocation, Operation operation) {
+            List<String> done = operation.steps().stream()
+                    .filter(StepState::isToBeUndone)
+                    .map(StepState::name)
+                    .toList();
+            String what = operation.id() + ": " + operation.begun().title();
+            if (asItStands) {
+                List<String> stays = new ArrayList<>(
+                        done.stream().map(name -> "not rolled back: " + name).toList());
+                return new Plan("Abandon " + what, List.of("mark the operation as failed"), stays);
+            }
+            List<String> back = new ArrayList<>();
+            done.forEach(name -> back.add(0, "roll back: " + name));
+            return new Plan("Abort " + what, back, invocation.kindOf(operation).lossOfAbort(operation));
+        }
+    }
+
+    /** {@code raftkvctl op list}. */
+    @Command(
+            name = "list",
+            description = {
+                "List the operations started on this machine, newest first.",
+                "Exits with code 11 if an operation journal (the file that records an operation's steps) is"
+                        + " corrupt."
+            },
+            footer = {"raftkvctl op list", "raftkvctl op list --unfinished"})
+    static final class OpListCommand extends CtlCommand {
+        @Option(names = "--unfinished", description = "Show only operations that are running or were interrupted.")
+        private boolean unfinishedOnly;
+
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            List<StoredOperation> stored = new Operations(invocation)
+                    .store().list().stream()
+                            .filter(each -> !unfinishedOnly
+                                    || each.isUnfinished()
+                                    || each.operation().isEmpty())
+                            .toList();
+            invocation.print(OperationReport.list(
+                    stored,
+                    unfinishedOnly
+                            ? "there is no unfinished operation on this machine"
+                            : "no operation was started on this machine"));
+            stored.forEach(each -> each.problem().ifPresent(invocation::warn));
+            return stored.stream().allMatch(each -> each.operation().isPresent()) ? ExitCode.OK : ExitCode.DAMAGED;
+        }
+    }
+
+    /** {@code raftkvctl op resume}. */
+    @Command(
+            name = "resume",
+            description = {
+                "Resume an interrupted operation from its first incomplete step.",
+                "Exits with code 4 if there is no such operation, 6 if it was aborted, or 9 if a process is still"
+                        + " running it. Once resumed, the operation uses the exit codes of the command that started"
+                        + " it."
+            },
+            footer = {"raftkvctl op resume 9f2c"})
+    static final class OpResumeCommand extends OneOperationCommand {
+        @Mixin
+        private ChangeOptions change;
+
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            Operations operations = new Operations(invocation);
+            try (LockedOperation open = operations.store().open(id, invocation::warn)) {
+                invocation.requireContext(open.operation().begun().context());
+                OperationKind kind = invocation.kindOf(open.operation());
+                boolean over = open.operation().ended().isPresent();
+                if (!over && !new Confirmation(invocation, change).permitsEveryday(plan(kind, open.operation()))) {
+                    return ExitCode.OK;
+                }
+                Operation done = operations.resume(kind, open);
+                invocation.print(kind.report(done));
+                return ExitCode.OK;
+            }
+        }
+
+        private static Plan plan(OperationKind kind, Operation operation) throws IOException {
+            Procedure procedure = kind.rebuild(operation);
+            List<String> left = new ArrayList<>();
+            for (Step step : procedure.steps()) {
+                if (!left.isEmpty() || !step.isProven()) {
+                    left.add(step.name());
+                }
+            }
+            return new Plan("Resume " + operation.id() + ": " + procedure.title(), left, procedure.consequences());
+        }
+    }
+
+    /** {@code raftkvctl op show}. */
+    @Command(
+            name = "show",
+            description = "Show who started an operation, the state of each step, and how to continue.",
+            footer = {"raftkvctl op show 9f2c"})
+    static final class OpShowCommand extends OneOperationCommand {
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            StoredOperation stored = new Operations(invocation).store().read(id);
+            if (stored.operation().isEmpty()) {
+                throw new CtlException(ExitCode.DAMAGED, stored.problem().orElseThrow());
+            }
+            invocation.print(OperationReport.of(stored));
+            return ExitCode.OK;
+        }
+    }
+
+    /** Ids of operations, for completion. */
+    static final class OperationIds implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            try {
+                return Operations.store(System.getenv()).ids().iterator();
+            } catch (IOException e) {
+                return List.<String>of().iterator(); // a TAB key is no place to complain about a directory
+            }
+        }
+    }
+}

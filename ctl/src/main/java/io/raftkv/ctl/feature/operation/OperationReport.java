@@ -1,0 +1,193 @@
+package io.raftkv.ctl.feature.operation;
+
+import io.raftkv.ctl.base.journal.JournalRecord.Begun;
+import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.base.journal.OperationState;
+import io.raftkv.ctl.base.journal.Operator;
+import io.raftkv.ctl.base.journal.StepPhase;
+import io.raftkv.ctl.base.journal.StepState;
+import io.raftkv.ctl.base.journal.StoredOperation;
+import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.Column;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.Table;
+import io.raftkv.ctl.base.output.TextStyle;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+
+/** Operations as {@code op} prints them. */
+final class OperationReport {
+    private OperationReport() {}
+
+    private record Item(
+            String id,
+            String kind,
+            String title,
+            OperationState state,
+            String context,
+            String clusterId,
+            Operator operator,
+            Long pid,
+            Long begunMillis,
+            Long lastMillis,
+            Integer stepsDone,
+            Integer stepsTotal,
+            String problem) {}
+
+    private record Items(List<Item> operations) {}
+
+    private record StepItem(
+            int step,
+            String name,
+            StepPhase state,
+            boolean mayHaveActed,
+            Long begunMillis,
+            Long endedMillis,
+            String note) {}
+
+    private record Shown(Item operation, String program, Object parameters, String remark, List<StepItem> steps) {}
+
+    /** @param ofNothing what it means when there are none */
+    static Report list(List<StoredOperation> stored, String ofNothing) {
+        List<Item> items = stored.stream().map(OperationReport::item).toList();
+        Table table = Table.of(
+                Column.left("ID"),
+                Column.left("KIND"),
+                Column.left("CONTEXT"),
+                Column.left("STATE"),
+                Column.right("STEPS"),
+                Column.right("AGE"),
+                Column.left("WHAT"),
+                Column.left("WHO").wide(),
+                Column.right("PID").wide(),
+                Column.left("CLUSTER ID").wide());
+        for (Item item : items) {
+            table.row(
+                    item.id(),
+                    item.kind(),
+                    item.context(),
+                    Cell.of(item.state(), style(item.state())),
+                    item.stepsTotal() == null ? null : item.stepsDone() + "/" + item.stepsTotal(),
+                    item.begunMillis() == null ? null : age(item.begunMillis()),
+                    item.title() == null ? item.problem() : item.title(),
+                    item.operator() == null ? null : item.operator().words(),
+                    item.pid(),
+                    item.clusterId());
+        }
+        return Report.of("OperationList", new Items(items))
+                .table(table, ofNothing)
+                .names(items.stream().map(Item::id).toList());
+    }
+
+    static Report of(StoredOperation stored) {
+        Operation operation = stored.operation().orElseThrow();
+        Item item = item(stored);
+        Begun begun = operation.begun();
+        String remark = operation.ended().map(ended -> ended.remark()).orElse(null);
+        List<StepItem> steps =
+                operation.steps().stream().map(OperationReport::step).toList();
+        Table table = Table.of(
+                Column.right("STEP"),
+                Column.left("STATE"),
+                Column.right("TOOK"),
+                Column.left("WHAT"),
+                Column.left("NOTE"));
+        for (StepItem step : steps) {
+            table.row(step.step(), Cell.of(step.state(), style(step.state())), took(step), step.name(), step.note());
+        }
+        Report report = Report.of("Operation", new Shown(item, begun.program(), begun.parameters(), remark, steps))
+                .line(Cell.of(item.id() + "  " + item.title(), TextStyle.STRONG))
+                .line("  state    ", Cell.of(item.state(), style(item.state())), remark == null ? "" : ", " + remark)
+                .line("  context  ", item.context(), item.clusterId() == null ? "" : "  cluster " + item.clusterId())
+                .line(
+                        "  started  ",
+                        at(item.begunMillis()),
+                        " by ",
+                        item.operator().words())
+                .line("  last     ", at(item.lastMillis()))
+                .name(item.id())
+                .table(table);
+        switch (item.state()) {
+            case INTERRUPTED ->
+                report.line(
+                        "  resume: raftkvctl op resume ", item.id(), "   roll back: raftkvctl op abort ", item.id());
+            case HALF_ABORTED -> report.line("  roll back: raftkvctl op abort ", item.id());
+            default -> {}
+        }
+        return report;
+    }
+
+    /** Of a damaged journal, little more than its id is known. */
+    private static Item item(StoredOperation stored) {
+        Optional<Operation> operation = stored.operation();
+        Optional<Begun> begun = operation.map(Operation::begun);
+        return new Item(
+                stored.id(),
+                begun.map(Begun::kind).orElse(null),
+                begun.map(Begun::title).orElse(null),
+                stored.state(),
+                begun.map(Begun::context).orElse(null),
+                begun.map(Begun::clusterId).orElse(null),
+                begun.map(Begun::operator).orElse(null),
+                stored.pid().orElse(null),
+                begun.map(Begun::atMillis).orElse(null),
+                operation.map(Operation::lastMillis).orElse(null),
+                operation.map(OperationReport::stepsDone).orElse(null),
+                operation.map(known -> known.steps().size()).orElse(null),
+                stored.problem().orElse(null));
+    }
+
+    private static int stepsDone(Operation operation) {
+        return (int) operation.steps().stream()
+                .filter(step -> step.progress() == StepPhase.DONE)
+                .count();
+    }
+
+    private static StepItem step(StepState step) {
+        return new StepItem(
+                step.number(),
+                step.name(),
+                step.progress(),
+                step.mayHaveActed(),
+                step.beganMillis().orElse(null),
+                step.endedMillis().orElse(null),
+                step.note().orElse(null));
+    }
+
+    private static String age(long sinceMillis) {
+        return HumanDuration.of(Duration.ofMillis(Math.max(0, System.currentTimeMillis() - sinceMillis)));
+    }
+
+    private static String at(long millis) {
+        return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS).toString();
+    }
+
+    private static String took(StepItem step) {
+        boolean back = step.state() == StepPhase.UNDONE || step.state() == StepPhase.NOT_UNDONE;
+        return back || step.begunMillis() == null || step.endedMillis() == null
+                ? null
+                : HumanDuration.of(Duration.ofMillis(Math.max(0, step.endedMillis() - step.begunMillis())));
+    }
+
+    private static TextStyle style(OperationState state) {
+        return switch (state) {
+            case DONE, RUNNING -> TextStyle.GOOD;
+            case INTERRUPTED, HALF_ABORTED -> TextStyle.WARNING;
+            case FAILED, DAMAGED -> TextStyle.BAD;
+            case ABORTED -> TextStyle.PLAIN;
+        };
+    }
+
+    private static TextStyle style(StepPhase progress) {
+        return switch (progress) {
+            case DONE -> TextStyle.GOOD;
+            case INTENDED -> TextStyle.WARNING;
+            case FAILED, NOT_UNDONE -> TextStyle.BAD;
+            case PENDING, UNDONE -> TextStyle.PLAIN;
+        };
+    }
+}

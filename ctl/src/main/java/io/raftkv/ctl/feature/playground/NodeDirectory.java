@@ -1,0 +1,174 @@
+package io.raftkv.ctl.feature.playground;
+
+import io.raftkv.config.ConfigFile;
+import io.raftkv.ctl.base.context.ClientTlsFiles;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.host.ProcessIdentity;
+import io.raftkv.disk.TextFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The files of one node: {@code config.yaml}, {@code data/}, {@code agent.log}, {@code agent.pid} while it runs, and
+ * {@code program} once it was upgraded.
+ */
+record NodeDirectory(Path path) {
+    private static final int LOG_LINES_SHOWN = 15;
+    /** Whoever founds listens for three of them. A node alone has no leader to miss, on a machine however busy. */
+    private static final String ALONE_ELECTION_TIMEOUT = "100ms";
+
+    private static final String SERVER = "server:\n";
+    /** A web page reaches 127.0.0.1 too, under a name of its own. Versions 1.0 and 1.1 do not start with this line. */
+    private static final String NAMES = "  names: [auto]\n";
+
+    Path config() {
+        return path.resolve("config.yaml");
+    }
+
+    Path data() {
+        return path.resolve("data");
+    }
+
+    Path log() {
+        return path.resolve("agent.log");
+    }
+
+    private Path process() {
+        return path.resolve("agent.pid");
+    }
+
+    /** Makes the directory and writes the node's configuration. */
+    void create(PlaygroundNode node, PlaygroundPlan plan) throws IOException {
+        Files.createDirectories(path);
+        boolean founder = node.equals(plan.nodes().get(0));
+        String others = plan.nodes().stream()
+                .filter(other -> !other.equals(node))
+                .map(other -> '"' + other.url() + '"')
+                .collect(Collectors.joining(", ", "[", "]"));
+        List<String> lines = new ArrayList<>(List.of(
+                "# Written by raftkvctl playground " + plan.name() + ".",
+                "server:",
+                "  http_addr: \"" + node.httpAddress() + '"',
+                "storage:",
+                "  data_dir: \"" + data() + '"',
+                "raft:",
+                "  enabled: true",
+                "  node_id: \"" + node.id() + '"',
+                "  raft_addr: \"" + node.raftAddress() + '"',
+                "  join_addr: " + others,
+                "  bootstrap: " + founder));
+        if (plan.nodes().size() == 1) {
+            lines.add("  election_timeout: " + ALONE_ELECTION_TIMEOUT);
+        }
+        lines.addAll(List.of("limits:", "  memory: 512MiB"));
+        Files.write(config(), lines);
+    }
+
+    /** From its next start on, the node answers only to its own names. */
+    void guardNames() throws IOException {
+        Files.writeString(config(), Files.readString(config()).replace(SERVER, SERVER + NAMES));
+    }
+
+    /** Its configuration as it would be without {@link #guardNames}; empty if that is what it has. */
+    Optional<String> configWithoutNames() throws IOException {
+        return Optional.of(Files.readString(config()))
+                .filter(text -> text.contains(NAMES))
+                .map(text -> text.replace(NAMES, ""));
+    }
+
+    private Map<String, Optional<String>> settings() {
+        Map<String, Optional<String>> settings = new HashMap<>();
+        try {
+            ConfigFile.read(config().toString(), TextFile.bytes(config()))
+                    .settings()
+                    .forEach(setting -> settings.put(setting.key(), setting.value()));
+        } catch (IOException removed) {
+            // Then nothing answers there.
+        }
+        return settings;
+    }
+
+    boolean hasTls() {
+        return Optional.of("true").equals(settings().get("tls.enabled"));
+    }
+
+    /** Whether it serves clients without TLS. */
+    boolean takesPlain() {
+        return !hasTls()
+                || settings()
+                        .getOrDefault("tls.plain", Optional.empty())
+                        .filter(plain -> !plain.equals("refused"))
+                        .isPresent();
+    }
+
+    /** How the node is reached with the configuration that it has now: by TLS once it has been closed. */
+    Context contextOf(PlaygroundNode node) {
+        Map<String, Optional<String>> settings = settings();
+        if (!Optional.of("true").equals(settings.get("tls.enabled"))) {
+            return Context.of(node.id(), List.of(node.url()));
+        }
+        return Context.of(node.id(), List.of(node.secureUrl()))
+                .withTls(new ClientTlsFiles(
+                        settings.get("tls.ca").map(Path::of),
+                        settings.get("tls.certificate").map(Path::of),
+                        settings.get("tls.key").map(Path::of)));
+    }
+
+    /** @return the process that was started last, whether or not it still runs; empty when that is not known */
+    Optional<ProcessIdentity> recordedProcess() throws IOException {
+        try {
+            return Optional.of(ProcessIdentity.parse(Files.readString(process())));
+        } catch (NoSuchFileException | IllegalArgumentException neverStartedOrHalfWritten) {
+            return Optional.empty();
+        }
+    }
+
+    /** The program that it runs instead of the one that the playground was started with. */
+    Optional<Path> program() throws IOException {
+        return programIn("program");
+    }
+
+    /** The one that it ran before that. */
+    Optional<Path> programBefore() throws IOException {
+        return programIn("program.before");
+    }
+
+    private Optional<Path> programIn(String file) throws IOException {
+        return Files.exists(path.resolve(file))
+                ? Optional.of(Path.of(Files.readString(path.resolve(file))))
+                : Optional.empty();
+    }
+
+    /** Back to the one before leaves nothing to go back to. */
+    void exchangeProgram(Path now, Path next) throws IOException {
+        if (!programBefore().equals(Optional.of(next))) {
+            Files.writeString(path.resolve("program.before"), now.toString());
+        }
+        Files.writeString(path.resolve("program"), next.toString());
+    }
+
+    void record(ProcessIdentity identity) throws IOException {
+        Files.writeString(process(), identity.format());
+    }
+
+    void forgetProcess() throws IOException {
+        Files.deleteIfExists(process());
+    }
+
+    /** @return the last lines of the node's log, for an error message */
+    String endOfLog() throws IOException {
+        if (!Files.exists(log())) {
+            return "";
+        }
+        List<String> lines = Files.readAllLines(log());
+        return String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_LINES_SHOWN), lines.size()));
+    }
+}

@@ -1,0 +1,179 @@
+package io.raftkv.ctl.feature.playground;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.GroupCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.feature.playground.PlaygroundCommand.PlaygroundKillCommand;
+import io.raftkv.ctl.feature.playground.PlaygroundCommand.PlaygroundListCommand;
+import io.raftkv.ctl.feature.playground.PlaygroundCommand.PlaygroundPauseCommand;
+import io.raftkv.ctl.feature.playground.PlaygroundCommand.PlaygroundResumeCommand;
+import io.raftkv.ctl.feature.playground.PlaygroundCommand.PlaygroundStopCommand;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "playground",
+        description = "Run a disposable cluster on this machine for testing and practice.",
+        subcommands = {
+            PlaygroundStartCommand.class,
+            PlaygroundStopCommand.class,
+            PlaygroundKillCommand.class,
+            PlaygroundPauseCommand.class,
+            PlaygroundResumeCommand.class,
+            PlaygroundListCommand.class,
+            PlaygroundTrafficCommand.class
+        })
+public final class PlaygroundCommand extends GroupCommand {
+    @Command(
+            name = "list",
+            description = "List a playground's nodes and their state ('-o wide' adds data and log paths).",
+            footer = {"raftkvctl playground list -o wide"})
+    static final class PlaygroundListCommand extends CtlCommand {
+        @Mixin
+        private PlaygroundLocation location;
+
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            invocation.print(PlaygroundReport.of(location.require(invocation.environment())));
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(
+            name = "stop",
+            description = {
+                "Stop a playground and remove its processes, files and context.",
+                "With --keep or a list of nodes, the nodes are stopped gracefully and nothing is"
+                        + " removed, so you can start them again."
+            },
+            footer = {"raftkvctl playground stop", "raftkvctl playground stop --keep", "raftkvctl playground stop node2"
+            })
+    static final class PlaygroundStopCommand extends CtlCommand {
+        @Mixin
+        private PlaygroundLocation location;
+
+        @Option(names = "--keep", description = "Keep the files so that you can start the playground again.")
+        private boolean keep;
+
+        @Parameters(paramLabel = "NODE", arity = "0..*", description = "Stop only these nodes.")
+        private List<String> only = List.of();
+
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            Map<String, String> environment = invocation.environment();
+            Optional<Playground> found = location.find(environment);
+            if (found.isEmpty() && only.isEmpty() && !keep) {
+                location.unregister(environment);
+                invocation.done("there is no playground '" + location.name() + "': nothing to stop");
+                return ExitCode.OK;
+            }
+            Playground playground = location.require(environment);
+            try {
+                if (only.isEmpty() && !keep) {
+                    remove(playground, invocation);
+                } else {
+                    stop(playground, invocation);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new CtlException(
+                        ExitCode.INTERRUPTED,
+                        "interrupted: some agents may still be running",
+                        "raftkvctl playground list");
+            }
+            return ExitCode.OK;
+        }
+
+        private void remove(Playground playground, Invocation invocation) throws IOException, InterruptedException {
+            PlaygroundContext.remove(playground, invocation.contextStore());
+            playground.remove();
+            location.unregister(invocation.environment());
+            invocation.done("playground '" + playground.name() + "' was removed");
+        }
+
+        private void stop(Playground playground, Invocation invocation) throws IOException, InterruptedException {
+            List<PlaygroundNode> nodes = only.isEmpty()
+                    ? playground.nodes()
+                    : only.stream().map(playground::node).toList();
+            playground.stop(nodes);
+            nodes.forEach(node -> invocation.done(node.id() + " was stopped"));
+        }
+    }
+
+    @Command(
+            name = "kill",
+            description = "Kill nodes with SIGKILL to simulate a crash.",
+            footer = {"raftkvctl playground kill node2"})
+    static final class PlaygroundKillCommand extends NodeSignalCommand {
+        @Override
+        String signal(Playground playground, PlaygroundNode node) throws IOException, InterruptedException {
+            playground.kill(node);
+            return "was killed";
+        }
+    }
+
+    @Command(
+            name = "pause",
+            description = "Pause nodes with SIGSTOP, so that they stay connected but do not respond.",
+            footer = {"raftkvctl playground pause node2"})
+    static final class PlaygroundPauseCommand extends NodeSignalCommand {
+        @Override
+        String signal(Playground playground, PlaygroundNode node) throws IOException, InterruptedException {
+            playground.pause(node);
+            return "was paused";
+        }
+    }
+
+    @Command(
+            name = "resume",
+            description = "Resume paused nodes.",
+            footer = {"raftkvctl playground resume node2"})
+    static final class PlaygroundResumeCommand extends NodeSignalCommand {
+        @Override
+        String signal(Playground playground, PlaygroundNode node) throws IOException, InterruptedException {
+            playground.resume(node);
+            return "was resumed";
+        }
+    }
+
+    /** A command that does one thing to the processes of some nodes. */
+    abstract static class NodeSignalCommand extends CtlCommand {
+        @Mixin
+        private PlaygroundLocation location;
+
+        @Parameters(paramLabel = "NODE", arity = "1..*", description = "IDs of playground nodes.")
+        private List<String> ids;
+
+        @Override
+        protected final ExitCode run(Invocation invocation) throws IOException {
+            Playground playground = location.require(invocation.environment());
+            List<PlaygroundNode> nodes = ids.stream().map(playground::node).toList();
+            for (PlaygroundNode node : nodes) {
+                if (playground.stateOf(node) == PlaygroundNodeState.DOWN) {
+                    throw new CtlException(
+                            ExitCode.REFUSED,
+                            node.id() + " is not running",
+                            "raftkvctl playground start " + node.id() + " --name " + playground.name());
+                }
+                try {
+                    invocation.done(node.id() + " " + signal(playground, node));
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                    throw new CtlException(ExitCode.INTERRUPTED, "interrupted before " + node.id() + " had exited");
+                }
+            }
+            return ExitCode.OK;
+        }
+
+        /** @return what was done to it, in words */
+        abstract String signal(Playground playground, PlaygroundNode node) throws IOException, InterruptedException;
+    }
+}

@@ -1,0 +1,92 @@
+package io.raftkv.ctl.feature.playground;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.context.ClientTlsFiles;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.context.ContextFile;
+import io.raftkv.ctl.base.context.ContextStore;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Invocation;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** The context through which all other commands reach a playground. */
+final class PlaygroundContext {
+    private PlaygroundContext() {}
+
+    /** Adds the context, or updates it. Its token and its files for TLS stay, and so does the protocol that it speaks. */
+    static void add(Playground playground, Invocation invocation) {
+        ContextFile file = invocation.contextStore().writable();
+        Optional<Context> known = file.context(playground.name());
+        List<NodeEntry> nodes = playground.nodes().stream()
+                .map(node -> NodeEntry.local(
+                        node.id(),
+                        url(playground, node, known),
+                        playground.filesOf(node).data()))
+                .toList();
+        Context context = Context.of(
+                        playground.name(), nodes.stream().map(NodeEntry::http).toList())
+                .withNodes(nodes);
+        if (playground.hasTls()) {
+            Path ca = new ClosedPlayground(invocation, playground).caFile();
+            context = context.withTls(known.map(Context::tls)
+                    .filter(files -> files.ca().isPresent())
+                    .orElse(new ClientTlsFiles(
+                            Optional.of(ca).filter(Files::exists), Optional.empty(), Optional.empty())));
+        }
+        file.with(known.flatMap(Context::tokenFile).map(context::withTokenFile).orElse(context))
+                .save();
+    }
+
+    /** A node that is being closed or opened takes both protocols. */
+    private static String url(Playground playground, PlaygroundNode node, Optional<Context> known) {
+        String now = playground.filesOf(node).contextOf(node).endpoints().get(0);
+        return known.flatMap(context -> context.node(node.id()))
+                .map(NodeEntry::http)
+                .filter(url ->
+                        url.equals(node.url()) && playground.filesOf(node).takesPlain())
+                .orElse(now);
+    }
+
+    /** Takes the context away, if it is this playground's. */
+    static void remove(Playground playground, ContextStore store) {
+        ContextFile file = store.writable();
+        if (file.context(playground.name())
+                .filter(context -> belongsTo(playground, context))
+                .isPresent()) {
+            file.without(playground.name()).save();
+        }
+    }
+
+    /** @throws CtlException when the name is taken by a context that no playground of that name made */
+    static void refuseForeign(String name, ContextStore store) {
+        Optional<Context> taken = store.contexts().stream()
+                .filter(context -> context.name().equals(name))
+                .findFirst();
+        boolean foreign = taken.isPresent()
+                && (taken.get().nodes().isEmpty()
+                        || !taken.get().nodes().stream().allMatch(PlaygroundContext::looksLikeOurs));
+        if (foreign) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "there is already a context '" + name + "', and it does not belong to a playground",
+                    "choose another name for the playground: --name");
+        }
+    }
+
+    private static boolean belongsTo(Playground playground, Context context) {
+        return context.nodes().stream()
+                .allMatch(node -> node.dataDir()
+                        .filter(data -> data.startsWith(playground.directory()))
+                        .isPresent());
+    }
+
+    private static boolean looksLikeOurs(NodeEntry node) {
+        return node.isLocal()
+                && node.service().isEmpty()
+                && node.dataDir().filter(data -> data.endsWith("data")).isPresent();
+    }
+}

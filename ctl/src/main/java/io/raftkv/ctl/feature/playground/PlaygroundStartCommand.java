@@ -1,0 +1,204 @@
+package io.raftkv.ctl.feature.playground;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.node.BinaryFormats;
+import io.raftkv.ctl.base.host.AgentBinaryLocator;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.InitialAccess;
+import io.raftkv.ctl.cli.InitialAccessCompletions;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.util.ProblemWords;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "start",
+        description = {
+            "Start a new playground, or the stopped nodes of an existing playground.",
+            "Waits until every started node is ready. For a new playground, also waits until every"
+                    + " node is a voter."
+        },
+        footer = {
+            "raftkvctl playground start",
+            "raftkvctl playground start --name demo --nodes 5 --access secured",
+            "raftkvctl playground start node2"
+        })
+final class PlaygroundStartCommand extends CtlCommand {
+    private static final int NODES_DEFAULT = 3;
+    private static final int NODES_MAX = 9;
+    private static final Duration READY_MAX = Duration.ofMinutes(3);
+
+    @Mixin
+    private PlaygroundLocation location;
+
+    @Option(
+            names = "--nodes",
+            paramLabel = "N",
+            description =
+                    "Number of nodes in a new playground, 1 to " + NODES_MAX + " (default: " + NODES_DEFAULT + ").")
+    private Integer nodes;
+
+    @Option(
+            names = "--access",
+            paramLabel = "MODE",
+            completionCandidates = InitialAccessCompletions.class,
+            description = "Access mode of a new playground: 'secured' (TLS and authentication) or 'unsecured'"
+                    + " (default: 'unsecured').")
+    private InitialAccess access;
+
+    @Parameters(paramLabel = "NODE", arity = "0..*", description = "Start only these nodes of an existing playground.")
+    private List<String> only = List.of();
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        Map<String, String> environment = invocation.environment();
+        Optional<Playground> existing = location.find(environment);
+        Playground playground;
+        if (existing.isPresent()) {
+            playground = existing.get();
+            startAgain(playground, invocation);
+        } else if (only.isEmpty()) {
+            playground = startNew(invocation);
+        } else {
+            playground = location.require(environment);
+        }
+        invocation.print(PlaygroundReport.of(playground));
+        return ExitCode.OK;
+    }
+
+    private Playground startNew(Invocation invocation) throws IOException {
+        int count = nodes == null ? NODES_DEFAULT : nodes;
+        if (count < 1 || count > NODES_MAX) {
+            throw new CtlException(ExitCode.USAGE, "--nodes must be between 1 and " + NODES_MAX + ", not " + count);
+        }
+        Map<String, String> environment = invocation.environment();
+        PlaygroundContext.refuseForeign(location.name(), invocation.contextStore());
+        Path agent = AgentBinaryLocator.find(environment);
+        Optional<BinaryFormats> program =
+                PlaygroundSoftware.formatsOf(agent); // if it does not run, its log will say why
+        if (access != null && access.isSecured()) {
+            program.ifPresent(known -> InitialAccess.requireClosable(known, "omit --access, or use a newer agent"));
+        }
+        Playground playground = Playground.create(location.directory(environment), location.name(), agent, count);
+        try (RemovalWhenInterrupted guard = new RemovalWhenInterrupted(playground, location, environment)) {
+            location.register(environment);
+            invocation.output().detail("its files are in " + playground.directory());
+            if (program.filter(InitialAccess::knowsTokens).isPresent()) {
+                for (PlaygroundNode node : playground.nodes()) {
+                    playground.filesOf(node).guardNames();
+                }
+            }
+            ClosedPlayground closed = new ClosedPlayground(invocation, playground);
+            if (access != null && access.isSecured()) {
+                closed.prepare();
+            }
+            startAndAwait(playground, playground.nodes(), invocation)
+                    .awaitAllVoting(playground.nodes().get(0));
+            PlaygroundContext.add(playground, invocation);
+            if (access != null && access.isSecured()) {
+                logIn(closed);
+            }
+            guard.finished();
+            invocation.done("playground '" + playground.name()
+                    + "' is running; to use it with any command, add --context " + playground.name());
+        }
+        return playground;
+    }
+
+    private static void logIn(ClosedPlayground closed) throws IOException {
+        try {
+            closed.logIn();
+        } catch (IOException | RuntimeException e) {
+            PlaygroundContext.remove(closed.playground(), closed.invocation().contextStore());
+            throw e;
+        }
+    }
+
+    private void startAgain(Playground playground, Invocation invocation) throws IOException {
+        if (access != null && playground.hasTls() != access.isSecured()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "playground '" + playground.name() + "' already exists and is not " + access,
+                    "raftkvctl playground stop --name " + playground.name() + ", or choose another --name");
+        }
+        if (nodes != null && nodes != playground.nodes().size()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "playground '" + playground.name() + "' already exists and has "
+                            + playground.nodes().size() + " nodes",
+                    "raftkvctl playground stop --name " + playground.name() + ", or choose another --name");
+        }
+        List<PlaygroundNode> wanted = only.isEmpty()
+                ? playground.nodes()
+                : only.stream().map(playground::node).toList();
+        startAndAwait(playground, wanted, invocation);
+        PlaygroundContext.add(playground, invocation);
+    }
+
+    private static Readiness startAndAwait(Playground playground, List<PlaygroundNode> wanted, Invocation invocation)
+            throws IOException {
+        for (PlaygroundNode node : wanted) {
+            playground.start(node);
+        }
+        Readiness readiness =
+                new Readiness(playground, invocation.givenTimeout().orElse(READY_MAX));
+        for (PlaygroundNode node : wanted) {
+            readiness.await(node);
+        }
+        return readiness;
+    }
+
+    /** Removes a playground that did not start, because an agent failed or somebody pressed Ctrl-C. */
+    static final class RemovalWhenInterrupted implements AutoCloseable {
+        private final Playground playground;
+        private final PlaygroundLocation location;
+        private final Map<String, String> environment;
+        private final Thread atExit;
+        private volatile boolean finished;
+
+        RemovalWhenInterrupted(Playground playground, PlaygroundLocation location, Map<String, String> environment) {
+            this.playground = playground;
+            this.location = location;
+            this.environment = environment;
+            this.atExit = new Thread(this::removeUnlessFinished, "playground-removal");
+            Runtime.getRuntime().addShutdownHook(atExit);
+        }
+
+        void finished() {
+            finished = true;
+        }
+
+        @Override
+        public void close() {
+            try {
+                Runtime.getRuntime().removeShutdownHook(atExit);
+            } catch (IllegalStateException exiting) {
+                return; // the hook runs already
+            }
+            removeUnlessFinished();
+        }
+
+        private void removeUnlessFinished() {
+            if (finished) {
+                return;
+            }
+            try {
+                playground.remove();
+                location.unregister(environment);
+            } catch (IOException e) {
+                System.err.println("cannot remove all of " + playground.directory() + ": " + ProblemWords.of(e));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

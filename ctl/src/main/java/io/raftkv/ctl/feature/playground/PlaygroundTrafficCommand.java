@@ -1,0 +1,264 @@
+package io.raftkv.ctl.feature.playground;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.Deadline;
+import io.raftkv.ctl.base.client.WriteCondition;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.GivenValue;
+import io.raftkv.ctl.cli.Invocation;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "traffic",
+        description = {
+            "Write test keys and report the longest gap between acknowledged writes.",
+            "Numbered keys are written one at a time. Each key is printed to standard output as soon"
+                    + " as its write is acknowledged."
+        },
+        footer = {
+            "raftkvctl playground traffic --duration 30s",
+            "# Measure the failover time",
+            "raftkvctl playground traffic --kill-leader"
+        })
+final class PlaygroundTrafficCommand extends CtlCommand {
+    private static final Duration CALL_MAX = Duration.ofSeconds(2);
+
+    @Mixin
+    private PlaygroundLocation location;
+
+    @Option(
+            names = "--duration",
+            paramLabel = "TIME",
+            defaultValue = "10s",
+            description = "How long to write (default: ${DEFAULT-VALUE}).")
+    private String duration;
+
+    @Option(
+            names = "--prefix",
+            paramLabel = "PREFIX",
+            defaultValue = "traffic/",
+            description = "Prefix of the keys (default: '${DEFAULT-VALUE}').")
+    private String prefix;
+
+    @Option(
+            names = "--kill-leader",
+            description = "Kill the leader after a quarter of --duration, then keep writing until a write"
+                    + " succeeds. The command fails if no write succeeds.")
+    private boolean killLeader;
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        Playground playground = location.require(invocation.environment());
+        Context context = invocation.contextStore().require(playground.name());
+        Traffic.Result result;
+        Optional<String> token = invocation.givenOptions().token(context, invocation.environment());
+        try (Traffic traffic = Traffic.to(context, token, CALL_MAX)) {
+            LeaderKill kill = new LeaderKill(
+                    playground,
+                    () -> traffic.leader(context, CALL_MAX),
+                    traffic::acknowledged,
+                    parsedDuration().dividedBy(4));
+            if (killLeader) {
+                kill.start();
+            }
+            result = traffic.write(
+                    prefix,
+                    parsedDuration(),
+                    () -> !killLeader || kill.isFollowedByAWrite(),
+                    key -> acknowledged(key, invocation));
+            if (result.acknowledged() == 0) {
+                kill.giveUp();
+                throw new CtlException(ExitCode.FAILURE, "no write was acknowledged", "raftkvctl health");
+            }
+            if (killLeader) {
+                tell(kill.await(), result, invocation);
+            }
+        }
+        invocation.done(result.acknowledged() + " writes acknowledged; the longest gap between two was "
+                + HumanDuration.of(result.longestGap()));
+        return ExitCode.OK;
+    }
+
+    private static void tell(LeaderKill.Done kill, Traffic.Result result, Invocation invocation) {
+        long after = result.acknowledged() - kill.writesBefore();
+        if (after == 0) {
+            throw new CtlException(
+                    ExitCode.FAILURE,
+                    "no write was acknowledged after " + kill.nodeId() + ", the leader, was killed",
+                    "try a longer --duration");
+        }
+        invocation.done(kill.nodeId() + ", the leader, was killed after " + kill.writesBefore() + " writes; " + after
+                + " followed");
+    }
+
+    private Duration parsedDuration() {
+        return GivenValue.parse("--duration", () -> HumanDuration.parse(duration));
+    }
+
+    private static void acknowledged(String key, Invocation invocation) {
+        invocation.output().console().out().println(key);
+        invocation.output().console().out().flush();
+    }
+
+    /**
+     * One client that writes numbered keys, each until it is acknowledged, whatever happens to the cluster meanwhile.
+     */
+    static final class Traffic implements AutoCloseable {
+        private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(20);
+        private static final Duration LONGER_MAX = Duration.ofMinutes(2);
+
+        private final List<AgentClient> agents;
+        private volatile long acknowledged;
+
+        private Traffic(List<AgentClient> agents) {
+            this.agents = agents;
+        }
+
+        /** @param longestGap the longest time between two acknowledged writes that followed each other */
+        record Result(long acknowledged, Duration longestGap) {}
+
+        /** @param callAtMost how long to wait for one agent before the next is asked */
+        static Traffic to(Context context, Optional<String> token, Duration callAtMost) {
+            return new Traffic(context.endpoints().stream()
+                    .map(url -> AgentClient.of(context.withEndpoints(List.of(url)), token, callAtMost))
+                    .toList());
+        }
+
+        /** @return how many writes were acknowledged so far; may be asked from any thread */
+        long acknowledged() {
+            return acknowledged;
+        }
+
+        /** @throws CtlException when no agent knows a leader */
+        String leader(Context context, Duration atMost) {
+            try (AgentClient client = AgentClient.of(context, Optional.empty(), atMost)) {
+                return client.leader().leader();
+            }
+        }
+
+        /**
+         * Repeating a write is harmless here: the same key gets the same value.
+         *
+         * @param enough asked when the duration is over; while it says no, writing goes on for a bounded time: a
+         *     failover may take longer than the duration, and its end is what the caller wants to see
+         */
+        Result write(String prefix, Duration duration, BooleanSupplier enough, Consumer<String> onAcknowledged) {
+            Deadline end = Deadline.in(duration);
+            Deadline latestEnd = Deadline.in(duration.plus(LONGER_MAX));
+            long lastNanos = System.nanoTime();
+            long longestNanos = 0;
+            long count = 0;
+            int agent = 0;
+            while (!end.isOver() || (!enough.getAsBoolean() && !latestEnd.isOver())) {
+                String key = String.format("%s%08d", prefix, count + 1);
+                byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
+                try {
+                    agents.get(agent).put(bytes, bytes, WriteCondition.ALWAYS);
+                } catch (CtlException tryTheNext) {
+                    agent = (agent + 1) % agents.size();
+                    latestEnd.pause(PAUSE_AFTER_FAILURE);
+                    continue;
+                }
+                long now = System.nanoTime();
+                longestNanos = count == 0 ? 0 : Math.max(longestNanos, now - lastNanos);
+                lastNanos = now;
+                count++;
+                onAcknowledged.accept(key);
+                acknowledged = count;
+            }
+            return new Result(count, Duration.ofNanos(longestNanos));
+        }
+
+        @Override
+        public void close() {
+            agents.forEach(AgentClient::close);
+        }
+    }
+
+    /** Kills the leader of a playground while something else goes on, from a thread of its own. */
+    static final class LeaderKill {
+        private static final long POLL_MILLIS = 10;
+
+        private final Playground playground;
+        private final Supplier<String> leader;
+        private final LongSupplier acknowledged;
+        private final Duration firstWait;
+        private final Thread thread = new Thread(this::run, "leader-kill");
+        private volatile Optional<Done> done = Optional.empty();
+        private volatile Optional<Exception> failure = Optional.empty();
+
+        /** @param writesBefore how many writes had been acknowledged when the leader was dead */
+        record Done(String nodeId, long writesBefore) {}
+
+        /** @param firstWait how long writes go on undisturbed, from the first acknowledged one */
+        LeaderKill(Playground playground, Supplier<String> leader, LongSupplier acknowledged, Duration firstWait) {
+            this.playground = playground;
+            this.leader = leader;
+            this.acknowledged = acknowledged;
+            this.firstWait = firstWait;
+            thread.setDaemon(true);
+        }
+
+        void start() {
+            thread.start();
+        }
+
+        /** @throws CtlException when no leader was killed */
+        Done await() throws IOException {
+            try {
+                thread.join();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new CtlException(ExitCode.INTERRUPTED, "interrupted while the leader was being killed");
+            }
+            if (failure.isPresent()) {
+                throw new IOException(
+                        "the leader was not killed: " + failure.get().getMessage(), failure.get());
+            }
+            return done.orElseThrow(() ->
+                    new CtlException(ExitCode.FAILURE, "the leader was not killed, because no write was acknowledged"));
+        }
+
+        /** Whether there is nothing more to wait for: a write succeeded after the kill, or the kill failed. */
+        boolean isFollowedByAWrite() {
+            return failure.isPresent()
+                    || done.filter(kill -> acknowledged.getAsLong() > kill.writesBefore())
+                            .isPresent();
+        }
+
+        void giveUp() {
+            thread.interrupt();
+        }
+
+        private void run() {
+            try {
+                while (acknowledged.getAsLong() == 0) {
+                    Thread.sleep(POLL_MILLIS);
+                }
+                Thread.sleep(firstWait.toMillis());
+                String id = leader.get();
+                playground.kill(playground.node(id));
+                done = Optional.of(new Done(id, acknowledged.getAsLong()));
+            } catch (InterruptedException givenUp) {
+                Thread.currentThread().interrupt();
+            } catch (IOException | CtlException e) {
+                failure = Optional.of(e);
+            }
+        }
+    }
+}

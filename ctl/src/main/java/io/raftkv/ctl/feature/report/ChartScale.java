@@ -1,0 +1,47 @@
+package io.raftkv.ctl.feature.report;
+
+import java.util.List;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+
+enum ChartScale {
+    NUMBER,
+    /** Of things that have no halves. */
+    WHOLE,
+    PERCENT,
+    BYTES,
+    /** Logarithmic, so that one slow minute does not flatten a month. */
+    MICROS;
+
+    String label(double value) {
+        return switch (this) {
+            case NUMBER, WHOLE -> Words.rounded(value);
+            case PERCENT -> Words.rounded(value) + "%";
+            case BYTES -> Words.bytes(value);
+            case MICROS -> Words.micros(value);
+        };
+    }
+
+    /** Round values, the first at the bottom and the last at the top, at equal distances. */
+    List<Double> ticks(double lowest, double highest) {
+        if (this == MICROS) {
+            int first = (int) Math.floor(Math.log10(lowest));
+            int last = Math.max(first + 1, (int) Math.ceil(Math.log10(highest)));
+            return IntStream.rangeClosed(first, last)
+                    .mapToObj(power -> Math.pow(10, power))
+                    .toList();
+        }
+        double top = highest > 0 ? highest : 1;
+        double unit = this == BYTES ? Math.pow(1024, Math.floor(Math.log(top) / Math.log(1024))) : 1;
+        double least = Math.max(top / unit / Plot.LINES_MAX, this == NUMBER || unit > 1 ? 0 : 1);
+        double decade = Math.pow(10, Math.floor(Math.log10(least)));
+        double step = unit
+                * DoubleStream.of(decade, 2 * decade, 5 * decade, 10 * decade)
+                        .filter(round -> round >= least)
+                        .findFirst()
+                        .orElseThrow();
+        return IntStream.rangeClosed(0, (int) Math.ceil(top / step))
+                .mapToObj(i -> i * step)
+                .toList();
+    }
+}

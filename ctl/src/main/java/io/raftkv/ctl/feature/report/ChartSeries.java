@@ -1,0 +1,13 @@
+package io.raftkv.ctl.feature.report;
+
+import java.time.Instant;
+import java.util.NavigableMap;
+import java.util.Optional;
+
+/** @param values a minute or hour that is missing here is a gap in the line */
+record ChartSeries(
+        String name, SeriesShape shape, NavigableMap<Instant, Double> values, Optional<ChartProjection> projection) {
+    ChartSeries(String name, SeriesShape shape, NavigableMap<Instant, Double> values) {
+        this(name, shape, values, Optional.empty());
+    }
+}

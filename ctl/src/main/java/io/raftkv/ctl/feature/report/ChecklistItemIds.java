@@ -1,0 +1,17 @@
+package io.raftkv.ctl.feature.report;
+
+import java.util.Iterator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** For help and completion. */
+final class ChecklistItemIds implements Iterable<String> {
+    List<String> all() {
+        return Stream.of(Chore.values()).map(Chore::toString).toList();
+    }
+
+    @Override
+    public Iterator<String> iterator() {
+        return all().iterator();
+    }
+}

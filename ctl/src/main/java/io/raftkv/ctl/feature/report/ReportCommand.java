@@ -1,0 +1,200 @@
+package io.raftkv.ctl.feature.report;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.history.HistoryResolution;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.context.PrometheusEndpoint;
+import io.raftkv.ctl.base.journal.Operator;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.Progress;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.Stretch;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.GivenValue;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.PrometheusOptions;
+import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.disk.AtomicFile;
+import io.raftkv.disk.LocalDisk;
+import io.raftkv.util.ProblemWords;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code raftkvctl report}. */
+@Command(
+        name = "report",
+        description = {
+            "Run the maintenance checklist and report which tasks are due.",
+            "The checklist has daily, weekly, monthly and quarterly items. Each item shows a"
+                    + " measurement, a trend and a verdict. Manual tasks refer to their runbooks.",
+            "Exits with code 10 if an item is due. Code 3 means that no item was found to be due, but a node, a"
+                    + " repository or Prometheus could not be queried."
+        },
+        footer = {
+            "raftkvctl report",
+            "raftkvctl report --since 7d --html report.html",
+            "raftkvctl report --done security,docs"
+        })
+public final class ReportCommand extends CtlCommand {
+    private static final Duration USUAL = Duration.ofDays(30);
+
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            description = "Start of the reporting period: " + Stretch.FORMS + " (default: 30d).")
+    private String since;
+
+    @Option(
+            names = "--html",
+            paramLabel = "FILE",
+            description = "Also write the report, with charts, to a self-contained HTML file.")
+    private Path html;
+
+    @Option(names = "--only-if-due", description = "Print nothing if the exit code is 0, so that cron sends no mail.")
+    private boolean onlyIfDue;
+
+    @Option(
+            names = "--done",
+            paramLabel = "ITEM",
+            split = ",",
+            completionCandidates = ChecklistItemIds.class,
+            description = "Mark these items as completed or reviewed instead of generating a report:"
+                    + " ${COMPLETION-CANDIDATES}.")
+    private List<String> done;
+
+    @Option(
+            names = "--max-backup-age",
+            paramLabel = "TIME",
+            defaultValue = "26h",
+            description = "Report a backup as due if the latest verified backup is older than this (default: 26h).")
+    private String maxBackupAge;
+
+    @Option(
+            names = "--no-hosts",
+            description = "Do not connect to hosts. By default, if a node is down, its"
+                    + " recorded metrics and events are read from its host.")
+    private boolean noHosts;
+
+    @Mixin
+    private RepositoryOption repository;
+
+    @Mixin
+    private PrometheusOptions prometheus;
+
+    private record SignedOff(List<Chore> items, long atMillis, String by) {}
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        return done == null ? report(invocation) : signOff(invocation);
+    }
+
+    private ExitCode report(Invocation invocation) throws IOException {
+        Stretch period = period();
+        Duration maxAge = GivenValue.parse("--max-backup-age", () -> HumanDuration.parse(maxBackupAge));
+        Optional<Path> page = Optional.ofNullable(html).map(ReportCommand::target);
+        Optional<PrometheusEndpoint> server = prometheus.server(invocation);
+        Facts facts;
+        try (Progress progress =
+                invocation.output().waiting("checking " + invocation.context().name())) {
+            progress.tick();
+            ClusterStatus status = invocation.survey().takeTwice();
+            Optional<String> id = clusterId(invocation, status);
+            if (id.isEmpty()) {
+                invocation.warn("no node reported the cluster ID, so this report does not include your sign-offs");
+            }
+            facts = new Inquiry(invocation, status, period)
+                    .facts(
+                            !noHosts,
+                            server,
+                            new Shelves(invocation, id, maxAge).of(repository),
+                            id.map(known -> new SignOffs(invocation.environment(), known).read(invocation::warn))
+                                    .orElse(Map.of()));
+        }
+        Review review = Review.of(
+                facts,
+                invocation
+                        .givenOptions()
+                        .contextName()
+                        .map(name -> " --context " + name)
+                        .orElse(""));
+        boolean silent = onlyIfDue && review.exitCode() == ExitCode.OK;
+        if (!silent) {
+            invocation.print(review.report(facts.zone(), invocation.output().format()));
+        }
+        if (page.isPresent()) {
+            new AtomicFile(new LocalDisk(), page.get())
+                    .write(Page.of(review, facts).getBytes(StandardCharsets.UTF_8));
+            if (!silent) {
+                invocation.say("HTML report: " + page.get());
+            }
+        }
+        return review.exitCode();
+    }
+
+    /** Nothing is remembered of a time before the oldest history. */
+    private Stretch period() {
+        Instant now = Instant.now();
+        Stretch asked = Stretch.parse(since, null, USUAL, now, ZoneId.systemDefault());
+        return new Stretch(Collections.max(List.of(asked.since(), now.minus(HistoryResolution.HOUR.kept()))), now);
+    }
+
+    /** The file that is replaced: a link stays a link, and a device stays a device. */
+    private static Path target(Path given) {
+        Path file = given.toAbsolutePath();
+        if (given.toString().equals("-") || (Files.exists(file) && !Files.isRegularFile(file))) {
+            throw new CtlException(ExitCode.USAGE, "--html: " + given + " is not a regular file", "--html report.html");
+        }
+        try {
+            file = Files.exists(file) ? file.toRealPath() : file;
+        } catch (IOException e) {
+            throw new CtlException(ExitCode.USAGE, "--html: " + ProblemWords.of(e), null, e);
+        }
+        if (!Files.isDirectory(file.getParent())) {
+            throw new CtlException(ExitCode.NOT_FOUND, "--html: there is no directory " + file.getParent());
+        }
+        return file;
+    }
+
+    private ExitCode signOff(Invocation invocation) throws IOException {
+        if (html != null) {
+            throw new CtlException(
+                    ExitCode.USAGE, "--done cannot be combined with --html, because it does not generate a report");
+        }
+        List<Chore> chores = GivenValue.parse(
+                "--done", () -> done.stream().map(Chore::named).distinct().toList());
+        String id = clusterId(invocation, invocation.survey().take())
+                .orElseThrow(() -> new CtlException(
+                        ExitCode.FAILURE,
+                        "no node reported the cluster ID, so nothing was recorded",
+                        "raftkvctl status"));
+        Operator self = Operator.of(invocation.environment());
+        SignOff signOff =
+                new SignOff(System.currentTimeMillis(), Objects.requireNonNullElse(self.sudoUser(), self.user()));
+        Report report = Report.of("SignOff", new SignedOff(chores, signOff.atMillis(), signOff.by()));
+        for (Chore chore : chores) {
+            new SignOffs(invocation.environment(), id).record(chore, signOff);
+            report.line(chore.title(), ": signed off for ", invocation.context().name())
+                    .name(chore.toString());
+        }
+        invocation.print(report);
+        return ExitCode.OK;
+    }
+
+    private static Optional<String> clusterId(Invocation invocation, ClusterStatus status) {
+        return Optional.ofNullable(status.clusterId()).or(invocation::pinnedCluster);
+    }
+}

@@ -1,0 +1,10 @@
+package io.raftkv.ctl.feature.report;
+
+enum ReportEventKind {
+    START,
+    UPGRADE,
+    LEADER,
+    FAULT,
+    ROOM,
+    SNAPSHOT
+}

@@ -1,0 +1,69 @@
+package io.raftkv.ctl.feature.report;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoField;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The time that a plot shows, with labels at round times of the reader's zone. */
+record TimeAxis(Instant start, Instant end, ZoneId zone) {
+    /** As many as fit on a phone. */
+    private static final int TICKS_MAX = 5;
+
+    private static final List<Pace> PACES = Stream.of(
+                    Pace.of(ChronoUnit.MINUTES, ChronoField.MINUTE_OF_HOUR, "HH:mm", 1, 2, 5, 10, 15, 30),
+                    Pace.of(ChronoUnit.HOURS, ChronoField.HOUR_OF_DAY, "HH:mm", 1, 2, 3, 6, 12),
+                    Pace.of(ChronoUnit.DAYS, ChronoField.EPOCH_DAY, "d MMM", 1, 2, 4, 7, 10, 14, 21),
+                    Pace.of(ChronoUnit.MONTHS, ChronoField.PROLEPTIC_MONTH, "MMM ''yy", 1, 2, 3, 6, 12))
+            .flatMap(List::stream)
+            .toList();
+
+    /** A tick stands where {@code field} is a multiple of {@code every}. */
+    private record Pace(ChronoUnit unit, ChronoField field, String pattern, int every) {
+        static List<Pace> of(ChronoUnit unit, ChronoField field, String pattern, int... every) {
+            return IntStream.of(every)
+                    .mapToObj(each -> new Pace(unit, field, pattern, each))
+                    .toList();
+        }
+    }
+
+    /** From 0 at the left edge to 1 at the right one. */
+    double place(Instant time) {
+        double part = (double) Duration.between(start, time).toSeconds()
+                / Math.max(1, Duration.between(start, end).toSeconds());
+        return Math.max(0, Math.min(1, part));
+    }
+
+    SortedMap<Instant, String> ticks() {
+        Duration least = Duration.between(start, end).dividedBy(TICKS_MAX);
+        Pace pace = PACES.stream()
+                .filter(each ->
+                        each.unit().getDuration().multipliedBy(each.every()).compareTo(least) >= 0)
+                .findFirst()
+                .orElse(PACES.get(PACES.size() - 1));
+        ZonedDateTime time = pace.unit() == ChronoUnit.MONTHS
+                ? start.atZone(zone).withDayOfMonth(1).truncatedTo(ChronoUnit.DAYS)
+                : start.atZone(zone).truncatedTo(pace.unit());
+        SortedMap<Instant, String> ticks = new TreeMap<>();
+        for (; !time.toInstant().isAfter(end); time = time.plus(1, pace.unit())) {
+            if (!time.toInstant().isBefore(start) && time.getLong(pace.field()) % pace.every() == 0) {
+                boolean newDay = pace.unit().isTimeBased() && time.toLocalTime().equals(LocalTime.MIDNIGHT);
+                ticks.put(
+                        time.toInstant(),
+                        DateTimeFormatter.ofPattern(newDay ? "d MMM" : pace.pattern(), Locale.ENGLISH)
+                                .format(time));
+            }
+        }
+        return ticks;
+    }
+}

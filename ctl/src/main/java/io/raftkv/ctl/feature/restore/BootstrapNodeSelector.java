@@ -1,0 +1,58 @@
+package io.raftkv.ctl.feature.restore;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CtlException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Which node founds the restored cluster. The nodes' own configurations decide, and if something is missing there,
+ * it is better to know before the cluster is stopped.
+ */
+final class BootstrapNodeSelector {
+    private BootstrapNodeSelector() {}
+
+    /**
+     * The founder first, then the others in the order in which they can join it.
+     *
+     * @param leftOut URLs of nodes that are not restored
+     * @throws CtlException naming the line that a configuration lacks
+     */
+    public static List<String> order(List<BootstrapCandidate> nodes, Set<String> leftOut) {
+        BootstrapCandidate founder = nodes.stream()
+                .filter(BootstrapCandidate::founds)
+                .findFirst()
+                .or(() -> nodes.stream()
+                        .filter(node -> node.bootstrap().isEmpty())
+                        .findFirst())
+                .orElseThrow(() -> refused(
+                        nodes.get(0),
+                        "no node is configured to bootstrap the restored cluster",
+                        "raft.bootstrap: true"));
+        List<BootstrapCandidate> others =
+                nodes.stream().filter(node -> !node.equals(founder)).toList();
+        if (!others.isEmpty()) {
+            nodes.stream().filter(BootstrapCandidate::isAlone).findFirst().ifPresent(alone -> {
+                throw refused(
+                        alone,
+                        alone.joiner().node() + " would not join the others: Raft is disabled",
+                        "raft.enabled: true");
+            });
+        }
+        List<String> order = new ArrayList<>(List.of(founder.joiner().node()));
+        order.addAll(JoinOrder.of(
+                founder.joiner().url(),
+                others.stream().map(BootstrapCandidate::joiner).toList(),
+                leftOut));
+        return order;
+    }
+
+    private static CtlException refused(BootstrapCandidate node, String reason, String line) {
+        return new CtlException(
+                ExitCode.REFUSED,
+                reason + "; nothing was changed",
+                "on " + node.joiner().node() + ", in " + node.joiner().file() + ": " + line
+                        + "; then run this command again");
+    }
+}

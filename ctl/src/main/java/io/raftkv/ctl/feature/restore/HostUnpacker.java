@@ -1,0 +1,98 @@
+package io.raftkv.ctl.feature.restore;
+
+import io.raftkv.backup.BackupKey;
+import io.raftkv.backup.DecryptingInput;
+import io.raftkv.backup.RestorePoint;
+import io.raftkv.backup.RestorePointSearch;
+import io.raftkv.backup.VerifiedBackup;
+import io.raftkv.ctl.base.host.CopySource;
+import io.raftkv.ctl.base.host.Host;
+import io.raftkv.ctl.base.host.HostCommand;
+import io.raftkv.ctl.base.host.HostFile;
+import io.raftkv.ctl.base.host.HostFiles;
+import io.raftkv.ctl.base.host.OfflineAgent;
+import io.raftkv.ctl.base.journal.ProgressListener;
+import io.raftkv.disk.LocalDisk;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntConsumer;
+
+/**
+ * On the host of a node: the archive is copied there, and the agent's own program unpacks it. An encrypted one is
+ * decrypted on the way, so that its key never leaves this machine. The copy lies in the staging directory, and goes
+ * with it whatever happens.
+ *
+ * @param verified what the archives were found to hold already, if they were read before
+ * @param key of encrypted archives
+ */
+record HostUnpacker(Host host, OfflineAgent agent, Optional<RestorePoint> verified, Optional<BackupKey> key)
+        implements Unpacker {
+    private static final String COPIES = "archives";
+
+    @Override
+    public void unpack(RestoreParameters parameters, Path directory, ProgressListener listener) throws IOException {
+        // Before the long way to the host: a damaged archive is not worth it.
+        RestorePoint point = parameters.require(verified.isPresent() ? verified.get() : read(parameters, listener));
+        Path copies = directory.resolveSibling(COPIES);
+        List<Path> archives =
+                point.archives().stream().map(VerifiedBackup::archive).toList();
+        RestoreSpaceCheck.require(
+                host.node(), new HostFiles(host), directory.getParent(), sizeOf(archives) + point.sizeBytes());
+        host.require(host.privileged("mkdir", "-m", "0700", "--", copies.toString()));
+        List<String> command = new ArrayList<>(List.of(
+                "unpack",
+                "-o",
+                "json",
+                "--to-start-on",
+                "--to-index",
+                Long.toString(point.last().index())));
+        parameters.newCluster().ifPresent(id -> command.addAll(List.of("--new-cluster-id", id.toString())));
+        command.add("--");
+        long[] doneBytes = {0};
+        long totalBytes = 2 * sizeOf(archives); // read for their hashes, and read again to be sent
+        for (int i = 0; i < archives.size(); i++) {
+            Path copy = copies.resolve((i + 1) + ".tar.gz");
+            copy(archives.get(i), copy, count -> {
+                doneBytes[0] += count;
+                listener.bytes(Math.min(doneBytes[0], totalBytes), totalBytes);
+            });
+            command.add(copy.toString());
+        }
+        command.add(directory.toString());
+        listener.note("unpacking on " + host.node());
+        // It ends when this process does: else it would go on in a directory that is taken back, or unpacked into
+        // anew.
+        agent.throwaway().run(command, line -> {});
+        host.require(host.privileged("rm", "-r", "--", copies.toString()).within(HostCommand.NO_LIMIT));
+    }
+
+    private RestorePoint read(RestoreParameters parameters, ProgressListener listener) throws IOException {
+        return new RestorePointSearch(new LocalDisk(), key)
+                .find(parameters.archives(), parameters.target(), listener::bytes);
+    }
+
+    private static long sizeOf(List<Path> files) throws IOException {
+        long bytes = 0;
+        for (Path file : files) {
+            bytes += Files.size(file);
+        }
+        return bytes;
+    }
+
+    private void copy(Path archive, Path there, IntConsumer progress) throws IOException {
+        CopySource source = () -> new FilterInputStream(DecryptingInput.plain(archive, key)) {
+            @Override
+            public int read(byte[] target, int offset, int length) throws IOException {
+                int count = super.read(target, offset, length);
+                progress.accept(Math.max(0, count));
+                return count;
+            }
+        };
+        host.copy(source, archive.toString(), HostFile.of(there.toString(), "0600"), HostCommand.NO_LIMIT);
+    }
+}

@@ -1,0 +1,30 @@
+package io.raftkv.ctl.feature.restore;
+
+import io.raftkv.backup.BackupExtractor;
+import io.raftkv.backup.BackupKey;
+import io.raftkv.backup.RestorePoint;
+import io.raftkv.ctl.base.journal.ProgressListener;
+import io.raftkv.disk.LocalDisk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * On this machine.
+ *
+ * @param verified what the archives were found to hold already, if they were read before
+ * @param key of encrypted archives
+ */
+record LocalUnpacker(Optional<RestorePoint> verified, Optional<BackupKey> key) implements Unpacker {
+    @Override
+    public void unpack(RestoreParameters parameters, Path directory, ProgressListener listener) throws IOException {
+        BackupExtractor extractor = new BackupExtractor(new LocalDisk(), key).toStartOn();
+        if (verified.isPresent()) {
+            RestorePoint point = parameters.require(verified.get());
+            extractor.extract(point, directory, parameters.newCluster(), listener::bytes);
+        } else {
+            parameters.require(extractor.extract(
+                    parameters.archives(), parameters.target(), directory, parameters.newCluster(), listener::bytes));
+        }
+    }
+}

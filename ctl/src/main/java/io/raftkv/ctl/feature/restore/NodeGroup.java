@@ -1,0 +1,92 @@
+package io.raftkv.ctl.feature.restore;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.cluster.AtOnce;
+import io.raftkv.ctl.base.cluster.Cluster;
+import io.raftkv.ctl.base.cluster.Node;
+import io.raftkv.ctl.base.host.Service;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.util.Check;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Nodes of one cluster that are stopped and started together.
+ *
+ * @param all the founder first: its configuration says {@code raft.bootstrap: true}
+ */
+record NodeGroup(Cluster cluster, List<Node> all) {
+    NodeGroup {
+        all = List.copyOf(all);
+        Check.argument(!all.isEmpty(), "a cluster must have at least one node");
+    }
+
+    /** Of the inventory. */
+    static NodeGroup of(Invocation invocation, Collection<String> ids) {
+        Cluster cluster = invocation.cluster();
+        return new NodeGroup(
+                cluster,
+                ids.stream()
+                        .map(id -> cluster.node(NodeArgument.entry(invocation.context(), id)))
+                        .toList());
+    }
+
+    /**
+     * Those that an operation started with.
+     *
+     * @throws CtlException if a name now stands for another node in the inventory
+     */
+    static NodeGroup of(Invocation invocation, List<RestoreDestination> places) {
+        Cluster cluster = invocation.cluster();
+        List<Node> nodes = new ArrayList<>();
+        for (RestoreDestination place : places) {
+            nodes.add(invocation
+                    .context()
+                    .node(place.node())
+                    .filter(entry -> entry.dataDirectory().equals(Path.of(place.data())))
+                    .map(cluster::node)
+                    .orElseThrow(() -> new CtlException(
+                            ExitCode.REFUSED,
+                            "'" + invocation.context().name() + "' no longer has a node " + place.node()
+                                    + " with its data in " + place.data(),
+                            "raftkvctl context show; to add the node again: raftkvctl context add --replace")));
+        }
+        return new NodeGroup(cluster, nodes);
+    }
+
+    Node founder() {
+        return all.get(0);
+    }
+
+    List<String> ids() {
+        return all.stream().map(Node::id).toList();
+    }
+
+    boolean areDown() {
+        return all.stream().allMatch(node -> node.service().status().isDown());
+    }
+
+    /** Stops them at the same time: one after the other, the last ones would wait for a majority that is gone. */
+    void stop() {
+        together(all, service -> service.stop(cluster.patience().stop()));
+    }
+
+    /** Starts some of them at the same time: a member alone has no majority, and would not serve. */
+    void start(Collection<String> ids) {
+        together(
+                all.stream().filter(node -> ids.contains(node.id())).toList(),
+                service -> service.start(cluster.patience().start()));
+    }
+
+    private static void together(List<Node> nodes, Consumer<Service> action) {
+        AtOnce.each(nodes, node -> {
+            action.accept(node.service());
+            return node;
+        });
+    }
+}

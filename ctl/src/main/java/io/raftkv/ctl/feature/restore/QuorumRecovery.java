@@ -1,0 +1,224 @@
+package io.raftkv.ctl.feature.restore;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.InterruptHook;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.OperationProgress;
+import io.raftkv.ctl.cli.Operations;
+import io.raftkv.ctl.cli.RepositoryOption;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * A recovery that has been checked and can be carried out.
+ *
+ * <p>Agents that run keep their files to themselves. They are stopped before the journal begins, so that the plan in it
+ * is made of what the files say; a cluster without a majority loses nothing by that, and whatever goes wrong meanwhile
+ * starts them again.
+ */
+final class QuorumRecovery {
+    /** How often a node may come up again while it is to be read. */
+    private static final int STOPS_MORE_MAX = 3;
+
+    private final Invocation invocation;
+    private final SurvivorSurvey survey;
+    private final RecoveryPlanner planner;
+    private final DataLossConsent consent;
+    private final RecoverKind kind;
+    private final Operations operations;
+    private final String id;
+    private final SurvivorProbeResult seen;
+    private final RecoveryParameters parameters;
+
+    private QuorumRecovery(
+            Invocation invocation,
+            RecoveryPlanner planner,
+            DataLossConsent consent,
+            SurvivorProbeResult seen,
+            RecoveryParameters parameters)
+            throws IOException {
+        this.invocation = invocation;
+        this.survey = new SurvivorSurvey(invocation);
+        this.planner = planner;
+        this.consent = consent;
+        this.kind = new RecoverKind(invocation);
+        this.operations = new Operations(invocation);
+        this.id = operations.store().freeId();
+        this.seen = seen;
+        this.parameters = parameters;
+    }
+
+    /**
+     * Checks everything and changes nothing.
+     *
+     * @throws CtlException when there is a better way, or no way
+     */
+    static QuorumRecovery prepare(
+            Invocation invocation, DataLossConsent consent, Optional<String> use, RepositoryOption repository)
+            throws IOException {
+        new Operations(invocation)
+                .store()
+                .requireFree("context " + invocation.context().name());
+        SurvivorProbeResult seen = new SurvivorSurvey(invocation).look();
+        QuorumLoss loss = seen.loss();
+        loss.require();
+        loss.requireLost(consent.lost());
+        RecoveryPlanner planner = new RecoveryPlanner(invocation, use, repository);
+        return new QuorumRecovery(invocation, planner, consent, seen, planner.parameters(seen, List.of()));
+    }
+
+    /** With what only this command knows: why members count as lost. */
+    Plan plan() {
+        Plan plan = Plan.of(kind.procedure(parameters, id));
+        List<String> remarks = new ArrayList<>(plan.consequences());
+        for (String member : parameters.lost()) {
+            String why = seen.gone().getOrDefault(member, "it is not in the inventory and is unreachable");
+            String named = member + ": ";
+            remarks.add(
+                    member + " is treated as lost: " + (why.startsWith(named) ? why.substring(named.length()) : why));
+        }
+        return new Plan(plan.title(), plan.steps(), remarks);
+    }
+
+    /** For a dry run: the same, and the command that would carry it out. */
+    Plan offer() {
+        Plan plan = plan();
+        List<String> remarks = new ArrayList<>(plan.consequences());
+        remarks.add("to do this, run: " + consenting());
+        return new Plan(plan.title(), plan.steps(), remarks);
+    }
+
+    /** The command to copy, which names everything that is given up. */
+    private String consenting() {
+        String cluster = parameters.clusterId() == null ? "CLUSTER_ID" : parameters.clusterId();
+        String lost = parameters.lost().isEmpty() ? "" : " --lost " + String.join(",", parameters.lost());
+        String use = planner.use().map(node -> " --use " + node).orElse("");
+        return "raftkvctl recover quorum --context " + parameters.cluster() + lost + use + " --accept-data-loss="
+                + cluster;
+    }
+
+    /** @throws CtlException when not everything that is given up was named; its remedy ends with the cluster's id */
+    void requireConsent() {
+        String accepted = consent.clusterId();
+        List<String> open = new ArrayList<>(parameters.lost());
+        open.removeAll(consent.lost());
+        boolean known = parameters.clusterId() != null; // else no agent answers, and the files will say it
+        if (accepted != null && known && !accepted.equals(parameters.clusterId())) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "nothing was done: this is cluster " + parameters.clusterId() + ", not " + accepted,
+                    consenting());
+        }
+        if (accepted != null && open.isEmpty()) {
+            return;
+        }
+        invocation.output().asConversation().print(plan().report());
+        throw new CtlException(
+                ExitCode.CONFIRMATION_NEEDED,
+                open.isEmpty()
+                        ? "nothing was done: this would discard all data that "
+                                + (parameters.lost().isEmpty()
+                                        ? parameters.chosen().node() + " does not have"
+                                        : "only " + String.join(", ", parameters.lost()) + " had")
+                        : "nothing was done: you have not confirmed that " + String.join(", ", open)
+                                + " will never return. If the machine can be repaired, no data is lost",
+                consenting());
+    }
+
+    Report run(Confirmation confirmation) throws IOException {
+        if (seen.isExact()) {
+            return carryOut(parameters);
+        }
+        Set<String> stopped = new TreeSet<>(seen.running());
+        RecoveryParameters exact;
+        try (InterruptHook ignored = InterruptHook.tell(invocation.output(), () -> howToGoOn(stopped))) {
+            exact = readStopped(stopped, confirmation);
+        } catch (IOException | RuntimeException e) {
+            startAgain(stopped, e);
+            throw e;
+        }
+        try {
+            return carryOut(exact);
+        } catch (IOException | RuntimeException e) {
+            if (!operations.store().ids().contains(id)) {
+                startAgain(stopped, e); // no journal tells of it: nobody else would
+            }
+            throw e;
+        }
+    }
+
+    private void startAgain(Set<String> stopped, Exception because) {
+        invocation.say("restarting " + String.join(", ", stopped));
+        try {
+            NodeGroup.of(invocation, stopped).start(stopped);
+        } catch (RuntimeException e) {
+            because.addSuppressed(e);
+            invocation.warn("some nodes failed to start: " + e.getMessage());
+        }
+    }
+
+    private static String howToGoOn(Set<String> stopped) {
+        return "interrupted: " + String.join(", ", stopped) + " may be stopped; run the same command again, or start"
+                + " each one with raftkvctl node start";
+    }
+
+    /**
+     * Asks for confirmation again if the files differ from what the agents reported.
+     *
+     * @param stopped is told who else was stopped for it
+     */
+    private RecoveryParameters readStopped(Set<String> stopped, Confirmation confirmation) throws IOException {
+        SurvivorProbeResult read = stopAndLook(seen.running());
+        for (int more = 0; !read.isExact(); more++) {
+            // A machine that was given up came back meanwhile, or something starts agents again that are stopped.
+            if (more == STOPS_MORE_MAX) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        String.join(", ", read.running())
+                                + " restarts each time it is stopped, so its files cannot be read;"
+                                + " nothing was changed",
+                        "disable the automatic restart, then run the same command again");
+            }
+            stopped.addAll(read.running());
+            read = stopAndLook(read.running());
+        }
+        read.loss().require();
+        QuorumRecovery exact =
+                new QuorumRecovery(invocation, planner, consent, read, planner.parameters(read, List.copyOf(stopped)));
+        exact.requireConsent();
+        boolean asExpected = exact.parameters.nodes().equals(parameters.nodes())
+                && exact.parameters.lost().equals(parameters.lost())
+                && exact.parameters.remarks().equals(parameters.remarks());
+        if (!asExpected) {
+            invocation.warn("the files differ from what the agents reported; this is the new plan");
+            confirmation.permits(exact.plan());
+        }
+        return exact.parameters;
+    }
+
+    private SurvivorProbeResult stopAndLook(List<String> running) {
+        try (OperationProgress progress = new OperationProgress(invocation.output())) {
+            String stop = "stop " + String.join(", ", running) + " to read their files";
+            progress.started(0, stop);
+            NodeGroup.of(invocation, running).stop();
+            progress.done(0, stop);
+            String look = "verify the survivors' data";
+            progress.started(0, look);
+            SurvivorProbeResult read = survey.look();
+            progress.done(0, look);
+            return read;
+        }
+    }
+
+    private Report carryOut(RecoveryParameters known) throws IOException {
+        return kind.report(operations.carryOut(kind, kind.procedure(known, id), id));
+    }
+}

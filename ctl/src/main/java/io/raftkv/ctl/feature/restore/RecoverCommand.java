@@ -1,0 +1,89 @@
+package io.raftkv.ctl.feature.restore;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.GroupCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.feature.restore.RecoverCommand.RecoverQuorumCommand;
+import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code raftkvctl recover}. */
+@Command(
+        name = "recover",
+        description = {
+            "Recover a cluster that has permanently lost quorum (last resort).",
+            "Recovery requires at least one surviving member. If there is none, restore a backup with 'raftkvctl"
+                    + " restore'."
+        },
+        subcommands = RecoverQuorumCommand.class)
+public final class RecoverCommand extends GroupCommand {
+    /** {@code raftkvctl recover quorum}. */
+    @Command(
+            name = "quorum",
+            description = {
+                "Rebuild the cluster from one surviving member after permanent quorum loss.",
+                "Run with --dry-run first to review the plan without changing anything.",
+                "The survivor with the newest data starts a new epoch (cluster generation) and keeps all"
+                        + " of its data. The other survivors move their data aside and rejoin as new nodes. Writes"
+                        + " that were stored only on the lost members cannot be recovered.",
+                "If the recovery is interrupted, resume it with 'raftkvctl op resume'. Until the selected survivor"
+                        + " has started, you can also roll it back with 'raftkvctl op abort'.",
+                "Exits with code 6 if recovery is unnecessary because starting the remaining nodes would restore"
+                        + " quorum. Exits with code 11 if every survivor's data is corrupt, or 13 if you have not"
+                        + " confirmed the data loss."
+            },
+            footer = {
+                "raftkvctl recover quorum --dry-run",
+                "raftkvctl recover quorum --lost node2,node3 --accept-data-loss=7f3a1c52-0d5b-4c1e-9a55-2f6d1f0e8b11"
+            })
+    static final class RecoverQuorumCommand extends CtlCommand {
+        @Option(
+                names = "--lost",
+                paramLabel = "ID",
+                split = ",",
+                description = "Members whose data is permanently lost. List every missing member.")
+        private Set<String> lost = new LinkedHashSet<>();
+
+        @Option(
+                names = "--use",
+                paramLabel = "ID",
+                description = "Recover from this survivor, even if another survivor has newer data.")
+        private String use;
+
+        @Option(
+                names = "--accept-data-loss",
+                paramLabel = "CLUSTER_ID",
+                description = "Confirm the data loss with the full cluster ID; --dry-run shows it.")
+        private String accepted;
+
+        @Mixin
+        private RepositoryOption repository;
+
+        @Mixin
+        private ChangeOptions change;
+
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            QuorumRecovery recovery = QuorumRecovery.prepare(
+                    invocation, new DataLossConsent(lost, accepted), Optional.ofNullable(use), repository);
+            if (!change.dryRun()) {
+                recovery.requireConsent();
+            }
+            Confirmation confirmation = new Confirmation(invocation, change).aloud();
+            if (!confirmation.permits(change.dryRun() ? recovery.offer() : recovery.plan())) {
+                return ExitCode.OK;
+            }
+            invocation.print(recovery.run(confirmation));
+            return ExitCode.OK;
+        }
+    }
+}

@@ -1,0 +1,347 @@
+package io.raftkv.ctl.feature.restore;
+
+import io.raftkv.command.Command;
+import io.raftkv.command.CommandCodec;
+import io.raftkv.command.CommandFormatException;
+import io.raftkv.command.Space;
+import io.raftkv.ctl.base.client.EarlierAgents;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.disk.LocalDisk;
+import io.raftkv.snapshot.PublishedSnapshot;
+import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.snapshot.SnapshotStore;
+import io.raftkv.wal.SegmentInfo;
+import io.raftkv.wal.WalEntry;
+import io.raftkv.wal.WalEntryType;
+import io.raftkv.wal.WalReport;
+import io.raftkv.wal.WalScan;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+
+/**
+ * What a restore takes the place of.
+ *
+ * @param notes for its plan: what is lost
+ * @param other id of the cluster there, when the backup is of another one: where clients have data in it, or the
+ *     context names it
+ */
+record ReplacedCluster(List<String> notes, Optional<String> other) {
+    ReplacedCluster {
+        notes = List.copyOf(notes);
+    }
+
+    /** As its agents tell it, or its files where they are on this machine, and as the context names it. */
+    static ReplacedCluster of(Invocation invocation, NodeGroup nodes, ClusterStatus now, RestorePreview subject) {
+        Map<String, Path> local = invocation.context().nodes().stream()
+                .filter(node -> node.isLocal() && nodes.ids().contains(node.id()))
+                .collect(Collectors.toMap(NodeEntry::id, NodeEntry::dataDirectory));
+        RestorePointSummary point = subject.point();
+        Optional<ReplacedState> there = ReplacedState.ofCluster(now, local, point.index(), Instant.now());
+        List<String> notes = new ArrayList<>(there.map(state -> state.lostBy(subject))
+                .orElse(List.of("LOST: everything written after that point. The amount is unknown, because no"
+                        + " node responds and no log is readable from this machine")));
+        if (mayHaveLocks(invocation, now)) {
+            notes.add("a lock acquired after that point may be granted to a second holder before the first"
+                    + " holder notices; keys with a TTL are restored with the TTL that remained"
+                    + " at that point");
+        }
+        Optional<String> other = there.flatMap(state -> other(state, point));
+        if (other.isEmpty()) {
+            other = invocation.pinnedCluster().filter(id -> !id.equals(point.clusterId()));
+            other.ifPresent(id -> notes.add("the backup is from ANOTHER CLUSTER, " + point.clusterId()
+                    + "; according to the context, the target cluster is " + id));
+        }
+        return withOther(notes, other);
+    }
+
+    private static boolean mayHaveLocks(Invocation invocation, ClusterStatus now) {
+        try {
+            return now.nodes().stream()
+                    .filter(NodeStatus::isUp)
+                    .findFirst()
+                    .map(node -> invocation.client().at(node.http()).version())
+                    .filter(EarlierAgents::hasUsedTimes)
+                    .isPresent();
+        } catch (CtlException goneMeanwhile) {
+            return false; // a remark must not prevent the restore
+        }
+    }
+
+    /** One data directory: what is in it, whatever else of its cluster lives. */
+    static ReplacedCluster ofDirectory(RestoreParameters parameters, ClusterStatus now, RestorePreview subject) {
+        Path directory = Path.of(parameters.places().get(0).data());
+        Optional<ReplacedState> stored = ReplacedState.stored(
+                "the existing log", directory, subject.point().index());
+        if (stored.isPresent()) {
+            return withOther(stored.get().lostBy(subject), other(stored.get(), subject.point()));
+        }
+        // Nothing is replaced here; but an agent that founds a cluster on this data ends the cluster that it comes
+        // from.
+        List<String> notes = ReplacedState.answering(now, Instant.now())
+                .filter(state -> parameters.newCluster().isEmpty() && !state.isOfAnotherCluster(subject.point()))
+                .map(state -> state.lostBy(subject))
+                .orElse(List.of());
+        return new ReplacedCluster(notes, Optional.empty());
+    }
+
+    private static Optional<String> other(ReplacedState there, RestorePointSummary point) {
+        return there.holdsKeys() && there.isOfAnotherCluster(point) ? Optional.of(there.clusterId()) : Optional.empty();
+    }
+
+    private static ReplacedCluster withOther(List<String> notes, Optional<String> other) {
+        List<String> all = new ArrayList<>(notes);
+        other.ifPresent(id -> all.add("replacing a different cluster requires more than --yes: add --confirm " + id));
+        return new ReplacedCluster(all, other);
+    }
+
+    /**
+     * The state that exists before a restore and is replaced by it.
+     *
+     * @param epoch of the last entry; {@code null} where nobody told it
+     * @param operations of clients after the point of the restore, where a log on this machine has them all
+     * @param holdsKeys whether clients have stored anything there; true where that is not known
+     * @param words how far it reaches, and who says so
+     */
+    record ReplacedState(
+            String clusterId, Long epoch, long lastIndex, OptionalLong operations, boolean holdsKeys, String words) {
+        /**
+         * A cluster that answers, or else the data that reaches furthest of its nodes on this machine.
+         *
+         * @param local data directories on this machine by the ids of their nodes
+         * @param after the entry that the restore ends with
+         * @return empty when no node answers and no data can be read here
+         */
+        static Optional<ReplacedState> ofCluster(ClusterStatus now, Map<String, Path> local, long after, Instant at) {
+            Optional<ReplacedState> answering = answering(now, at);
+            if (answering.isPresent()) {
+                return answering.map(state -> state.counted(local, after));
+            }
+            return local.entrySet().stream()
+                    .flatMap(node -> stored("the log of " + node.getKey(), node.getValue(), after).stream())
+                    .max(Comparator.comparing(ReplacedState::epoch).thenComparing(ReplacedState::lastIndex));
+        }
+
+        /** What agents tell; they count no operations. */
+        static Optional<ReplacedState> answering(ClusterStatus now, Instant at) {
+            OptionalLong applied = now.nodes().stream()
+                    .map(NodeStatus::appliedIndex)
+                    .filter(Objects::nonNull)
+                    .mapToLong(Long::longValue)
+                    .max();
+            if (now.clusterId() == null || applied.isEmpty()) {
+                return Optional.empty();
+            }
+            boolean empty = now.nodes().stream()
+                    .filter(NodeStatus::isUp)
+                    .allMatch(node -> node.keyCount() != null && node.keyCount() == 0);
+            return Optional.of(new ReplacedState(
+                    now.clusterId(),
+                    now.epoch(),
+                    applied.getAsLong(),
+                    OptionalLong.empty(),
+                    !empty,
+                    "the cluster is at index " + applied.getAsLong() + " now, " + at.truncatedTo(ChronoUnit.SECONDS)));
+        }
+
+        /** @return empty where nothing is, or nothing that this user can read */
+        static Optional<ReplacedState> stored(String whose, Path directory, long after) {
+            return read(directory, after, Long.MAX_VALUE)
+                    .map(log -> new ReplacedState(
+                            log.clusterId(),
+                            log.epoch(),
+                            log.lastIndex(),
+                            log.operations(),
+                            log.holdsKeys(),
+                            whose
+                                    + (log.isWhole() ? " ends with entry " : " is corrupt after entry ")
+                                    + log.lastIndex()
+                                    + (log.lastStampMillis() == 0
+                                            ? ""
+                                            : ", " + Instant.ofEpochMilli(log.lastStampMillis()))));
+        }
+
+        private static Optional<StoredLog> read(Path directory, long after, long upTo) {
+            try {
+                return StoredLog.read(directory, after, upTo);
+            } catch (IOException | RuntimeException unreadable) {
+                // This user may not read it, or it is damaged. The plan then says what it can; that must not
+                // prevent the restore.
+                return Optional.empty();
+            }
+        }
+
+        /** A running agent's log can be read up to what it has applied. */
+        private ReplacedState counted(Map<String, Path> local, long after) {
+            OptionalLong counted = local.values().stream()
+                    .flatMap(directory -> read(directory, after, lastIndex).stream())
+                    .filter(log -> log.clusterId().equals(clusterId) && log.lastIndex() == lastIndex)
+                    .map(StoredLog::operations)
+                    .filter(OptionalLong::isPresent)
+                    .findFirst()
+                    .orElse(OptionalLong.empty());
+            return new ReplacedState(clusterId, epoch, lastIndex, counted, holdsKeys, words);
+        }
+
+        boolean isOfAnotherCluster(RestorePointSummary point) {
+            return !clusterId.equals(point.clusterId());
+        }
+
+        /** For the operator, before it is done. */
+        List<String> lostBy(RestorePreview subject) {
+            RestorePointSummary point = subject.point();
+            if (isOfAnotherCluster(point)) {
+                return List.of(
+                        holdsKeys
+                                ? "LOST: all current data. It belongs to ANOTHER CLUSTER, " + clusterId
+                                : "LOST: the current cluster, " + clusterId + "; it has no keys",
+                        "the backup is from " + point.clusterId() + "; " + words);
+            }
+            if (epoch != null && epoch < subject.epoch()) {
+                return List.of("LOST: all current data, which is from an older epoch than the backup; " + words);
+            }
+            if (epoch == null || epoch != subject.epoch()) {
+                return List.of("LOST: everything written in the cluster's newer epoch, which started after that point; "
+                        + words);
+            }
+            long entries = Math.max(0, lastIndex - point.index());
+            String extent = entries + (entries == 1 ? " entry" : " entries") + " in the log";
+            return List.of("LOST: "
+                    + (operations.isEmpty()
+                            ? extent
+                            : operations.getAsLong() + (operations.getAsLong() == 1 ? " operation" : " operations")
+                                    + " in " + extent)
+                    + "; " + words);
+        }
+    }
+
+    /**
+     * How far the data in a directory of this machine reaches, by its newest snapshot and its log. Read without the
+     * agent's program, and without changing anything.
+     *
+     * @param epoch of the last entry
+     * @param lastStampMillis leader's time there, milliseconds since 1970; 0 when no entry carries one
+     * @param isWhole false where a fault in the log hides what stands after it
+     * @param operations of clients after the entry that was asked for: puts and deletes, each of a batch by itself,
+     *     also those whose condition did not hold. Empty where the log does not reach back that far or is not understood
+     * @param holdsKeys whether clients have ever stored anything there, as far as it can be told
+     */
+    public record StoredLog(
+            String clusterId,
+            long epoch,
+            long lastIndex,
+            long lastStampMillis,
+            boolean isWhole,
+            OptionalLong operations,
+            boolean holdsKeys) {
+        /**
+         * @param after operations up to this entry do not count
+         * @param upTo what an agent that runs there says it has applied; {@code Long.MAX_VALUE} for a stopped one
+         * @return empty where there is no data
+         */
+        public static Optional<StoredLog> read(Path directory, long after, long upTo) throws IOException {
+            LocalDisk disk = new LocalDisk();
+            Optional<SnapshotManifest> snapshot =
+                    SnapshotStore.withoutDigests(disk, directory).newest().map(PublishedSnapshot::manifest);
+            Count count = new Count(after);
+            WalReport log = new WalScan(disk, directory)
+                    .upTo(upTo)
+                    .run((entry, file, offset, lengthBytes) -> count.entry(entry));
+            List<SegmentInfo> segments = log.segments();
+            if (segments.isEmpty() && snapshot.isEmpty()) {
+                return Optional.empty();
+            }
+            boolean holdsKeys = count.all > 0
+                    || count.isUnclear
+                    || snapshot.filter(manifest -> manifest.keyCount() > 0).isPresent();
+            // A log that was cut at a snapshot has no entry of its own yet.
+            if (segments.isEmpty()
+                    || snapshot.filter(manifest -> manifest.index() > log.lastIndex())
+                            .isPresent()) {
+                SnapshotManifest last = snapshot.orElseThrow();
+                return Optional.of(new StoredLog(
+                        last.clusterId().toString(),
+                        last.epoch(),
+                        last.index(),
+                        last.stampMillis(),
+                        log.verdict().usable(),
+                        OptionalLong.empty(),
+                        holdsKeys));
+            }
+            SegmentInfo last = segments.get(segments.size() - 1);
+            boolean countsAll = log.verdict().usable() && log.firstIndex() <= after + 1 && !count.isUnclear;
+            return Optional.of(new StoredLog(
+                    last.clusterId().toString(),
+                    last.epoch(),
+                    log.lastIndex(),
+                    log.lastStampMillis(),
+                    log.verdict().usable(),
+                    countsAll ? OptionalLong.of(count.later) : OptionalLong.empty(),
+                    holdsKeys));
+        }
+
+        private static final class Count implements Command.Cases<Integer> {
+            private final long after;
+            private long all;
+            private long later;
+            private boolean isUnclear;
+
+            Count(long after) {
+                this.after = after;
+            }
+
+            void entry(WalEntry entry) {
+                if (entry.type() != WalEntryType.DATA) {
+                    return;
+                }
+                try {
+                    for (Command command : CommandCodec.decode(entry.payload()).commands()) {
+                        int operations = command.accept(this);
+                        all += operations;
+                        later += entry.index() > after ? operations : 0;
+                    }
+                } catch (CommandFormatException ofALaterVersion) {
+                    isUnclear = true;
+                }
+            }
+
+            @Override
+            public Integer write(Command.Write write) {
+                return write.space() == Space.DATA ? write.mutations().size() : 0;
+            }
+
+            @Override
+            public Integer openSession(Command.OpenSession open) {
+                return 0;
+            }
+
+            @Override
+            public Integer endSession(Command.EndSession end) {
+                return 0;
+            }
+
+            @Override
+            public Integer expire(Command.Expire expire) {
+                return 0;
+            }
+
+            @Override
+            public Integer openEpoch(Command.OpenEpoch opened) {
+                return 0;
+            }
+        }
+    }
+}

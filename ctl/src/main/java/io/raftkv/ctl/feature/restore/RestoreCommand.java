@@ -1,0 +1,108 @@
+package io.raftkv.ctl.feature.restore;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.GroupCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.feature.restore.RestoreCommand.RestorePlanCommand;
+import io.raftkv.ctl.feature.restore.RestoreCommand.RestoreRunCommand;
+import java.io.IOException;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code raftkvctl restore}. */
+@Command(
+        name = "restore",
+        description = "Restore a cluster, a stopped node or selected keys from a backup.",
+        subcommands = {RestorePlanCommand.class, RestoreRunCommand.class, RestoreKeysCommand.class})
+public final class RestoreCommand extends GroupCommand {
+    /** {@code raftkvctl restore plan}. */
+    @Command(
+            name = "plan",
+            description = {
+                "Preview a restore without changing anything.",
+                "Local archives are verified. For a remote repository, the plan is based on the catalog where"
+                        + " possible, without downloading or verifying the archives. The actual restore verifies"
+                        + " every archive before it stops any node."
+            },
+            footer = {
+                "raftkvctl restore plan latest --repo main",
+                "raftkvctl restore plan --repo main --to-time '2h ago'"
+            })
+    static final class RestorePlanCommand extends CtlCommand {
+        @Mixin
+        private RestoreOptions options;
+
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            try (Restore restore = Restore.prepare(invocation, options, true)) {
+                invocation.print(restore.plan().report());
+            }
+            return ExitCode.OK;
+        }
+    }
+
+    /** {@code raftkvctl restore run}. */
+    @Command(
+            name = "run",
+            description = {
+                "Restore a cluster or a stopped node from a backup.",
+                "For a point-in-time restore, use --to-time or --to-index with any point that the backups cover.",
+                "Every archive is verified before any node is stopped. The existing data is moved to"
+                        + " another directory, not deleted.",
+                "If the restore is interrupted, resume it with 'raftkvctl op resume' or roll it back with 'raftkvctl"
+                        + " op abort'.",
+                "Exits with code 6 if the target cluster contains keys and its cluster ID differs from the backup's."
+                        + " To replace its data anyway, pass the target cluster's ID to --confirm.",
+                "Exits with code 9 if an agent is using the data directory, 11 if an archive is corrupt,"
+                        + " or 12 if the restore failed and was rolled back. Exits with code 20 if no backup"
+                        + " covers the index or time, and reports the nearest restorable points."
+            },
+            footer = {
+                "raftkvctl restore run latest --repo main",
+                "raftkvctl restore run --repo main --to-time '2026-12-17 13:55'",
+                "# Restore the data directory of a stopped node",
+                "raftkvctl restore run before-upgrade.tar.gz --data-dir /var/lib/raftkv"
+            })
+    static final class RestoreRunCommand extends CtlCommand {
+        @Mixin
+        private RestoreOptions options;
+
+        @Mixin
+        private ChangeOptions change;
+
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            try (Restore restore = Restore.prepare(invocation, options, change.dryRun())) {
+                if (!isPermitted(invocation, restore)) {
+                    return ExitCode.OK;
+                }
+                invocation.print(restore.run());
+            }
+            return ExitCode.OK;
+        }
+
+        /** Replacing another cluster's data takes more than a yes: the cluster's id, which nobody types by habit. */
+        private boolean isPermitted(Invocation invocation, Restore restore) throws IOException {
+            Confirmation confirmation = new Confirmation(invocation, change).aloud();
+            Optional<String> other = restore.otherCluster();
+            if (other.isEmpty()) {
+                return confirmation.permits(restore.plan());
+            }
+            boolean asked = change.confirm().isEmpty() && invocation.canAsk();
+            if (!change.dryRun() && !asked && !change.confirm().equals(other)) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        "the backup is from another cluster, and would replace this one, " + other.get()
+                                + "; nothing was changed",
+                        "raftkvctl restore plan shows both clusters; to replace this cluster anyway: --confirm "
+                                + other.get());
+            }
+            return confirmation.permits(restore.plan(), other.get());
+        }
+    }
+}

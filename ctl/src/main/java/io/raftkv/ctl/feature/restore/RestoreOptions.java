@@ -1,0 +1,57 @@
+package io.raftkv.ctl.feature.restore;
+
+import io.raftkv.ctl.cli.BackupIdCompletions;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** What is restored, up to which instant, and where to. */
+final class RestoreOptions {
+    @Parameters(
+            arity = "0..*",
+            paramLabel = "ID|FILE",
+            completionCandidates = BackupIdCompletions.class,
+            description = {
+                "A backup ID from a repository, 'latest' for the newest usable backup, or an archive file. A"
+                        + " plain tar archive of a data directory is also accepted.",
+                "To restore a chain of files, list the full backup first, then its incremental" + " backups in order."
+            })
+    private List<String> what = List.of();
+
+    @Mixin
+    private RestorePointOptions point;
+
+    @Option(names = "--new-cluster-id", description = "Restore as a new cluster, which can run alongside the original.")
+    private boolean newClusterId;
+
+    @Option(
+            names = "--data-dir",
+            paramLabel = "DIR",
+            description = "Restore only this data directory, whose node must be stopped (default: restore"
+                    + " the context's whole cluster).")
+    private Path dataDirectory;
+
+    @Mixin
+    private RestoreNodeOptions nodes;
+
+    RestorePointOptions point() {
+        return point.in(what);
+    }
+
+    RestoreNodeOptions nodes() {
+        return nodes;
+    }
+
+    Optional<UUID> newClusterId() {
+        return newClusterId ? Optional.of(UUID.randomUUID()) : Optional.empty();
+    }
+
+    /** {@code null} for the whole cluster */
+    Path dataDirectory() {
+        return dataDirectory == null ? null : dataDirectory.toAbsolutePath().normalize();
+    }
+}

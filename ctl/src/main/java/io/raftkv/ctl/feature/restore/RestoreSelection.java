@@ -1,0 +1,240 @@
+package io.raftkv.ctl.feature.restore;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.backup.BackupVerifier;
+import io.raftkv.backup.RestoreTarget;
+import io.raftkv.ctl.base.context.NamedRepository;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.service.repository.BackupChain;
+import io.raftkv.ctl.service.repository.BackupChains;
+import io.raftkv.ctl.service.repository.CatalogueEntry;
+import io.raftkv.ctl.service.repository.ChainSelection;
+import io.raftkv.ctl.service.repository.PointNotCoveredException;
+import io.raftkv.ctl.service.repository.Repository;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * The archives that a restore reads, chosen without opening any.
+ *
+ * @param archives one that stands alone, then those that continue it; those of a remote repository are there once they
+ *     were fetched
+ * @param target instant in them
+ * @param keyFile of encrypted ones
+ * @param repository that they lie in, when it was asked
+ * @param chain what its catalogue says of them
+ * @param notes what was decided on the way and could have been decided otherwise
+ */
+record RestoreSelection(
+        List<Path> archives,
+        RestoreTarget target,
+        Optional<Path> keyFile,
+        Optional<Repository> repository,
+        Optional<BackupChain> chain,
+        List<String> notes) {
+
+    /** @param living id of the cluster that is to be replaced, where it answers: its backups are preferred */
+    static RestoreSelection of(Invocation invocation, RestorePointOptions options, Optional<String> living)
+            throws IOException {
+        if (options.namesNothing()) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "no backup or restore point was specified",
+                    "specify a backup, latest, or a file; or a point in time: --to-time \"2h ago\"");
+        }
+        Optional<RestoreTarget> target = options.target();
+        List<Path> files = options.files();
+        if (!files.isEmpty()) {
+            requireThere(files);
+            Optional<Path> configured = RepositoryOption.keyFileFor(invocation, files.get(0));
+            options.keyFile().requireEncrypted(configured, files);
+            return new RestoreSelection(
+                    files,
+                    target.orElse(RestoreTarget.LATEST),
+                    options.keyFile().file(invocation, configured),
+                    Optional.empty(),
+                    Optional.empty(),
+                    asked(target));
+        }
+        NamedRepository location = options.repository().location(invocation);
+        Repository repository = RepositoryOption.open(invocation, location);
+        List<String> notes = new ArrayList<>(asked(target));
+        BackupChain chain = chain(repository, options.id(), target, living, invocation.pinnedCluster(), notes);
+        chain.doubt().ifPresent(notes::add);
+        List<Path> archives = new ArrayList<>();
+        for (CatalogueEntry entry : chain.archives()) {
+            archives.add(repository.place(entry));
+            if (repository.directory().isEmpty()) {
+                options.keyFile().requireNeeded(location, entry);
+            }
+        }
+        options.keyFile().requireEncrypted(location.keyFile(), archives);
+        return new RestoreSelection(
+                archives,
+                target.orElse(RestoreTarget.LATEST),
+                options.keyFile().file(invocation, location.keyFile()),
+                Optional.of(repository),
+                Optional.of(chain),
+                notes);
+    }
+
+    /** Brings the archives of a remote repository to this machine. Does nothing when they are here. */
+    void fetch() throws IOException {
+        if (isRemote()) {
+            for (CatalogueEntry entry : chain.orElseThrow().archives()) {
+                Path file = repository.orElseThrow().file(entry);
+                if (entry.keyId() != null) {
+                    BackupVerifier.requireEncrypted(file);
+                }
+            }
+        }
+    }
+
+    boolean isRemote() {
+        return repository.filter(each -> each.directory().isEmpty()).isPresent();
+    }
+
+    private static void requireThere(List<Path> files) {
+        for (Path file : files) {
+            if (!Files.exists(file)) {
+                throw new CtlException(
+                        ExitCode.NOT_FOUND,
+                        "there is no file " + file + ", and its name is not a backup ID",
+                        "raftkvctl backup list shows the IDs");
+            }
+        }
+    }
+
+    /** A time is said back in UTC: it may have been meant in another zone. */
+    private static List<String> asked(Optional<RestoreTarget> target) {
+        return target.filter(RestoreTarget.AtTime.class::isInstance)
+                .map(time -> List.of("the requested time is " + time))
+                .orElse(List.of());
+    }
+
+    private static BackupChain chain(
+            Repository repository,
+            Optional<String> id,
+            Optional<RestoreTarget> target,
+            Optional<String> living,
+            Optional<String> pinned,
+            List<String> notes)
+            throws IOException {
+        List<CatalogueEntry> there = repository.present();
+        if (id.isPresent()) {
+            return chainOf(repository, repository.require(id.get()), BackupChains.of(there), target);
+        }
+        List<CatalogueEntry> among = among(repository, there, living, pinned);
+        BackupChains chains = BackupChains.of(among);
+        if (target.isPresent()) {
+            ChainSelection choice = choose(chains, there, target.get(), repository.location());
+            choice.others().forEach(other -> notes.add(alternative(other)));
+            return choice.chain();
+        }
+        BackupChain newest = chains.newestSound()
+                .orElseThrow(() -> new CtlException(
+                        ExitCode.NOT_FOUND,
+                        repository.location() + " has no backup that can be restored",
+                        "raftkvctl repo check --repo " + repository.location()));
+        among.stream()
+                .filter(entry -> entry.backupId().compareTo(newest.end().backupId()) > 0)
+                .forEach(entry -> notes.add(entry.id() + " is newer, but is not used: " + because(chains, entry)));
+        return newest;
+    }
+
+    private static String because(BackupChains chains, CatalogueEntry passedOver) {
+        return chains.chain(passedOver.id())
+                .flatMap(chain -> chain.end().doubt())
+                .map(doubt -> doubt + "; to use it anyway, specify its ID")
+                .or(() -> chains.flaw(passedOver.id()))
+                .orElse("it cannot be restored");
+    }
+
+    /**
+     * Those of this cluster. Where there are none, or no node tells which it is, those of the only cluster that has
+     * any, unless the context names another one. A cluster that was founded a moment ago in the place of a lost one may
+     * have backups by now, with nothing in them: they are not meant where others hold keys.
+     */
+    private static List<CatalogueEntry> among(
+            Repository repository, List<CatalogueEntry> there, Optional<String> living, Optional<String> pinned) {
+        Optional<String> known = pinned.or(() -> living);
+        List<CatalogueEntry> own = there.stream()
+                .filter(entry -> known.filter(entry.clusterId()::equals).isPresent())
+                .toList();
+        boolean empty = own.stream().allMatch(entry -> entry.keyCount() == 0);
+        if (!own.isEmpty() && (!empty || there.stream().allMatch(entry -> entry.keyCount() == 0))) {
+            return own;
+        }
+        Map<String, String> newest = new TreeMap<>();
+        there.forEach(each -> newest.computeIfAbsent(
+                each.clusterId(),
+                cluster -> CatalogueEntry.newest(there.stream()
+                                .filter(entry -> entry.clusterId().equals(cluster))
+                                .toList())
+                        .orElseThrow()
+                        .id()));
+        if (newest.isEmpty() || newest.size() == 1 && pinned.isEmpty()) {
+            return there;
+        }
+        throw new CtlException(
+                ExitCode.USAGE,
+                known.map(id -> repository.location() + " has no backup that contains keys from this cluster, " + id)
+                        .orElse(repository.location() + " has backups of " + newest.size()
+                                + " clusters, and no node is reachable to identify the target cluster"),
+                "specify a backup ID instead of latest. The newest backups are: "
+                        + newest.entrySet().stream()
+                                .map(each -> each.getValue() + " of cluster " + each.getKey())
+                                .collect(Collectors.joining(", ")));
+    }
+
+    /** Where this cluster has backups, another one's never take their place unless they are named. */
+    private static ChainSelection choose(
+            BackupChains own, List<CatalogueEntry> there, RestoreTarget target, String where) {
+        try {
+            return own.choose(target, where);
+        } catch (PointNotCoveredException e) {
+            CatalogueEntry other;
+            try {
+                other = BackupChains.of(there).choose(target, where).chain().end();
+            } catch (PointNotCoveredException nowhere) {
+                throw e;
+            }
+            throw new CtlException(
+                    ExitCode.NOT_COVERED,
+                    "no backup of this cluster covers " + target + "; backup " + other.id()
+                            + " covers it, but is from cluster " + other.clusterId(),
+                    "to use that backup, specify its ID: raftkvctl restore plan " + other.id(),
+                    e);
+        }
+    }
+
+    private static BackupChain chainOf(
+            Repository repository, CatalogueEntry named, BackupChains chains, Optional<RestoreTarget> target) {
+        if (target.isPresent()) {
+            return chains.chooseWith(named.id(), target.get(), repository.location())
+                    .chain();
+        }
+        return chains.chain(named.id())
+                .orElseThrow(() -> new CtlException(
+                        ExitCode.DAMAGED,
+                        named.id() + " cannot be restored: "
+                                + chains.flaw(named.id()).orElse("its archive is missing, or its size has changed"),
+                        "to restore the newest usable backup: raftkvctl restore plan latest --repo "
+                                + repository.location()));
+    }
+
+    private static String alternative(BackupChain other) {
+        CatalogueEntry end = other.end();
+        return "another backup chain also covers that point: cluster " + end.clusterId() + ", epoch " + end.epoch()
+                + "; the newest chain is used. To use the other chain, specify " + end.id();
+    }
+}

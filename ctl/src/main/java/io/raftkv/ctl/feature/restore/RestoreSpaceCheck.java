@@ -1,0 +1,28 @@
+package io.raftkv.ctl.feature.restore;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanSize;
+import io.raftkv.datadir.FileView;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** Checks, before anything is stopped, that there is room for the restored data beside the current data. */
+final class RestoreSpaceCheck {
+    private static final long OVERHEAD_BYTES = 16L << 20;
+
+    private RestoreSpaceCheck() {}
+
+    /** @throws CtlException {@link ExitCode#NO_ROOM} when there is too little */
+    static void require(String node, FileView files, Path place, long contentBytes) throws IOException {
+        long usable = files.usableBytes(place);
+        long needed = contentBytes + OVERHEAD_BYTES;
+        if (usable < needed) {
+            throw new CtlException(
+                    ExitCode.NO_ROOM,
+                    node + ": " + HumanSize.of(usable) + " are free on the data directory's file system, but "
+                            + HumanSize.of(needed) + " are needed, because the old data is kept",
+                    "check with df -h " + place + " on that node; move older *.backup.* directories away");
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package io.raftkv.ctl.feature.restore;
+
+import io.raftkv.ctl.base.cluster.Node;
+import io.raftkv.ctl.base.cluster.NodeSteps;
+import io.raftkv.ctl.base.journal.ProgressListener;
+import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.journal.UndoResult;
+import io.raftkv.datadir.DataMove;
+import java.io.IOException;
+
+/**
+ * Starts one node on its new directory, and waits until it is ready to serve clients.
+ *
+ * @param node its number
+ */
+record StartInNewEpochStep(String name, NewEpoch epoch, int node) implements Step {
+    @Override
+    public boolean isProven() {
+        Node started = epoch.node(node);
+        return !started.service().status().isDown() && started.isReady();
+    }
+
+    @Override
+    public void act(ProgressListener listener) throws IOException {
+        epoch.start(node, listener);
+    }
+
+    @Override
+    public UndoResult undo(ProgressListener listener) throws IOException {
+        epoch.node(node).service().stop(epoch.patience().stop());
+        return NodeSteps.undone(epoch.data(node).move(DataMove.KEEP));
+    }
+}

@@ -1,0 +1,46 @@
+package io.raftkv.ctl.feature.restore;
+
+import io.raftkv.ctl.base.journal.ProgressListener;
+import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.journal.UndoResult;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * Stops all nodes, so that two epochs never run at the same time.
+ *
+ * @param ran those that ran before the operation
+ * @param early whether they were stopped before it began, so that a rollback starts them in any case
+ * @param over whether a later step was done: then this one was, too, whatever runs now
+ * @param before the last thing to do while they run
+ */
+record StopAllNodesStep(
+        String name, NodeGroup nodes, List<String> ran, boolean early, StopAllNodesStep.Question over, Runnable before)
+        implements Step {
+    @FunctionalInterface
+    interface Question {
+        boolean ask() throws IOException;
+    }
+
+    @Override
+    public boolean isProven() throws IOException {
+        return over.ask() || nodes.areDown();
+    }
+
+    @Override
+    public boolean isBegunEarly() {
+        return early && !ran.isEmpty();
+    }
+
+    @Override
+    public void act(ProgressListener listener) {
+        before.run();
+        nodes.stop();
+    }
+
+    @Override
+    public UndoResult undo(ProgressListener listener) {
+        nodes.start(ran);
+        return UndoResult.UNDONE;
+    }
+}

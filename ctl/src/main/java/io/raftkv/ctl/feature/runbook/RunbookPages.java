@@ -1,0 +1,72 @@
+package io.raftkv.ctl.feature.runbook;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CtlException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** All pages that the two indexes name, each called as its file is. */
+final class RunbookPages {
+    private static final List<String> INDEXES = List.of("README.md", "alerts/README.md");
+    /** A row of an index: what a page is for, and its link. */
+    private static final Pattern ROW =
+            Pattern.compile("(?m)^\\| ([^|\\[]*?)(?: \\| )?\\[([\\w-]+)(?:\\.md)?]\\(\\2\\.md\\) \\|(.*)$");
+
+    /** Maps the page names of earlier releases, which alerts and scripts may still use, to the current names. */
+    private static final Map<String, String> RENAMED = Map.of(
+            "unusual",
+            "anomalies",
+            "rehearse",
+            "playground",
+            "configure",
+            "config-apply",
+            "configuration",
+            "config-diff",
+            "speed",
+            "benchmark");
+
+    private RunbookPages() {}
+
+    static List<RunbookPage> all() {
+        List<RunbookPage> pages = new ArrayList<>();
+        for (String index : INDEXES) {
+            String directory = index.substring(0, index.lastIndexOf('/') + 1);
+            Matcher row = ROW.matcher(read(index).orElseThrow());
+            while (row.find()) {
+                String about = directory.isEmpty()
+                        ? row.group(1)
+                        : "alert, " + row.group(3).replace("|", "").strip();
+                pages.add(new RunbookPage(row.group(2), about, directory + row.group(2) + ".md"));
+            }
+        }
+        return pages;
+    }
+
+    /** @param name in any case, with or without {@code .md} and directories */
+    static RunbookPage find(String name) {
+        String typed = name.replaceFirst(".*/", "").replaceFirst("\\.md$", "");
+        String wanted = RENAMED.getOrDefault(typed.toLowerCase(Locale.ROOT), typed);
+        return all().stream()
+                .filter(page -> page.name().equalsIgnoreCase(wanted))
+                .findFirst()
+                .orElseThrow(() -> new CtlException(
+                        ExitCode.NOT_FOUND, "there is no runbook page '" + name + "'", "raftkvctl runbook list"));
+    }
+
+    static Optional<String> read(String file) {
+        try (InputStream in = RunbookPages.class.getResourceAsStream("pages/" + file)) {
+            return in == null ? Optional.empty() : Optional.of(new String(in.readAllBytes(), StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,279 @@
+package io.raftkv.ctl.feature.status;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.Deadline;
+import io.raftkv.ctl.base.client.MetricsSample;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.Column;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.HumanSize;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.Table;
+import io.raftkv.ctl.base.output.TextStyle;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code raftkvctl top}. */
+@Command(
+        name = "top",
+        description = {
+            "Show live performance metrics for each node.",
+            "The table shows operations per second, p99 latency, errors per second, cache hit rate, WAL"
+                    + " size and replication lag.",
+            "Press 'o', 'p', 'e', 'l' or 'n' to sort by operations, p99 latency, errors, lag or name. Press 1-9 to"
+                    + " show details for the node in that row, 0 to return to the table, and 'q' to quit."
+        },
+        footer = {"raftkvctl top", "raftkvctl top --interval 10s --count 1 -o json"})
+public final class TopCommand extends CtlCommand {
+    private static final Duration LOOK = Duration.ofMillis(50);
+    private static final int SAMPLES_MIN = 1;
+    private static final String KEYS = "sort: o ops, p P99, e errors, l lag, n name   1-9 details   0 back   q quit";
+    private static final String DURATION = "kvstore_storage_operation_duration_seconds";
+    private static final String OPERATIONS = "kvstore_storage_operations_total";
+    private static final String STARTED = "process_start_time_seconds";
+
+    @Option(names = "--interval", paramLabel = "TIME", description = "Refresh interval (default: ${DEFAULT-VALUE}).")
+    private String interval = "2s";
+
+    @Option(names = "--count", paramLabel = "N", description = "Exit after N refreshes.")
+    private Integer count;
+
+    private final Map<String, Sample> samples = new HashMap<>();
+
+    /** @param nanos when it was taken, by {@link System#nanoTime} */
+    private record Sample(MetricsSample figures, long nanos) {
+        /** Counters begin at 0 again when their process does. */
+        boolean isOfSameProcess(Sample other) {
+            return figures.sum(STARTED) == other.figures.sum(STARTED);
+        }
+
+        double secondsSince(Sample earlier) {
+            return (nanos - earlier.nanos) / 1e9;
+        }
+    }
+
+    /**
+     * What one node did in the last interval; {@code null} for what is not known.
+     *
+     * @param p99Millis of reads and writes together
+     * @param details more about it, for the view of one node
+     */
+    private record Pace(
+            String id,
+            String role,
+            String state,
+            Double operations,
+            Double p99Millis,
+            Double errors,
+            Integer cacheHitPercent,
+            Long walBytes,
+            Long lag,
+            @JsonIgnore Map<String, Object> details) {}
+
+    private record Paces(String cluster, String leader, List<Pace> nodes) {}
+
+    @Override
+    protected ExitCode run(Invocation invocation) {
+        Duration each = interval();
+        Comparator<Pace> order = Comparator.comparing(Pace::id);
+        String opened = null;
+        Paces last = sample(invocation);
+        try (KeyPresses keys = KeyPresses.of(invocation.output().console())) {
+            List<Pace> shown =
+                    invocation.output().console().outTerminal() ? show(invocation, last, order, opened) : List.of();
+            for (int refreshes = 0; count == null || refreshes < count; refreshes++) {
+                Deadline next = Deadline.in(each);
+                while (!next.isOver()) {
+                    int key = keys.next();
+                    if (key == 'q') {
+                        return ExitCode.OK;
+                    }
+                    if (key < 0) {
+                        next.pause(LOOK);
+                        continue;
+                    }
+                    order = order(key).orElse(order);
+                    if (key >= '0' && key <= '9') {
+                        opened = key == '0' || key - '0' > shown.size()
+                                ? null
+                                : shown.get(key - '1').id();
+                    }
+                    shown = show(invocation, last, order, opened);
+                }
+                last = sample(invocation);
+                shown = show(invocation, last, order, opened);
+            }
+        }
+        return ExitCode.OK;
+    }
+
+    private static List<Pace> show(Invocation invocation, Paces paces, Comparator<Pace> order, String opened) {
+        List<Pace> rows = paces.nodes().stream().sorted(order).toList();
+        Report report = report(new Paces(paces.cluster(), paces.leader(), rows), opened);
+        if (invocation.output().console().outTerminal()) {
+            report.line(Cell.of(KEYS, TextStyle.FAINT));
+        }
+        invocation.output().printNext(report);
+        return rows;
+    }
+
+    private Duration interval() {
+        try {
+            return HumanDuration.parse(interval);
+        } catch (IllegalArgumentException e) {
+            throw new CtlException(ExitCode.USAGE, "--interval: " + e.getMessage(), null, e);
+        }
+    }
+
+    private static Optional<Comparator<Pace>> order(int key) {
+        return switch (key) {
+            case 'o' -> Optional.of(descending(Pace::operations));
+            case 'p' -> Optional.of(descending(Pace::p99Millis));
+            case 'e' -> Optional.of(descending(Pace::errors));
+            case 'l' -> Optional.of(descending(pace -> pace.lag() == null ? null : (double) pace.lag()));
+            case 'n' -> Optional.of(Comparator.comparing(Pace::id));
+            default -> Optional.empty();
+        };
+    }
+
+    private static Comparator<Pace> descending(Function<Pace, Double> figure) {
+        return Comparator.comparing(figure, Comparator.nullsLast(Comparator.reverseOrder()));
+    }
+
+    private Paces sample(Invocation invocation) {
+        ClusterStatus status = invocation.survey().take();
+        List<Pace> paces = status.nodes().stream()
+                .map(node -> pace(invocation, node, status.leader()))
+                .toList();
+        return new Paces(status.name(), status.leader(), paces);
+    }
+
+    private Pace pace(Invocation invocation, NodeStatus node, String leader) {
+        Optional<Sample> now = figures(invocation, node);
+        Optional<Sample> earlier = Optional.ofNullable(samples.remove(node.id()))
+                .filter(sample -> now.filter(sample::isOfSameProcess).isPresent());
+        now.ifPresent(sample -> samples.put(node.id(), sample));
+        Long lag = node.id().equals(leader) ? null : node.lag();
+        if (earlier.isEmpty()) {
+            return new Pace(
+                    node.id(), node.role(), node.state(), null, null, null, null, node.walBytes(), lag, Map.of());
+        }
+        MetricsSample done = now.get().figures().since(earlier.get().figures());
+        double seconds = now.get().secondsSince(earlier.get());
+        double reads = done.sum(OPERATIONS, "operation=\"get\"");
+        double hits = done.sum(OPERATIONS, "operation=\"get\"", "status=\"cache_hit\"");
+        return new Pace(
+                node.id(),
+                node.role(),
+                node.state(),
+                done.sum(OPERATIONS) / seconds,
+                millis(done.percentile99(DURATION, SAMPLES_MIN)),
+                done.sum("kvstore_http_requests_total", "status=\"5xx\"") / seconds,
+                reads == 0 ? null : (int) Math.round(100 * hits / reads),
+                node.walBytes(),
+                lag,
+                details(now.get().figures(), done, seconds));
+    }
+
+    private static Optional<Sample> figures(Invocation invocation, NodeStatus node) {
+        if (!node.isUp() || node.http() == null) {
+            return Optional.empty();
+        }
+        try {
+            MetricsSample figures = MetricsSample.parse(invocation.agentOf(node).metrics());
+            return Optional.of(new Sample(figures, System.nanoTime()));
+        } catch (CtlException noAnswer) {
+            return Optional.empty();
+        }
+    }
+
+    private static Double millis(Optional<Double> seconds) {
+        return seconds.map(value -> value * 1000).orElse(null);
+    }
+
+    private static Map<String, Object> details(MetricsSample now, MetricsSample done, double seconds) {
+        Map<String, Object> details = new LinkedHashMap<>();
+        details.put("reads/s", Math.round(done.sum(OPERATIONS, "operation=\"get\"") / seconds));
+        details.put("writes/s", Math.round(done.sum(OPERATIONS, "operation=\"put\"") / seconds));
+        details.put("P99 read", within(done.percentile99(DURATION, SAMPLES_MIN, "operation=\"get\"")));
+        details.put("P99 write", within(done.percentile99(DURATION, SAMPLES_MIN, "operation=\"put\"")));
+        details.put("P99 fsync", within(done.percentile99("raftkv_wal_fsync_duration_seconds", SAMPLES_MIN)));
+        details.put("requests in flight", Math.round(now.sum("kvstore_http_requests_in_flight")));
+        details.put("keys", Math.round(now.sum("kvstore_storage_keys_total")));
+        details.put("cache entries", Math.round(now.sum("kvstore_cache_entries")));
+        details.put("WAL segments", Math.round(now.sum("raftkv_wal_segments_total")));
+        details.put("heap used", HumanSize.of(Math.round(now.sum("jvm_memory_used_bytes", "area=\"heap\""))));
+        details.put("open files", Math.round(now.sum("process_open_fds")));
+        return details;
+    }
+
+    private static String within(Optional<Double> seconds) {
+        return seconds.map(value ->
+                        Double.isInfinite(value) ? "above the largest histogram bucket" : latency(value * 1000))
+                .orElse("-");
+    }
+
+    private static String latency(double millis) {
+        return millis >= 1 ? Math.round(millis) + "ms" : Math.round(millis * 1000) + "us";
+    }
+
+    private static Report report(Paces paces, String opened) {
+        Report report = Report.of("ClusterPace", paces);
+        Optional<Pace> one =
+                paces.nodes().stream().filter(pace -> pace.id().equals(opened)).findFirst();
+        if (one.isPresent()) {
+            report.line(
+                    Cell.of(opened, TextStyle.STRONG),
+                    "  " + one.get().role() + "  " + one.get().state());
+            one.get().details().forEach((name, value) -> report.line("  %-20s %s".formatted(name, value)));
+            return report;
+        }
+        Table table = Table.of(
+                Column.left("NODE"),
+                Column.left("ROLE"),
+                Column.left("STATE"),
+                Column.right("OPS/S"),
+                Column.right("P99"),
+                Column.right("ERR/S"),
+                Column.right("CACHE HIT"),
+                Column.right("WAL"),
+                Column.right("LAG"));
+        for (Pace pace : paces.nodes()) {
+            table.row(
+                    Cell.of(pace.id(), pace.id().equals(paces.leader()) ? TextStyle.STRONG : TextStyle.PLAIN),
+                    pace.role(),
+                    Cell.of(pace.state(), StatusReport.style(pace.state())),
+                    pace.operations() == null ? null : Math.round(pace.operations()),
+                    pace.p99Millis() == null
+                            ? null
+                            : Double.isInfinite(pace.p99Millis()) ? ">max" : latency(pace.p99Millis()),
+                    pace.errors() == null ? null : Math.round(pace.errors()),
+                    pace.cacheHitPercent() == null ? null : pace.cacheHitPercent() + "%",
+                    pace.walBytes() == null ? null : HumanSize.of(pace.walBytes()),
+                    pace.lag());
+            report.name(pace.id());
+        }
+        double all = paces.nodes().stream()
+                .map(Pace::operations)
+                .filter(Objects::nonNull)
+                .mapToDouble(Double::doubleValue)
+                .sum();
+        return report.line(Cell.of(paces.cluster(), TextStyle.STRONG), "  " + Math.round(all) + " operations/s")
+                .table(table.sparing("WAL", "CACHE HIT", "ROLE", "LAG", "ERR/S", "P99"));
+    }
+}

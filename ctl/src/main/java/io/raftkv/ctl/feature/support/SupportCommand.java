@@ -1,0 +1,11 @@
+package io.raftkv.ctl.feature.support;
+
+import io.raftkv.ctl.cli.GroupCommand;
+import picocli.CommandLine.Command;
+
+/** {@code raftkvctl support}. */
+@Command(
+        name = "support",
+        description = "Collect diagnostic data for a support request or bug report.",
+        subcommands = BundleCommand.class)
+public final class SupportCommand extends GroupCommand {}

@@ -1,0 +1,125 @@
+package io.raftkv.ctl.feature.timeline;
+
+import io.raftkv.api.history.HistoryEvent;
+import io.raftkv.ctl.base.output.HumanSize;
+import io.raftkv.ctl.service.history.NodePast;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** An {@link HistoryEvent} of one node, at its time by this machine's clock. */
+record NodeEvent(Instant time, String node, String code, Map<String, String> details) {
+    /** The oldest first. */
+    static List<NodeEvent> of(List<NodePast> pasts) {
+        return pasts.stream()
+                .flatMap(past -> past.events().stream()
+                        .map(event -> new NodeEvent(
+                                event.time().minus(past.clockAhead()), past.id(), event.code(), event.details())))
+                .sorted(Comparator.comparing(NodeEvent::time))
+                .toList();
+    }
+
+    boolean is(String other) {
+        return code.equals(other);
+    }
+
+    boolean endsProcess() {
+        return is(HistoryEvent.STOPPED) || is(HistoryEvent.FAILED) || is(HistoryEvent.VANISHED);
+    }
+
+    Optional<String> detail(String name) {
+        return Optional.ofNullable(details.get(name));
+    }
+
+    String member() {
+        return detail("member").orElse("a member");
+    }
+
+    /** As a line of its own. */
+    Entry entry() {
+        TimelineCategory kind = is(HistoryEvent.LEADER_WON) || is(HistoryEvent.LEADER_LOST)
+                ? TimelineCategory.LEADER
+                : TimelineCategory.NODE;
+        return Entry.at(time, kind, weight(), node, node + " " + gist()).adding(particulars());
+    }
+
+    /** What a line has to add if this is all that tells the time. */
+    String doubt() {
+        return is(HistoryEvent.VANISHED) ? ", up to a minute after this time" : "";
+    }
+
+    private TimelineSeverity weight() {
+        return switch (code) {
+            case HistoryEvent.STARTED,
+                    HistoryEvent.STOPPED,
+                    HistoryEvent.LEADER_WON,
+                    HistoryEvent.MEMBER_BACK,
+                    HistoryEvent.ROOM_BACK,
+                    HistoryEvent.SNAPSHOT_INSTALLED -> TimelineSeverity.NOTICE;
+            case HistoryEvent.FAILED,
+                    HistoryEvent.VANISHED,
+                    HistoryEvent.NOT_STARTED,
+                    HistoryEvent.ROOM_LOW,
+                    HistoryEvent.FILES_GONE,
+                    HistoryEvent.DATA_DIFFERS,
+                    HistoryEvent.FENCED -> TimelineSeverity.FAILURE;
+            default -> TimelineSeverity.WARNING;
+        };
+    }
+
+    private String gist() {
+        return switch (code) {
+            case HistoryEvent.STARTED -> "started";
+            case HistoryEvent.STOPPED -> "was stopped";
+            case HistoryEvent.FAILED -> "failed";
+            case HistoryEvent.VANISHED -> "true".equals(details.get("rebooted")) ? "went down with its host" : "died";
+            case HistoryEvent.NOT_STARTED -> "could not start";
+            case HistoryEvent.LEADER_WON -> "became leader";
+            case HistoryEvent.LEADER_LOST -> "lost leadership";
+            case HistoryEvent.MEMBER_SILENT -> "got no response from " + member();
+            case HistoryEvent.MEMBER_BACK -> "regained contact with " + member();
+            case HistoryEvent.ROOM_LOW -> "ran out of disk space";
+            case HistoryEvent.ROOM_BACK -> "had enough disk space again";
+            case HistoryEvent.SNAPSHOT_FAILED -> "could not take a snapshot";
+            case HistoryEvent.SNAPSHOT_DAMAGED -> "detected that its latest snapshot is corrupt";
+            case HistoryEvent.SNAPSHOT_INSTALLED -> "caught up with a snapshot from the leader";
+            case HistoryEvent.FILES_GONE -> "lost files from its data directory";
+            case HistoryEvent.DATA_DIFFERS -> "detected replica divergence";
+            case HistoryEvent.FENCED -> "was fenced";
+            default -> "reported " + code;
+        };
+    }
+
+    private String particulars() {
+        return switch (code) {
+            case HistoryEvent.STARTED -> part(" with version %s", "version");
+            case HistoryEvent.FAILED, HistoryEvent.NOT_STARTED ->
+                part(": %s", "reason") + part(" (exit %s)", "exit_code");
+            case HistoryEvent.VANISHED -> "true".equals(details.get("rebooted")) ? "" : " (killed or crashed)";
+            case HistoryEvent.LEADER_WON, HistoryEvent.LEADER_LOST -> part(" (term %s)", "term");
+            case HistoryEvent.STOPPED,
+                    HistoryEvent.MEMBER_SILENT,
+                    HistoryEvent.MEMBER_BACK,
+                    HistoryEvent.FILES_GONE,
+                    HistoryEvent.DATA_DIFFERS -> "";
+            case HistoryEvent.ROOM_LOW, HistoryEvent.ROOM_BACK ->
+                size(": %s free", "free_bytes") + size(", below the reserve of %s", "reserve_bytes");
+            case HistoryEvent.FENCED -> part(": %s", "problem");
+            default -> details.isEmpty() ? "" : " " + new TreeMap<>(details);
+        };
+    }
+
+    private String part(String form, String name) {
+        return detail(name).map(value -> form.replace("%s", value)).orElse("");
+    }
+
+    private String size(String form, String name) {
+        return detail(name)
+                .filter(bytes -> bytes.matches("\\d{1,18}"))
+                .map(bytes -> form.replace("%s", HumanSize.of(Long.parseLong(bytes))))
+                .orElse("");
+    }
+}

@@ -1,0 +1,66 @@
+package io.raftkv.ctl.feature.timeline;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.output.Stretch;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.PrometheusOptions;
+import io.raftkv.ctl.service.history.NodePast;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code raftkvctl timeline}. */
+@Command(
+        name = "timeline",
+        description = {
+            "Show the cluster's events in chronological order.",
+            "The timeline includes failures, leader changes, operations, outages, deletions and alerts. Related"
+                    + " events, such as the restarts during an upgrade, are grouped into one line. Use '-o markdown'"
+                    + " to paste the timeline into a postmortem.",
+            "Exits with code 3 if a node or Prometheus could not be queried. Notes at the end of the output"
+                    + " list the missing data."
+        },
+        footer = {
+            "raftkvctl timeline",
+            "raftkvctl timeline --since 2h --all",
+            "raftkvctl timeline --since 'yesterday 23:00' --until 02:00 -o markdown"
+        })
+public final class TimelineCommand extends CtlCommand {
+    private static final Duration USUAL = Duration.ofHours(24);
+
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            description = "Start of the period: " + Stretch.FORMS + " (default: 24h before --until).")
+    private String since;
+
+    @Option(names = "--until", paramLabel = "TIME", description = "End of the period (default: now).")
+    private String until;
+
+    @Option(names = "--all", description = "Disable grouping and show each event, command and request on its own line.")
+    private boolean all;
+
+    @Mixin
+    private PrometheusOptions prometheus;
+
+    @Override
+    protected ExitCode run(Invocation invocation) {
+        Instant now = Instant.now();
+        ZoneId zone = ZoneId.systemDefault();
+        Stretch stretch = Stretch.parse(since, until, USUAL, now, zone);
+        ClusterStatus status = invocation.survey().take();
+        Inquiry inquiry = new Inquiry(invocation, status, stretch, now);
+        Sources sources = inquiry.ask(prometheus.server(invocation));
+        List<Entry> entries = all ? Story.unfolded(sources, stretch) : Story.folded(sources, stretch);
+        invocation.print(
+                new TimelineReport(invocation.context().name(), stretch, zone, sources, inquiry.gaps()).of(entries));
+        boolean whole = inquiry.gaps().stream().allMatch(gap -> gap.reason().equals(NodePast.TOO_OLD));
+        return whole ? ExitCode.OK : ExitCode.PARTIAL;
+    }
+}

@@ -1,0 +1,179 @@
+package io.raftkv.ctl.feature.timeline;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.raftkv.api.history.HistoryResolution;
+import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.Column;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.Stretch;
+import io.raftkv.ctl.base.output.Table;
+import io.raftkv.ctl.base.output.TextStyle;
+import io.raftkv.ctl.service.history.NodePast;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** A story for people and for programs, with notes on what it lacks and on what was corrected. */
+record TimelineReport(String cluster, Stretch stretch, ZoneId zone, Sources sources, List<TimelineGap> gaps) {
+    private static final Duration CLOCKS_APART_MIN = Duration.ofSeconds(1);
+
+    private record Document(
+            String cluster,
+            String since,
+            String until,
+            List<Item> entries,
+            @JsonProperty("clock_ahead_ms") Map<String, Long> clockAheadMillis,
+            List<TimelineGap> missing,
+            List<String> notes) {}
+
+    private record Item(
+            String time,
+            String until,
+            boolean ongoing,
+            String kind,
+            String level,
+            String node,
+            String text,
+            Long amount,
+            int count) {
+        static Item of(Entry entry) {
+            return new Item(
+                    iso(entry.time()),
+                    entry.until() == null || entry.until().equals(entry.time()) ? null : iso(entry.until()),
+                    entry.until() == null,
+                    entry.kind().toString(),
+                    entry.weight().toString(),
+                    entry.node(),
+                    entry.text(),
+                    entry.amount() == 0 ? null : entry.amount(),
+                    entry.count());
+        }
+    }
+
+    Report of(List<Entry> entries) {
+        List<String> notes = notes();
+        Map<String, Long> clocks = new TreeMap<>();
+        sources.hours().stream()
+                .filter(past -> past.missing().isEmpty())
+                .forEach(past -> clocks.put(past.id(), past.clockAhead().toMillis()));
+        List<Item> items = entries.stream().map(Item::of).toList();
+        Report report = Report.of(
+                        "Timeline",
+                        new Document(cluster, iso(stretch.since()), iso(stretch.until()), items, clocks, gaps, notes))
+                .heading(
+                        1,
+                        "Timeline of " + cluster + ", " + minute(stretch.since()) + " to " + minute(stretch.until())
+                                + " " + format("zzz", stretch.until()))
+                .table(table(entries), "No events were recorded in this period.");
+        if (!notes.isEmpty()) {
+            report.line();
+            notes.forEach(report::item);
+        }
+        return report;
+    }
+
+    private Table table(List<Entry> entries) {
+        Instant first = entries.stream().map(Entry::time).reduce(stretch.since(), (a, b) -> a.isBefore(b) ? a : b);
+        Instant last = stretch.until().minusMillis(1);
+        String day = LocalDate.ofInstant(first, zone).equals(LocalDate.ofInstant(last, zone)) ? "" : "MMM dd ";
+        boolean clocksChange =
+                !zone.getRules().getOffset(first).equals(zone.getRules().getOffset(last));
+        Table table = Table.of(
+                Column.left("TIME"),
+                Column.right("DURATION"),
+                Column.left("KIND").wide(),
+                Column.left("EVENT"));
+        for (Entry entry : entries) {
+            String time = format(
+                    day + (entry.grain().isZero() ? "HH:mm:ss" : "HH:mm") + (clocksChange ? " zzz" : ""), entry.time());
+            table.row(time, length(entry), entry.kind(), Cell.of(entry.text(), style(entry)));
+        }
+        return table;
+    }
+
+    private static String length(Entry entry) {
+        if (entry.until() == null) {
+            return "ongoing";
+        }
+        Duration length = Duration.between(entry.time(), entry.until());
+        return length.toSeconds() < 1 ? "" : HumanDuration.of(length);
+    }
+
+    private static TextStyle style(Entry entry) {
+        return switch (entry.weight()) {
+            case ROUTINE -> TextStyle.FAINT;
+            case NOTICE -> TextStyle.PLAIN;
+            case WARNING -> TextStyle.WARNING;
+            case FAILURE -> TextStyle.BAD;
+        };
+    }
+
+    /** What is true of several nodes is said once. */
+    List<String> notes() {
+        Map<String, List<String>> nodesByNote = new LinkedHashMap<>();
+        for (TimelineGap gap : gaps) {
+            String note =
+                    gap.reason().equals(NodePast.TOO_OLD) ? gap.reason() : gap.part() + " missing: " + gap.reason();
+            nodesByNote.computeIfAbsent(note, any -> new ArrayList<>()).add(gap.source());
+        }
+        for (NodePast past : sources.hours()) {
+            for (String note : notesOn(past)) {
+                nodesByNote.computeIfAbsent(note, any -> new ArrayList<>()).add(past.id());
+            }
+        }
+        List<String> notes = new ArrayList<>();
+        nodesByNote.forEach((note, nodes) -> notes.add(String.join(", ", nodes) + ": " + note));
+        Instant border = Sources.minutesSince(sources.now());
+        if (stretch.since().isBefore(border)
+                && sources.hours().stream()
+                        .anyMatch(past -> past.oldest().filter(border::isAfter).isPresent())) {
+            notes.add("before " + minute(border) + ", only hourly totals of requests and deletions are available");
+        }
+        return notes;
+    }
+
+    private List<String> notesOn(NodePast past) {
+        List<String> notes = new ArrayList<>();
+        Duration ahead = past.clockAhead();
+        if (ahead.abs().compareTo(CLOCKS_APART_MIN) >= 0) {
+            notes.add("clock is " + HumanDuration.of(ahead.abs()) + (ahead.isNegative() ? " behind" : " ahead of")
+                    + " the local clock; timestamps have been adjusted");
+        }
+        past.oldest()
+                .map(hour -> beginning(past, hour).minus(ahead))
+                .filter(stretch.since()::isBefore)
+                .ifPresent(time -> notes.add("history begins at " + minute(time)));
+        return notes;
+    }
+
+    /** The first thing that a node remembers is its start. */
+    private static Instant beginning(NodePast past, Instant oldestHour) {
+        return past.events().stream()
+                .map(event -> event.time())
+                .findFirst()
+                .filter(time -> HistoryResolution.HOUR.startOf(time).equals(oldestHour))
+                .orElse(oldestHour);
+    }
+
+    private String minute(Instant time) {
+        return format("uuuu-MM-dd HH:mm", time);
+    }
+
+    private String format(String pattern, Instant time) {
+        return DateTimeFormatter.ofPattern(pattern, Locale.ENGLISH).format(time.atZone(zone));
+    }
+
+    private static String iso(Instant time) {
+        return time.truncatedTo(ChronoUnit.MILLIS).toString();
+    }
+}

@@ -1,0 +1,183 @@
+package io.raftkv.ctl.feature.tls;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.service.credentials.Authority;
+import io.raftkv.ctl.service.credentials.NodeNames;
+import io.raftkv.ctl.service.credentials.TlsDirectory;
+import io.raftkv.tls.CertificateNames;
+import io.raftkv.tls.IssuedCertificate;
+import io.raftkv.tls.PemFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkvctl tls add}. */
+@Command(
+        name = "add",
+        description = {
+            "Issue a node or client certificate from this context's CA.",
+            "The certificate is valid for 825 days. A node's certificate is copied over SSH to"
+                    + " /etc/raftkv/tls on its host, and keeps the host names of the certificate that it"
+                    + " replaces. The node's configuration is not changed."
+        },
+        footer = {
+            "raftkvctl tls add node1 --name kv.example.com",
+            "raftkvctl tls add --client billing --out billing.pem"
+        })
+final class TlsAddCommand extends CtlCommand {
+    @Parameters(paramLabel = "NODE", arity = "0..1", description = "Node ID.")
+    private String node;
+
+    @Option(
+            names = "--name",
+            paramLabel = "HOST",
+            split = ",",
+            description = "Additional host name or IP address for the certificate, such as a load balancer's.")
+    private List<String> more = List.of();
+
+    @Option(
+            names = "--client",
+            paramLabel = "NAME",
+            description = "Issue a client certificate, for nodes that set 'tls.client_auth'. Requires --out.")
+    private String client;
+
+    @Option(
+            names = "--out",
+            paramLabel = "FILE",
+            description = "Write the certificate and key to this new file instead of copying them to the node's"
+                    + " host. The file is readable only by you.")
+    private Path out;
+
+    @Mixin
+    private ChangeOptions change;
+
+    /** @param file with certificate and key */
+    private record Added(String name, String file, String ca, String sha256, long notAfterMs, List<String> names) {
+        static Added of(String name, String file, String ca, IssuedCertificate issued, List<String> names) {
+            return new Added(
+                    name,
+                    file,
+                    ca,
+                    PemFiles.fingerprint(issued.certificate()),
+                    TlsCommand.endMillis(issued.certificate()),
+                    names);
+        }
+
+        Report report() {
+            String hosts = names.isEmpty() ? "" : ", for " + String.join(", ", names);
+            return Report.of("Certificate", this)
+                    .line(name, " has a certificate valid until ", TlsCommand.day(notAfterMs), hosts)
+                    .line("certificate and key: ", file)
+                    .line("CA: ", ca)
+                    .name(name);
+        }
+    }
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        checkUsage();
+        Authority authority = ContextAuthority.load(invocation);
+        return out == null ? onHost(invocation, authority) : inFile(invocation, authority);
+    }
+
+    private void checkUsage() {
+        if ((node == null) == (client == null) || (node == null ? client : node).isBlank()) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "specify either a node or a client",
+                    "raftkvctl tls add NODE, or: raftkvctl tls add --client NAME --out FILE");
+        }
+        if (client != null && (out == null || !more.isEmpty())) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "a client certificate requires --out and cannot have host names",
+                    "raftkvctl tls add --client NAME --out FILE");
+        }
+        for (String host : more) {
+            if (!CertificateNames.isHost(host)) {
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        "'" + host + "' is not a valid host name or IP address",
+                        "use ASCII, without a scheme or port: --name kv.example.com");
+            }
+        }
+        if (out != null && Files.exists(out)) {
+            throw new CtlException(ExitCode.REFUSED, out + " already exists", "specify another file");
+        }
+    }
+
+    private ExitCode inFile(Invocation invocation, Authority authority) throws IOException {
+        String name = node == null ? client : node;
+        List<String> hosts = List.of();
+        if (node != null) {
+            NodeNames names = new NodeNames(node);
+            invocation.context().node(node).ifPresent(names::add);
+            hosts = completed(names);
+        }
+        if (!permitted(invocation, name, hosts, List.of("write certificate and key to " + out))) {
+            return ExitCode.OK;
+        }
+        IssuedCertificate issued = node == null ? authority.forClient(client) : authority.forNode(node, hosts);
+        Authority.write(out, authority.pem(issued));
+        invocation.print(
+                Added.of(name, out.toString(), authority.certificateFile().toString(), issued, hosts)
+                        .report());
+        if (node == null) {
+            invocation.say("this certificate also grants access to any Raft port that trusts this CA, unless the"
+                    + " node sets raft.tls.peer_name: " + Authority.MEMBER);
+        }
+        return ExitCode.OK;
+    }
+
+    private ExitCode onHost(Invocation invocation, Authority authority) throws IOException {
+        TlsDirectory there = new TlsDirectory(invocation.hosts(), NodeArgument.entry(invocation.context(), node));
+        List<String> hosts = completed(there.names(there.configuration(), there.replaced(authority)));
+        Uptake uptake = new Uptake(invocation, there);
+        String file = there.nodeFile().path();
+        String ca = there.caFile().path();
+        List<String> steps = List.of(
+                node + ": add the CA to " + ca + " if it is missing", node + ": write certificate and key to " + file);
+        if (!permitted(invocation, node, hosts, steps)) {
+            return ExitCode.OK;
+        }
+        IssuedCertificate issued = authority.forNode(node, hosts);
+        there.put(authority, issued);
+        invocation.print(Added.of(node, file, ca, issued, hosts).report());
+        if (!uptake.readsTheFile()) {
+            invocation.say(node + " does not report using this file. To enable TLS: raftkvctl access enable");
+            return ExitCode.OK;
+        }
+        Optional<String> obstacle = uptake.await(issued.certificate());
+        obstacle.ifPresentOrElse(invocation::warn, () -> invocation.done(node + " uses the new certificate"));
+        return obstacle.isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
+    }
+
+    private List<String> completed(NodeNames names) {
+        more.forEach(names::add);
+        return names.all();
+    }
+
+    private boolean permitted(Invocation invocation, String name, List<String> hosts, List<String> steps)
+            throws IOException {
+        Plan plan = new Plan(
+                "Issue a certificate for " + name + " in "
+                        + invocation.context().name(),
+                steps,
+                hosts.isEmpty() ? List.of() : List.of("the certificate is valid for " + String.join(", ", hosts)));
+        return new Confirmation(invocation, change).permitsEveryday(plan);
+    }
+}

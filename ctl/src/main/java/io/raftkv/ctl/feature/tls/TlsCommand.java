@@ -1,0 +1,23 @@
+package io.raftkv.ctl.feature.tls;
+
+import io.raftkv.ctl.cli.GroupCommand;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import picocli.CommandLine.Command;
+
+/** {@code raftkvctl tls}. */
+@Command(
+        name = "tls",
+        description = "Issue, renew and show node and client certificates.",
+        subcommands = {TlsInitCommand.class, TlsAddCommand.class, TlsRenewCommand.class, TlsShowCommand.class})
+public final class TlsCommand extends GroupCommand {
+    static LocalDate day(long millis) {
+        return LocalDate.ofInstant(Instant.ofEpochMilli(millis), ZoneId.systemDefault());
+    }
+
+    static long endMillis(X509Certificate certificate) {
+        return certificate.getNotAfter().getTime();
+    }
+}

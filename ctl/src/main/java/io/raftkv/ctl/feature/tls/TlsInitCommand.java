@@ -1,0 +1,157 @@
+package io.raftkv.ctl.feature.tls;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.credentials.Authority;
+import io.raftkv.ctl.service.credentials.Succession;
+import io.raftkv.ctl.service.credentials.TlsDirectory;
+import io.raftkv.tls.CertificateNames;
+import io.raftkv.tls.PemFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code raftkvctl tls init}. */
+@Command(
+        name = "init",
+        description = {
+            "Create a certificate authority (CA) for this context.",
+            "The CA is valid for ten years. Its private key is stored next to the context file and is"
+                    + " never copied to a node. An existing CA is kept."
+        },
+        footer = {"raftkvctl tls init"})
+final class TlsInitCommand extends CtlCommand {
+    @Option(
+            names = "--replace",
+            description = "Replace a CA that has expired or whose key is lost. The nodes are not changed until you"
+                    + " run 'raftkvctl tls renew --new-ca'.")
+    private boolean replace;
+
+    @Mixin
+    private ChangeOptions change;
+
+    private record Made(Path certificate, Path key, String sha256, long notAfterMs, boolean created) {}
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        String context = invocation.context().name();
+        if (invocation.contextStore().contexts().stream()
+                .noneMatch(stored -> stored.name().equals(context))) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "a CA belongs to a context, but no context is selected",
+                    "raftkvctl context add NAME --endpoints URL");
+        }
+        Path directory = ContextAuthority.directory(invocation);
+        if (replace) {
+            replace(invocation, new Succession(directory));
+            return ExitCode.OK;
+        }
+        boolean creates = !Files.exists(directory);
+        Plan plan = new Plan("Create a CA for " + context, List.of("write it to " + directory), List.of());
+        if (!creates || new Confirmation(invocation, change).permitsUnasked(plan)) {
+            Authority authority = creates ? Authority.create(directory, context) : ContextAuthority.load(invocation);
+            invocation.print(report(context, authority, creates));
+        }
+        return ExitCode.OK;
+    }
+
+    private void replace(Invocation invocation, Succession succession) throws IOException {
+        String context = invocation.context().name();
+        List<X509Certificate> known = succession.known();
+        Set<X509Certificate> former = new LinkedHashSet<>(known);
+        former.addAll(signersOfNodes(invocation));
+        if (former.isEmpty()) {
+            throw new CtlException(
+                    ExitCode.NOT_FOUND,
+                    "there is no CA to replace: neither " + succession.directory() + " nor a node has one",
+                    Files.exists(succession.directory())
+                            ? "move that directory away; then: raftkvctl tls init"
+                            : "raftkvctl tls init");
+        }
+        boolean creates = former.size() > known.size() || !isUsable(invocation);
+        if (!creates && succession.former().isEmpty()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "the CA key of " + context + " is not lost, so you can rotate the CA without affecting clients",
+                    Authority.ROTATE_COMMAND);
+        }
+        if (creates) {
+            List<X509Certificate> replaced = List.copyOf(former);
+            if (!new Confirmation(invocation, change).permits(plan(context, succession, replaced))) {
+                return;
+            }
+            Authority.makeDirectory(succession.directory());
+            succession.begin(Authority.successor(context, replaced), replaced, Optional.empty());
+        }
+        invocation.print(report(context, ContextAuthority.load(invocation), creates)
+                .line("the nodes still use the old CA; continue with: ", Authority.ROTATE_COMMAND));
+    }
+
+    /** Where the whole directory is lost, only the nodes still have the certificate of their CA. */
+    private static List<X509Certificate> signersOfNodes(Invocation invocation) {
+        List<X509Certificate> signers = new ArrayList<>();
+        for (NodeEntry node : invocation.context().nodes()) {
+            try {
+                signers.addAll(new TlsDirectory(invocation.hosts(), node).signers());
+            } catch (CtlException e) {
+                invocation.warn("cannot determine which CA " + node.id() + " uses: " + e.getMessage());
+            }
+        }
+        return signers;
+    }
+
+    private static boolean isUsable(Invocation invocation) {
+        try {
+            ContextAuthority.load(invocation);
+            return true;
+        } catch (CtlException lost) {
+            return false;
+        }
+    }
+
+    private static Plan plan(String context, Succession succession, List<X509Certificate> former) {
+        List<String> names = former.stream().map(CertificateNames::issuer).toList();
+        return new Plan(
+                "Create a CA for " + context + " to replace " + String.join(", ", names),
+                List.of("write it to " + succession.directory() + "; ca.pem will contain the old and the new CA"),
+                List.of(
+                        "no node is changed yet, and no key is deleted",
+                        "every client needs the new ca.pem before the nodes can switch to the new CA"));
+    }
+
+    private static Report report(String context, Authority authority, boolean created) {
+        X509Certificate own = authority.own().certificate();
+        Made made = new Made(
+                authority.certificateFile(),
+                authority.directory().resolve(Authority.KEY),
+                PemFiles.fingerprint(own),
+                TlsCommand.endMillis(own),
+                created);
+        return Report.of("Authority", made)
+                .line(
+                        context,
+                        created ? " now has a CA" : " already has a CA",
+                        ", valid until ",
+                        TlsCommand.day(made.notAfterMs()))
+                .line("clients need ", made.certificate())
+                .line("keep ", made.key(), " secret, and store a copy of its directory in a safe place")
+                .name(made.certificate().toString());
+    }
+}

@@ -1,0 +1,191 @@
+package io.raftkv.ctl.feature.tls;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.cluster.AtOnce;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.Table;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.cli.Operations;
+import io.raftkv.ctl.service.credentials.Authority;
+import io.raftkv.ctl.service.credentials.TlsDirectory;
+import io.raftkv.tls.IssuedCertificate;
+import io.raftkv.tls.PemFiles;
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkvctl tls renew}. Old and new certificates take each other, so it can stop anywhere, and be repeated. */
+@Command(
+        name = "renew",
+        description = {
+            "Renew node certificates, or rotate the CA.",
+            "Renewed certificates keep their host names. Renewal needs no restart and also works for"
+                    + " stopped nodes. Exits with code 3 if a node has not confirmed that it uses its new"
+                    + " certificate."
+        },
+        footer = {"raftkvctl tls renew", "raftkvctl tls renew node2", "raftkvctl tls renew --new-ca"})
+final class TlsRenewCommand extends CtlCommand {
+    @Parameters(
+            paramLabel = "NODE",
+            arity = "0..*",
+            description = "Nodes whose certificates to renew (default: all nodes in the context).")
+    private List<String> ids = List.of();
+
+    @Option(
+            names = "--new-ca",
+            description = {
+                "Rotate the CA on a running cluster. A final rolling restart removes the old CA. If clients must"
+                        + " first be updated for the new CA, the command prints instructions and exits with code 3.",
+                "If the command is interrupted, continue with 'raftkvctl op resume' or roll back with 'raftkvctl op"
+                        + " abort'."
+            })
+    private boolean newCa;
+
+    @Option(
+            names = "--clients-ready",
+            description = "With --new-ca, confirm that all clients are updated, and finish the rotation.")
+    private boolean clientsReady;
+
+    @Mixin
+    private ChangeOptions change;
+
+    private record Due(TlsDirectory there, List<String> hosts, Uptake uptake) {
+        String id() {
+            return there.node().id();
+        }
+    }
+
+    /** @param sha256 {@code null}, as is {@code notAfterMs}, if it got none */
+    private record Outcome(String node, String sha256, Long notAfterMs, boolean inUse, String problem) {
+        static Outcome failed(String node, CtlException e) {
+            String remedy = e.remedy().map(text -> ". Remedy: " + text).orElse("");
+            return new Outcome(node, null, null, false, node + " was not renewed: " + e.getMessage() + remedy);
+        }
+    }
+
+    private record Renewal(List<Outcome> nodes) {}
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        if (newCa ? !ids.isEmpty() : clientsReady) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    newCa
+                            ? "--new-ca applies to all nodes, so you cannot select nodes"
+                            : "--clients-ready requires --new-ca",
+                    newCa ? Authority.ROTATE_COMMAND : AuthorityChange.GO_ON);
+        }
+        return newCa ? changeAuthority(invocation) : renew(invocation);
+    }
+
+    private ExitCode changeAuthority(Invocation invocation) throws IOException {
+        CaRotationParameters wanted = new AuthorityPlanner(invocation).plan(clientsReady);
+        AuthorityChange kind = new AuthorityChange(invocation);
+        Procedure procedure = kind.procedure(wanted);
+        Confirmation confirmation = new Confirmation(invocation, change);
+        Plan plan = Plan.of(procedure);
+        if (wanted.reach() == CaRotationStage.END
+                ? confirmation.permitsRolling(plan, wanted.rolling())
+                : confirmation.permits(plan)) {
+            new Operations(invocation).carryOutAndPrint(kind, procedure);
+        }
+        return ExitCode.OK;
+    }
+
+    private ExitCode renew(Invocation invocation) throws IOException {
+        Authority authority = ContextAuthority.load(invocation);
+        List<Due> due = new ArrayList<>();
+        List<Outcome> outcomes = new ArrayList<>();
+        List<NodeEntry> nodes = ids.isEmpty()
+                ? NodeArgument.all(invocation.context())
+                : ids.stream()
+                        .distinct()
+                        .map(id -> NodeArgument.entry(invocation.context(), id))
+                        .toList();
+        for (NodeEntry node : nodes) {
+            try {
+                due.add(examine(invocation, authority, node));
+            } catch (CtlException e) {
+                if (outcomes.size() == nodes.size() - 1) {
+                    outcomes.forEach(other -> invocation.warn(other.problem()));
+                    throw e; // nothing can be done, which is not a part of it
+                }
+                outcomes.add(Outcome.failed(node.id(), e));
+            }
+        }
+        if (!new Confirmation(invocation, change).permitsEveryday(plan(invocation, due, outcomes))) {
+            return ExitCode.OK;
+        }
+        outcomes.addAll(AtOnce.each(due, node -> renew(authority, node)));
+        outcomes.sort(Comparator.comparing(Outcome::node));
+        return conclude(invocation, outcomes);
+    }
+
+    private static Due examine(Invocation invocation, Authority authority, NodeEntry node) {
+        TlsDirectory there = new TlsDirectory(invocation.hosts(), node);
+        Optional<X509Certificate> replaced = there.replaced(authority);
+        if (replaced.isEmpty()) {
+            throw there.lacksCertificate();
+        }
+        return new Due(there, there.names(there.configuration(), replaced).all(), new Uptake(invocation, there));
+    }
+
+    private static Plan plan(Invocation invocation, List<Due> due, List<Outcome> leftOut) {
+        return new Plan(
+                "Renew the certificates of " + invocation.context().name(),
+                due.stream()
+                        .map(node -> node.id() + ": replace "
+                                + node.there().nodeFile().path() + ", for " + String.join(", ", node.hosts()))
+                        .toList(),
+                leftOut.stream().map(Outcome::problem).toList());
+    }
+
+    private static Outcome renew(Authority authority, Due node) {
+        IssuedCertificate issued = authority.forNode(node.id(), node.hosts());
+        try {
+            node.there().put(authority, issued);
+        } catch (CtlException e) {
+            return Outcome.failed(node.id(), e);
+        }
+        Optional<String> obstacle = node.uptake().await(issued.certificate());
+        return new Outcome(
+                node.id(),
+                PemFiles.fingerprint(issued.certificate()),
+                TlsCommand.endMillis(issued.certificate()),
+                obstacle.isEmpty(),
+                obstacle.orElse(null));
+    }
+
+    private static ExitCode conclude(Invocation invocation, List<Outcome> outcomes) {
+        Table table = Table.withHeadings("NODE", "NEW CERTIFICATE", "IN USE");
+        for (Outcome each : outcomes) {
+            table.row(
+                    each.node(),
+                    each.notAfterMs() == null ? "none" : "until " + TlsCommand.day(each.notAfterMs()),
+                    each.inUse() ? "yes" : each.notAfterMs() == null ? "no" : "not confirmed");
+        }
+        invocation.print(Report.of("Renewal", new Renewal(outcomes))
+                .table(table)
+                .names(outcomes.stream()
+                        .filter(Outcome::inUse)
+                        .map(Outcome::node)
+                        .toList()));
+        outcomes.stream().filter(each -> !each.inUse()).forEach(each -> invocation.warn(each.problem()));
+        return outcomes.stream().allMatch(Outcome::inUse) ? ExitCode.OK : ExitCode.PARTIAL;
+    }
+}

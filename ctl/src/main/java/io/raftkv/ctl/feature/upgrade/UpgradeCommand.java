@@ -1,0 +1,251 @@
+package io.raftkv.ctl.feature.upgrade;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.host.AgentPackage;
+import io.raftkv.ctl.base.journal.LockedOperation;
+import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.base.journal.StoredOperation;
+import io.raftkv.ctl.base.output.Column;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.Table;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.FreshBackup;
+import io.raftkv.ctl.cli.GroupCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.Operations;
+import io.raftkv.ctl.cli.RequiredBackup;
+import io.raftkv.ctl.feature.upgrade.UpgradeCommand.UpgradePlanCommand;
+import io.raftkv.ctl.feature.upgrade.UpgradeCommand.UpgradeRollbackCommand;
+import io.raftkv.ctl.feature.upgrade.UpgradeCommand.UpgradeRunCommand;
+import io.raftkv.ctl.service.credentials.DueCertificates;
+import io.raftkv.ctl.service.rolling.RollingChange;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkvctl upgrade}. */
+@Command(
+        name = "upgrade",
+        description = "Plan, run or roll back a rolling upgrade of the agents.",
+        subcommands = {UpgradePlanCommand.class, UpgradeRunCommand.class, UpgradeRollbackCommand.class})
+public final class UpgradeCommand extends GroupCommand {
+    /** Which agents get what. */
+    static final class Subject {
+        @Option(
+                names = "--package",
+                required = true,
+                paramLabel = "FILE",
+                description = "The raftkv-agent to install: a .deb or .rpm package, the agent's single-file"
+                        + " executable (named 'kvstore'), or a directory with the unpacked agent, such as"
+                        + " /usr/lib/raftkv-agent.")
+        private Path file;
+
+        @Parameters(arity = "0..*", paramLabel = "NODE", description = "Nodes to upgrade (default: all members).")
+        private List<String> nodes = List.of();
+
+        AgentPackage agent() throws IOException {
+            return AgentPackage.of(file);
+        }
+    }
+
+    /** {@code raftkvctl upgrade plan}. */
+    @Command(
+            name = "plan",
+            description = {
+                "Check a package on each node and show what an upgrade would do.",
+                "The package is copied to the hosts, but the running agents are not affected. Exits with code 6 if"
+                        + " the checks show that a node cannot run the new version."
+            },
+            footer = {"raftkvctl upgrade plan --package raftkv-agent.deb"})
+    static final class UpgradePlanCommand extends CtlCommand {
+        @Mixin
+        private Subject subject;
+
+        private record NodePlan(List<BinaryReplacement> nodes, Plan plan) {}
+
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            AgentPackage agent = subject.agent();
+            ClusterStatus status = invocation.survey().take();
+            RollingChange rolling = planRestarts(invocation, status, subject.nodes);
+            UpgradePreflightResult findings = new ProgramSurvey(invocation, status).ofPackage(rolling.ids(), agent);
+            Table table =
+                    Table.of(Column.left("NODE"), Column.left("RUNS"), Column.left("WOULD RUN"), Column.left("CHANGE"));
+            findings.exchanges()
+                    .forEach(each -> table.row(
+                            each.node(),
+                            each.running(),
+                            each.version() + " (" + each.revision() + ")",
+                            each.isNeeded() ? "yes" : "no, already installed"));
+            Plan steps = dueCertificates(invocation)
+                    .addedTo(Plan.of(new UpgradeKind(invocation).procedure(rolling, findings)));
+            Report report = Report.of("UpgradePlan", new NodePlan(findings.exchanges(), steps))
+                    .table(table)
+                    .line(steps.title());
+            invocation.print(steps.addTo(report).names(rolling.ids()));
+            return ExitCode.OK;
+        }
+    }
+
+    /** {@code raftkvctl upgrade run}. */
+    @Command(
+            name = "run",
+            description = {
+                "Install another version with a rolling restart.",
+                "Nodes are upgraded one at a time, the leader last. Each node must stay healthy for ten seconds. If"
+                        + " a node fails this check, it is rolled back to its previous version and the upgrade"
+                        + " stops.",
+                "If the command is interrupted, continue with 'raftkvctl op resume' or roll back with 'raftkvctl op"
+                        + " abort'.",
+                "Exits with code 6 if the checks show that a node cannot run the new version, or 12 if a node was"
+                        + " rolled back."
+            },
+            footer = {
+                "raftkvctl upgrade run --package raftkv-agent.deb",
+                "# Upgrade only one node",
+                "raftkvctl upgrade run --package raftkv-agent.deb node3"
+            })
+    static final class UpgradeRunCommand extends CtlCommand {
+        @Mixin
+        private Subject subject;
+
+        @Mixin
+        private FreshBackup backup;
+
+        @Mixin
+        private ChangeOptions change;
+
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            AgentPackage agent = subject.agent();
+            ClusterStatus status = invocation.survey().take();
+            RollingChange rolling = planRestarts(invocation, status, subject.nodes);
+            Optional<RequiredBackup> need = backup.need(invocation, status);
+            UpgradePreflightResult findings = new ProgramSurvey(invocation, status).ofPackage(rolling.ids(), agent);
+            if (findings.exchanges().stream().noneMatch(BinaryReplacement::isNeeded)) {
+                invocation.say("this build is already installed on every node; the nodes are restarted anyway");
+            }
+            return carryOut(invocation, change, rolling, findings, need, Optional.of(dueCertificates(invocation)));
+        }
+    }
+
+    /** {@code raftkvctl upgrade rollback}. */
+    @Command(
+            name = "rollback",
+            description = {
+                "Roll the nodes back to their previous version, one at a time.",
+                "If an upgrade that you started on this machine is unfinished, the command rolls back every node"
+                        + " that the upgrade changed, as 'raftkvctl op abort' does. In that case, NODE arguments are"
+                        + " rejected with exit code 6.",
+                "Exits with code 6 if the previous version cannot read the current data. Version 1.1"
+                        + " cannot read the data once a TTL or a session has been used."
+            },
+            footer = {"raftkvctl upgrade rollback --dry-run", "raftkvctl upgrade rollback"})
+    static final class UpgradeRollbackCommand extends CtlCommand {
+        @Parameters(arity = "0..*", paramLabel = "NODE", description = "Nodes to roll back (default: all members).")
+        private List<String> nodes = List.of();
+
+        @Mixin
+        private ChangeOptions change;
+
+        @Override
+        protected ExitCode run(Invocation invocation) throws IOException {
+            Operations operations = new Operations(invocation);
+            Optional<String> unfinished = unfinished(invocation, operations);
+            if (unfinished.isPresent()) {
+                return abort(invocation, operations, unfinished.get());
+            }
+            ClusterStatus status = invocation.survey().take();
+            RollingChange rolling = planRestarts(invocation, status, nodes);
+            UpgradePreflightResult findings = new ProgramSurvey(invocation, status).ofPrevious(rolling.ids());
+            return carryOut(invocation, change, rolling, findings, Optional.empty(), Optional.empty());
+        }
+
+        private static Optional<String> unfinished(Invocation invocation, Operations operations) throws IOException {
+            return operations.store().list().stream()
+                    .filter(StoredOperation::isUnfinished)
+                    .filter(each -> each.operation()
+                            .filter(operation -> operation.begun().kind().equals(UpgradeKind.NAME)
+                                    && operation
+                                            .begun()
+                                            .context()
+                                            .equals(invocation.context().name()))
+                            .isPresent())
+                    .map(StoredOperation::id)
+                    .findFirst();
+        }
+
+        private ExitCode abort(Invocation invocation, Operations operations, String id) throws IOException {
+            if (!nodes.isEmpty()) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        "the upgrade " + id + " is not finished, and can only be rolled back as a whole",
+                        "raftkvctl upgrade rollback, or continue the upgrade: raftkvctl op resume " + id);
+            }
+            UpgradeKind kind = new UpgradeKind(invocation);
+            try (LockedOperation open = operations.store().open(id, invocation::warn)) {
+                kind.requireWayBack(open.operation());
+                Plan plan = new Plan(
+                        "Roll back " + id + ": " + open.operation().begun().title(),
+                        List.of("reinstall the previous version on each upgraded node, in reverse order"),
+                        List.of());
+                if (!new Confirmation(invocation, change).permits(plan)) {
+                    return ExitCode.OK;
+                }
+                Operation ended = operations.abort(kind, open);
+                invocation.done("operation " + id + " was rolled back");
+                return ended.notUndone().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
+            }
+        }
+    }
+
+    private static ExitCode carryOut(
+            Invocation invocation,
+            ChangeOptions change,
+            RollingChange rolling,
+            UpgradePreflightResult findings,
+            Optional<RequiredBackup> backup,
+            Optional<DueCertificates> certificates)
+            throws IOException {
+        UpgradeKind kind = new UpgradeKind(invocation);
+        Procedure procedure = kind.procedure(rolling, findings);
+        Plan own = backup.map(need -> need.before(Plan.of(procedure))).orElseGet(() -> Plan.of(procedure));
+        Plan plan = certificates.map(due -> due.addedTo(own)).orElse(own);
+        if (!new Confirmation(invocation, change).permitsRolling(plan, rolling)) {
+            return ExitCode.OK;
+        }
+        if (backup.isPresent()) {
+            backup.get().make(invocation);
+        }
+        certificates.ifPresent(DueCertificates::renew);
+        new Operations(invocation).carryOutAndPrint(kind, procedure);
+        return ExitCode.OK;
+    }
+
+    private static RollingChange planRestarts(Invocation invocation, ClusterStatus status, List<String> only) {
+        List<String> ids = RollingChange.chosen(invocation.context().name(), invocation.output(), status, only);
+        return RollingChange.plan(
+                invocation.context().name(),
+                invocation.cluster(),
+                invocation.client(),
+                invocation::hasToken,
+                status,
+                ids);
+    }
+
+    private static DueCertificates dueCertificates(Invocation invocation) {
+        return DueCertificates.of(
+                invocation::contextStore, invocation.hosts(), invocation.output(), invocation.context());
+    }
+}

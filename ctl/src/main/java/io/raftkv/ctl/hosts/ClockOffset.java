@@ -1,7 +1,0 @@
-package io.raftkv.ctl.hosts;
-
-/**
- * @param millis how far it is ahead
- * @param errorMillis how wrong that may be, because asking took time
- */
-public record ClockOffset(long millis, long errorMillis) {}

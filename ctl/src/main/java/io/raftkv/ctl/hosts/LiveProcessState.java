@@ -1,7 +1,0 @@
-package io.raftkv.ctl.hosts;
-
-/** What {@code proc(5)} says of a process that is still there. */
-public enum LiveProcessState {
-    RUNNING,
-    STOPPED_BY_SIGNAL
-}

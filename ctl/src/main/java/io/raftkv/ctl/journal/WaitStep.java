@@ -1,9 +1,0 @@
-package io.raftkv.ctl.journal;
-
-/** A step that only waits for its proof: it has nothing to take back. */
-public interface WaitStep extends Step {
-    @Override
-    default UndoResult undo(ProgressListener listener) {
-        return UndoResult.UNDONE;
-    }
-}

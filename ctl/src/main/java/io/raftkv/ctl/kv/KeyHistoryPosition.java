@@ -1,4 +1,0 @@
-package io.raftkv.ctl.kv;
-
-/** Up to where the history was read. */
-record KeyHistoryPosition(long epoch, long index, long stampMillis) {}

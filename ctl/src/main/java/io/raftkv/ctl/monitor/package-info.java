@@ -1,5 +1,0 @@
-/**
- * Prometheus and Grafana for a cluster. {@link io.raftkv.ctl.monitor.MonitoringFiles} are those of {@code
- * packaging/monitoring}, with the targets that the context names.
- */
-package io.raftkv.ctl.monitor;

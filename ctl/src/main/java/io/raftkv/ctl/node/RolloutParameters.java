@@ -1,6 +1,0 @@
-package io.raftkv.ctl.node;
-
-/** The journaled parameters of a {@link FileRollout}. Each operation kind defines its own JSON format. */
-public interface RolloutParameters {
-    RollingChange rolling();
-}

@@ -1,9 +1,0 @@
-/**
- * Single nodes: listed, described, drained, stopped, started, and changed one after another while the cluster serves.
- *
- * <p>{@link io.raftkv.ctl.node.RollingChange} makes the steps of an operation: a restart, another program, another
- * configuration; what is different is a {@link io.raftkv.ctl.node.NodeEdit}. {@link io.raftkv.ctl.node.NodeDrain} hands
- * leadership over and waits for the requests under way, {@link io.raftkv.ctl.node.QuorumGate} says whether the cluster can
- * do without a node. What a node did since the operation began is told by its boot id, and remembered nowhere else.
- */
-package io.raftkv.ctl.node;

@@ -1,7 +1,0 @@
-package io.raftkv.ctl.output;
-
-public enum Verbosity {
-    QUIET,
-    NORMAL,
-    VERBOSE
-}

@@ -1,4 +1,0 @@
-package io.raftkv.ctl.repository;
-
-/** The mark of a backup being made, or of one whose maker died. */
-record IncomingBackupMarker(BackupId id, RepositoryLockHolder maker, boolean stale) {}

@@ -1,4 +1,0 @@
-package io.raftkv.ctl.repository;
-
-/** @param backup id of the backup that was restored */
-public record RecordedDrill(String backup, BackupCheckResult outcome) {}

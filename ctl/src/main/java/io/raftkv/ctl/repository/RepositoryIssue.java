@@ -1,4 +1,0 @@
-package io.raftkv.ctl.repository;
-
-/** @param name of the backup, or of the file that is none */
-public record RepositoryIssue(RepositoryIssueKind kind, String name) {}

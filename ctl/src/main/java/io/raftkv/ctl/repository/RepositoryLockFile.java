@@ -1,6 +1,0 @@
-package io.raftkv.ctl.repository;
-
-import java.time.Instant;
-
-/** Someone who holds a lock, and the name of its file. */
-public record RepositoryLockFile(String name, RepositoryLockHolder holder, Instant lastSeen, boolean stale) {}

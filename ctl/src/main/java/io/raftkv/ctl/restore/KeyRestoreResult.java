@@ -1,8 +1,0 @@
-package io.raftkv.ctl.restore;
-
-/**
- * What became of the changes.
- *
- * @param leftAlone keys that somebody has changed since they were compared
- */
-record KeyRestoreResult(long count, KeyListPreview leftAlone) {}

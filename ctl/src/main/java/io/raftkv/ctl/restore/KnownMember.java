@@ -1,4 +1,0 @@
-package io.raftkv.ctl.restore;
-
-/** @param name its id; the address where no record names it */
-record KnownMember(String name, boolean voter) {}

@@ -1,3 +1,0 @@
-package io.raftkv.ctl.restore;
-
-record RestoredLock(String key, long revision, String session, String sessionName) {}

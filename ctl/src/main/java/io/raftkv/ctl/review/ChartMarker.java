@@ -1,6 +1,0 @@
-package io.raftkv.ctl.review;
-
-import java.time.Instant;
-
-/** An event, shown above the lines. */
-record ChartMarker(Instant time, boolean trouble, String words) {}

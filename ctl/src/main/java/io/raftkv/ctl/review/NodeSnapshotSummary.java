@@ -1,7 +1,0 @@
-package io.raftkv.ctl.review;
-
-import java.time.Instant;
-import java.util.Optional;
-
-/** @param logEntries since the newest snapshot */
-record NodeSnapshotSummary(String node, Optional<Instant> newest, long logEntries) {}

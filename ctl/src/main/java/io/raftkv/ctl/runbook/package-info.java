@@ -1,2 +1,0 @@
-/** The pages of {@code runbooks/}, for a terminal. The build puts them into the jar. */
-package io.raftkv.ctl.runbook;

@@ -1,0 +1,70 @@
+package io.raftkv.ctl.service.audit;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.access.AuditEntry;
+import io.raftkv.api.access.AuditResponse;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.cluster.AgentLocator;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.output.CtlException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** The trails of a cluster's agents, asked for page by page. */
+public final class NodeAuditLogReader {
+    private static final int PAGE = 500;
+
+    private static final Duration PER_NODE = Duration.ofSeconds(10);
+
+    private NodeAuditLogReader() {}
+
+    /**
+     * @param until exclusive; {@code null} for no end
+     * @throws io.raftkv.ctl.base.output.CtlException when the node is down, or does not answer
+     */
+    public static List<AuditEntry> read(
+            AgentLocator agents,
+            Duration timeout,
+            ClusterStatus status,
+            NodeStatus node,
+            Instant since,
+            Instant until,
+            int limit) {
+        if (!node.isUp() || node.http() == null) {
+            throw new CtlException(ExitCode.FAILURE, "it is down");
+        }
+        Duration patience = timeout.compareTo(PER_NODE) < 0 ? timeout : PER_NODE;
+        return read(agents.agentOf(status, node).withTimeout(patience), since, until, limit);
+    }
+
+    /**
+     * @param agent one node of the cluster
+     * @param limit entries at most, the newest
+     * @throws io.raftkv.ctl.base.output.CtlException when it does not answer
+     */
+    public static List<AuditEntry> read(AgentClient agent, Instant since, int limit) {
+        return read(agent, since, null, limit);
+    }
+
+    private static List<AuditEntry> read(AgentClient agent, Instant since, Instant end, int limit) {
+        Set<AuditEntry> found = new LinkedHashSet<>();
+        Instant until = end;
+        while (true) {
+            AuditResponse page = agent.audit(since, until, Math.min(PAGE, limit));
+            boolean news = found.addAll(page.entries());
+            if (!page.more() || !news || found.size() >= limit) {
+                break;
+            }
+            // Entries of one millisecond may lie on both sides of a page's end: that one is asked for again.
+            until = Instant.parse(page.entries().get(page.entries().size() - 1).time())
+                    .plusMillis(1);
+        }
+        List<AuditEntry> entries = new ArrayList<>(found);
+        return entries.subList(0, Math.min(limit, entries.size()));
+    }
+}

@@ -1,0 +1,51 @@
+package io.raftkv.ctl.service.audit;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.raftkv.api.Json;
+import io.raftkv.audit.AuditFiles;
+import io.raftkv.audit.AuditReader;
+import io.raftkv.ctl.base.context.StateDirectory;
+import java.io.IOException;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** The trail of one user on this machine: {@code $XDG_STATE_HOME/raftkvctl/audit/}. */
+public final class UserAuditLog {
+    private static final long SIZE_BYTES_MAX = 1 << 20;
+    private static final int FILES_MAX = 20;
+
+    private final AuditFiles files;
+
+    private UserAuditLog(AuditFiles files) {
+        this.files = files;
+    }
+
+    public static UserAuditLog of(Map<String, String> environment) {
+        return new UserAuditLog(
+                new AuditFiles(StateDirectory.of(environment).resolve("audit"), SIZE_BYTES_MAX, FILES_MAX));
+    }
+
+    void append(CommandAuditEntry entry) throws IOException {
+        files.append(Json.text(entry));
+    }
+
+    /** Entries from {@code since} on, the newest first; lines that cannot be read are passed over. */
+    public List<CommandAuditEntry> since(Instant since) throws IOException {
+        List<CommandAuditEntry> entries = new ArrayList<>();
+        AuditReader.newestFirst(files, line -> {
+            try {
+                CommandAuditEntry entry = Json.mapper().readValue(line, CommandAuditEntry.class);
+                if (!Instant.parse(entry.time()).isBefore(since)) {
+                    entries.add(entry);
+                }
+            } catch (JsonProcessingException | DateTimeException | NullPointerException torn) {
+                return true;
+            }
+            return true;
+        });
+        return entries;
+    }
+}

@@ -1,0 +1,232 @@
+package io.raftkv.ctl.service.config;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.config.ConfigFile;
+import io.raftkv.config.EffectiveSetting;
+import io.raftkv.ctl.base.output.CtlException;
+import java.io.StringReader;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.yaml.snakeyaml.DumperOptions.FlowStyle;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.Mark;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+
+/**
+ * A change to some keys in the text of an agent's configuration. Every other line stays as it is, with its comments.
+ *
+ * @param key as in {@code cache.max_size}
+ * @param value as the operator wrote it; {@code null} to take the key out, so that its default counts
+ */
+public record ConfigEdit(String key, String value) {
+    private static final int INDENT = 2;
+
+    public String words() {
+        return value == null ? "unset " + key : "set " + key + "=" + value;
+    }
+
+    /**
+     * @param name of the file, for messages
+     * @throws CtlException when an agent would not start with the result, or this cannot change such a text
+     */
+    public static String apply(String name, String text, List<ConfigEdit> edits) {
+        String changed = text;
+        try {
+            for (ConfigEdit edit : edits) {
+                changed = edit.apply(changed);
+            }
+        } catch (YAMLException | IndexOutOfBoundsException e) {
+            throw new CtlException(ExitCode.USAGE, name + " is not valid YAML: " + e.getMessage(), null, e);
+        }
+        requireOnlyThat(name, text, changed, edits);
+        return changed;
+    }
+
+    private String apply(String text) {
+        List<String> lines = new ArrayList<>(Arrays.asList(text.split("\n", -1)));
+        List<String> path = List.of(key.split("\\."));
+        Optional<MappingNode> root = Optional.ofNullable(new Yaml().compose(new StringReader(text)))
+                .filter(MappingNode.class::isInstance)
+                .map(MappingNode.class::cast);
+        MappingNode parent = root.orElse(null);
+        int depth = 0;
+        while (parent != null) {
+            Optional<NodeTuple> entry = entry(parent, path.get(depth));
+            if (entry.isEmpty()) {
+                break;
+            }
+            Node found = entry.get().getValueNode();
+            if (depth == path.size() - 1) {
+                exchange(lines, entry.get());
+                return String.join("\n", lines);
+            }
+            if (!(found instanceof MappingNode next) || next.getValue().isEmpty()) {
+                if (value != null) {
+                    int line = entry.get().getKeyNode().getStartMark().getLine();
+                    lines.set(line, lines.get(line).replaceFirst(":.*$", ":"));
+                    insert(lines, line + 1, column(entry.get()) + INDENT, path.subList(depth + 1, path.size()));
+                }
+                return String.join("\n", lines);
+            }
+            if (next.getFlowStyle() == FlowStyle.FLOW && needsLines(next, path.subList(depth + 1, path.size()))) {
+                return apply(asBlock(text, entry.get(), next));
+            }
+            parent = next;
+            depth++;
+        }
+        if (value != null) {
+            boolean atTop = parent == null || depth == 0;
+            int line = atTop ? end(lines) : lastLine(parent) + 1;
+            int column = atTop ? 0 : column(parent.getValue().get(0));
+            insert(lines, line, column, path.subList(depth, path.size()));
+        }
+        return String.join("\n", lines);
+    }
+
+    /** Whether a key has to be added or taken out there, and not only its value changed. */
+    private boolean needsLines(MappingNode section, List<String> path) {
+        Optional<Node> found = Optional.of(section);
+        for (String name : path) {
+            found = found.filter(MappingNode.class::isInstance)
+                    .flatMap(mapping -> entry((MappingNode) mapping, name))
+                    .map(NodeTuple::getValueNode);
+        }
+        return found.isPresent() == (value == null);
+    }
+
+    /** A section in braces, written with a line for each key. */
+    private static String asBlock(String text, NodeTuple section, MappingNode inBraces) {
+        StringBuilder block = new StringBuilder(
+                text.substring(0, offset(text, inBraces.getStartMark())).stripTrailing());
+        for (NodeTuple each : inBraces.getValue()) {
+            block.append('\n')
+                    .append(" ".repeat(column(section) + INDENT))
+                    .append(
+                            text,
+                            offset(text, each.getKeyNode().getStartMark()),
+                            offset(text, each.getValueNode().getEndMark()));
+        }
+        return block + text.substring(offset(text, inBraces.getEndMark()));
+    }
+
+    private static int offset(String text, Mark mark) {
+        return text.offsetByCodePoints(0, mark.getIndex());
+    }
+
+    private static Optional<NodeTuple> entry(MappingNode mapping, String name) {
+        return mapping.getValue().stream()
+                .filter(each -> each.getKeyNode() instanceof ScalarNode scalar
+                        && scalar.getValue().equals(name))
+                .findFirst();
+    }
+
+    private static int column(NodeTuple entry) {
+        return entry.getKeyNode().getStartMark().getColumn();
+    }
+
+    /** Before the empty line that ends a text. */
+    private static int end(List<String> lines) {
+        boolean closed = lines.get(lines.size() - 1).isEmpty();
+        return closed ? lines.size() - 1 : lines.size();
+    }
+
+    /** Of a block without the comments behind it, which the parser counts in. */
+    private static int lastLine(Node node) {
+        if (node instanceof MappingNode mapping
+                && mapping.getFlowStyle() == FlowStyle.BLOCK
+                && !mapping.getValue().isEmpty()) {
+            List<NodeTuple> entries = mapping.getValue();
+            NodeTuple last = entries.get(entries.size() - 1);
+            return Math.max(last.getKeyNode().getStartMark().getLine(), lastLine(last.getValueNode()));
+        }
+        if (node instanceof SequenceNode list && list.getFlowStyle() == FlowStyle.BLOCK) {
+            return lastLine(list.getValue().get(list.getValue().size() - 1));
+        }
+        return node.getEndMark().getLine();
+    }
+
+    private void exchange(List<String> lines, NodeTuple entry) {
+        Node old = entry.getValueNode();
+        int first = entry.getKeyNode().getStartMark().getLine();
+        if (value == null) {
+            lines.subList(first, Math.max(first, lastLine(old)) + 1).clear();
+            return;
+        }
+        String line = lines.get(first);
+        boolean empty = old.getStartMark().getIndex() == old.getEndMark().getIndex();
+        boolean here = old.getStartMark().getLine() == first && old.getEndMark().getLine() == first;
+        if (here && !empty) {
+            lines.set(
+                    first,
+                    line.substring(0, old.getStartMark().getColumn())
+                            + scalar()
+                            + line.substring(old.getEndMark().getColumn()));
+            return;
+        }
+        lines.subList(first + 1, Math.max(first, lastLine(old)) + 1).clear();
+        lines.set(first, " ".repeat(column(entry)) + key.substring(key.lastIndexOf('.') + 1) + ": " + scalar());
+    }
+
+    private void insert(List<String> lines, int at, int column, List<String> path) {
+        int line = at;
+        int indent = column;
+        for (String name : path.subList(0, path.size() - 1)) {
+            lines.add(line++, " ".repeat(indent) + name + ":");
+            indent += INDENT;
+        }
+        lines.add(line, " ".repeat(indent) + path.get(path.size() - 1) + ": " + scalar());
+    }
+
+    /** Plain where it reads the same, else in quotes. */
+    private String scalar() {
+        try {
+            Node plain = new Yaml().compose(new StringReader("key: " + value));
+            if (plain instanceof MappingNode mapping
+                    && mapping.getValue().size() == 1
+                    && mapping.getValue().get(0).getValueNode() instanceof ScalarNode scalar
+                    && scalar.getValue().equals(value)) {
+                return value;
+            }
+        } catch (YAMLException notPlain) {
+            // then in quotes
+        }
+        return "'" + value.replace("'", "''") + "'";
+    }
+
+    /** Whatever the layout was, the agent's own reader has the last word. */
+    private static void requireOnlyThat(String name, String text, String changed, List<ConfigEdit> edits) {
+        ConfigFile after = read(name, changed);
+        if (!after.problems().isEmpty()) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "an agent would not start with this change: "
+                            + after.problems().get(0));
+        }
+        Map<String, EffectiveSetting> before = new HashMap<>();
+        read(name, text).settings().forEach(setting -> before.put(setting.key(), setting));
+        for (EffectiveSetting setting : after.settings()) {
+            boolean meant = edits.stream().anyMatch(edit -> edit.key().equals(setting.key()));
+            boolean same = before.get(setting.key()).value().equals(setting.value());
+            if (!meant && !same) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        name + " cannot be edited automatically because of its YAML structure: " + setting.key()
+                                + " would change, too",
+                        "edit the file manually, then: raftkvctl node restart --all");
+            }
+        }
+    }
+
+    private static ConfigFile read(String name, String text) {
+        return ConfigFile.read(name, new StringReader(text));
+    }
+}

@@ -1,0 +1,2 @@
+/** Reads, compares and edits node configurations. */
+package io.raftkv.ctl.service.config;

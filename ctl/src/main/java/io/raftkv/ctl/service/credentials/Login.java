@@ -1,0 +1,159 @@
+package io.raftkv.ctl.service.credentials;
+
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Role;
+import io.raftkv.api.access.CreateTokenRequest;
+import io.raftkv.api.access.Grant;
+import io.raftkv.api.access.RotateTokenRequest;
+import io.raftkv.api.access.StoredToken;
+import io.raftkv.api.access.TokenSecret;
+import io.raftkv.api.access.WhoAmIResponse;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.AgentException;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.context.SecretFile;
+import io.raftkv.ctl.base.host.Hosts;
+import io.raftkv.ctl.base.host.Software;
+import io.raftkv.ctl.base.journal.Operator;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Output;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Gives the context of an invocation a token, and stores it there together with the files for TLS that were given. */
+public final class Login {
+    private static final Duration PERSONAL = Duration.ofDays(30);
+    /** Of the JWT, which is all there is while no leader can store a token. */
+    private static final Duration MEANWHILE = Duration.ofHours(12);
+
+    private static final Set<ErrorCode> NO_TOKENS_NOW =
+            Set.of(ErrorCode.NO_LEADER, ErrorCode.NOT_READY, ErrorCode.CONFLICT);
+    private static final List<Grant> ADMIN = List.of(Grant.of(Role.ADMIN));
+    private static final int NAME_CHARS_MAX = 64;
+
+    private final SelectedContext selected;
+    private final Hosts hosts;
+    private final Output output;
+    private final Supplier<Duration> timeout;
+    private final Map<String, String> environment;
+
+    /** @throws CtlException if the context is in no file */
+    public Login(
+            SelectedContext selected,
+            Hosts hosts,
+            Output output,
+            Supplier<Duration> timeout,
+            Map<String, String> environment) {
+        this.selected = selected;
+        this.hosts = hosts;
+        this.output = output;
+        this.timeout = timeout;
+        this.environment = environment;
+        selected.stored();
+    }
+
+    /** Where the token is kept. */
+    public Path file() {
+        return selected.store()
+                .writable()
+                .path()
+                .toAbsolutePath()
+                .resolveSibling("tokens")
+                .resolve(selected.current().name());
+    }
+
+    /** @return who the cluster takes its holder for; if that is anybody, nothing was stored */
+    public WhoAmIResponse with(String token) throws IOException {
+        return store(token, false);
+    }
+
+    /**
+     * The same with an administrator's token, which root on the host of that node vouches for. If that node has TLS, the context
+     * learns of it first.
+     */
+    public WhoAmIResponse throughHostOf(NodeEntry node) throws IOException {
+        new ContextTls(selected, hosts, output, timeout).follow(node);
+        return store(signedOnHost(selected.current().node(node.id()).orElse(node)), true);
+    }
+
+    private WhoAmIResponse store(String token, boolean exchange) throws IOException {
+        try (AgentClient agents = AgentClient.of(selected.current(), Optional.of(token), timeout.get())) {
+            WhoAmIResponse who = agents.whoAmI();
+            if (who.isAnybody()) {
+                return who;
+            }
+            Path file = file();
+            Files.createDirectories(file.getParent());
+            Optional<WhoAmIResponse> personal = exchange ? storePersonal(agents, who.name(), file) : Optional.empty();
+            if (personal.isEmpty()) {
+                try (SecretFile secret = SecretFile.prepare(file, token)) {
+                    secret.putInPlace();
+                }
+            }
+            selected.store()
+                    .writable()
+                    .with(selected.stored()
+                            .withTokenFile(file)
+                            .withTls(selected.current().tls().absolute()))
+                    .save();
+            return personal.orElse(who);
+        }
+    }
+
+    private String signedOnHost(NodeEntry node) {
+        Software agent = hosts.service(node).software();
+        Operator self = Operator.of(environment);
+        String name = ((self.sudoUser() == null ? self.user() : self.sudoUser()) + "@" + self.host())
+                .replaceAll("[^A-Za-z0-9._@-]", "_")
+                .replaceFirst("^[^A-Za-z0-9]+", "");
+        return agent.signToken(name.substring(0, Math.min(name.length(), NAME_CHARS_MAX)), MEANWHILE);
+    }
+
+    /**
+     * Exchanges the JWT for a token that is listed, and can be revoked by itself. An earlier one of this name ends.
+     *
+     * @return empty if the cluster cannot store tokens now
+     */
+    private Optional<WhoAmIResponse> storePersonal(AgentClient agents, String name, Path file) throws IOException {
+        String secret = TokenSecret.random();
+        String hash = TokenSecret.hash(secret);
+        long end = Instant.now().plus(PERSONAL).toEpochMilli();
+        List<StoredToken> administrators = agents.tokens(false).tokens().stream()
+                .filter(token -> token.grants().containsAll(ADMIN))
+                .toList();
+        boolean known = administrators.stream().anyMatch(token -> token.name().equals(name));
+        try (SecretFile next = SecretFile.prepare(file, secret)) {
+            Spread.of(
+                    selected.current(),
+                    agents,
+                    () -> known
+                            ? agents.rotateToken(new RotateTokenRequest(name, hash, 0L, end))
+                            : agents.createToken(new CreateTokenRequest(name, hash, ADMIN, end)));
+            next.putInPlace();
+        } catch (AgentException e) {
+            if (!NO_TOKENS_NOW.contains(e.errorCode())) {
+                throw e;
+            }
+            output.warn("using a JWT that is valid for " + MEANWHILE.toHours()
+                    + " hours, because the cluster cannot store a token now: " + e.getMessage());
+            return Optional.empty();
+        }
+        List<String> others = administrators.stream()
+                .map(StoredToken::name)
+                .filter(other -> !other.equals(name))
+                .toList();
+        if (!others.isEmpty()) {
+            output.say("other administrators: " + String.join(", ", others)
+                    + ". If one of these tokens is lost: raftkvctl token revoke NAME");
+        }
+        return Optional.of(new WhoAmIResponse(name, "token", ADMIN, end, false));
+    }
+}

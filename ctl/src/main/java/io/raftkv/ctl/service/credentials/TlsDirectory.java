@@ -1,0 +1,213 @@
+package io.raftkv.ctl.service.credentials;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.config.ConfigFile;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.Host;
+import io.raftkv.ctl.base.host.HostCommand;
+import io.raftkv.ctl.base.host.Hosts;
+import io.raftkv.ctl.base.host.RemoteFile;
+import io.raftkv.ctl.base.host.RemoteFilePermissions;
+import io.raftkv.ctl.base.host.Service;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.tls.CertificateChain;
+import io.raftkv.tls.CertificateNames;
+import io.raftkv.tls.IssuedCertificate;
+import io.raftkv.tls.PemFiles;
+import io.raftkv.util.ProblemWords;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * {@code tls/} beside the configuration of a node, on its host. {@code node.pem} has certificate and key, so that both are
+ * exchanged at the same moment; {@code ca.pem} has whom the node trusts. No agent has to run for any of this.
+ */
+public final class TlsDirectory {
+    private static final List<String> ADDRESSES =
+            List.of("server.advertise_http", "server.http_addr", "raft.advertise_addr", "raft.raft_addr");
+    private static final String MAKE = "[ -d \"$1\" ] || { mkdir -m 755 -- \"$1\" && sync -- \"$1/..\"; }";
+
+    private final Hosts hosts;
+    private final NodeEntry node;
+    private final Host host;
+    private final boolean playground;
+    private final Path home;
+
+    public TlsDirectory(Hosts hosts, NodeEntry node) {
+        this.hosts = hosts;
+        this.node = node;
+        this.host = hosts.host(node);
+        this.home = hosts.service(node).settingsDirectory();
+        this.playground = !home.equals(Service.PACKAGED_SETTINGS);
+    }
+
+    public NodeEntry node() {
+        return node;
+    }
+
+    public RemoteFile nodeFile() {
+        return file("tls/node.pem");
+    }
+
+    public RemoteFile caFile() {
+        return file("tls/" + Authority.CERTIFICATE);
+    }
+
+    /** @param path absolute, or from the directory of the configuration */
+    public RemoteFile file(String path) {
+        return new RemoteFile(host, home.resolve(path).toString());
+    }
+
+    /** What its file says; that of no file has the defaults. */
+    public ConfigFile configuration() {
+        RemoteFile file = file("config.yaml");
+        return ConfigFile.read(file.path(), file.bytesIfAny().orElse(new byte[0]));
+    }
+
+    /** @return empty where there is no such file */
+    public List<X509Certificate> certificates(RemoteFile file) {
+        Optional<byte[]> saved = file.bytesIfAny();
+        try {
+            return saved.isEmpty() ? List.of() : PemFiles.certificates(Path.of(file.path()), saved.get());
+        } catch (IOException e) {
+            throw new CtlException(ExitCode.REFUSED, node.id() + ": " + ProblemWords.of(e), setAside(file), e);
+        }
+    }
+
+    /** The certificate of the node itself. */
+    public Optional<X509Certificate> own() {
+        return chain(nodeFile()).map(CertificateChain::leaf);
+    }
+
+    /** Returns the chain in a certificate file, or nothing if the file does not exist. */
+    public Optional<CertificateChain> chain(RemoteFile file) {
+        List<X509Certificate> unsorted = certificates(file);
+        return unsorted.isEmpty() ? Optional.empty() : Optional.of(CertificateChain.of(unsorted));
+    }
+
+    public boolean trusts(X509Certificate authority) {
+        return certificates(caFile()).contains(authority);
+    }
+
+    /**
+     * The certificate that a new one would replace.
+     *
+     * @throws CtlException if another CA has signed it: the other members may trust only that one
+     */
+    public Optional<X509Certificate> replaced(Authority authority) {
+        Optional<X509Certificate> own = own();
+        if (own.isPresent() && !authority.hasSigned(own.get())) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    node.id() + ": " + nodeFile().path() + " is signed by " + CertificateNames.issuer(own.get())
+                            + ", which is not the CA in " + authority.directory(),
+                    signers().stream().anyMatch(new Succession(authority.directory()).known()::contains)
+                            ? "continue the CA rotation: " + Authority.ROTATE_COMMAND
+                            : "renew it with the CA that issued it, or switch to a new CA: raftkvctl tls"
+                                    + " init --replace");
+        }
+        return own;
+    }
+
+    private String setAside(RemoteFile file) {
+        return hosts.byHand(node, "mv " + file.path() + " " + file.path() + ".damaged") + "; then: raftkvctl tls add "
+                + node.id();
+    }
+
+    /** By which the node is known, and all that it had so far. */
+    public NodeNames names(ConfigFile configuration, Optional<X509Certificate> replaced) {
+        NodeNames names = new NodeNames(node.id()).add(node);
+        ADDRESSES.forEach(key -> configuration.value(key).ifPresent(names::addHostOf));
+        // A node that advertises no address goes by this name.
+        names.add(host.require(HostCommand.of("uname", "-n")).text().strip());
+        try {
+            if (replaced.isPresent()) {
+                CertificateNames.of(replaced.get()).names().forEach(names::add);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return names;
+    }
+
+    /** The CA comes first, and beside those that the node trusts already: without it, the agent refuses the certificate. */
+    public void put(Authority authority, IssuedCertificate issued) {
+        RemoteFilePermissions rights = rights();
+        trust(List.of(authority.own().certificate()));
+        write(nodeFile(), authority.pem(issued), rights);
+    }
+
+    /** Beside those that it trusts already. */
+    public void trust(List<X509Certificate> authorities) {
+        List<X509Certificate> before = certificates(caFile());
+        if (!before.containsAll(authorities)) {
+            trustOnly(Stream.concat(before.stream(), authorities.stream()).distinct());
+        }
+    }
+
+    public void distrust(Predicate<X509Certificate> which) {
+        List<X509Certificate> before = certificates(caFile());
+        if (before.stream().anyMatch(which)) {
+            trustOnly(before.stream().filter(which.negate()));
+        }
+    }
+
+    private void trustOnly(Stream<X509Certificate> authorities) {
+        write(caFile(), Authority.text(authorities.toList()), readable(rights()));
+    }
+
+    /** The certificates of {@code ca.pem}, and nothing else that may stand in it. */
+    String trusted() {
+        return Authority.text(certificates(caFile()));
+    }
+
+    /** Those of {@code ca.pem} by which the node's own certificate is trusted. */
+    public List<X509Certificate> signers() {
+        List<X509Certificate> chain = certificates(nodeFile());
+        return certificates(caFile()).stream()
+                .filter(each -> chain.stream().anyMatch(link -> PemFiles.isSigned(link, List.of(each))))
+                .toList();
+    }
+
+    public CtlException lacksCertificate() {
+        return new CtlException(
+                ExitCode.NOT_FOUND, node.id() + ": there is no " + nodeFile().path(), "raftkvctl tls add " + node.id());
+    }
+
+    static RemoteFilePermissions readable(RemoteFilePermissions rights) {
+        return new RemoteFilePermissions("644", rights.owner());
+    }
+
+    /** Of {@code node.pem}: those that it has, else such that the agent and nobody else can read it. */
+    public RemoteFilePermissions rights() {
+        if (exists(nodeFile())) {
+            return nodeFile().rights();
+        }
+        if (playground) {
+            return new RemoteFilePermissions("600", file("config.yaml").rights().owner());
+        }
+        if (!host.run(HostCommand.of("getent", "group", "raftkv")).isSuccess() || !exists(file("."))) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    node.id() + ": the raftkv-agent package is not installed on the host",
+                    "install it first, or write the certificate to a file and copy it yourself: raftkvctl tls add "
+                            + node.id() + " --out " + node.id() + ".pem");
+        }
+        return RemoteFilePermissions.OF_SETTINGS;
+    }
+
+    public void write(RemoteFile file, String text, RemoteFilePermissions rights) {
+        host.require(host.privileged("sh", "-c", MAKE, "make", file("tls").path()));
+        (exists(file) ? file.followed() : file).write(text, rights);
+    }
+
+    public boolean exists(RemoteFile file) {
+        return host.run(host.privileged("test", "-e", file.path())).isSuccess();
+    }
+}

@@ -1,0 +1,135 @@
+package io.raftkv.ctl.service.keys;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftkv.api.Json;
+import io.raftkv.command.Lifetime;
+import io.raftkv.ctl.base.client.KeyLife;
+import io.raftkv.util.Check;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/**
+ * A key with its value as JSON has it: {@code {"key","value","encoding","revision"}}, the form of {@code GET /keys}
+ * with values and of each exported line. {@code key_encoding} appears only when a key is not UTF-8. The time that a
+ * key has left is {@code expires_in_ms} in a list and {@code ttl_ms} in an export; a key of a session has {@code session}.
+ */
+public record KeyRecord(byte[] key, byte[] value, long revision, KeyLife life) {
+    public static final String TTL = "ttl_ms";
+    public static final String SESSION = "session";
+    private static final String EXPIRES_IN = "expires_in_ms";
+    /** A follower's service clock lags, so it may show some seconds more than any ttl can have. */
+    private static final long LEFT_MILLIS_MAX = Lifetime.Ttl.MAX.plusMinutes(1).toMillis();
+
+    private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
+    /** Accepts 3600000.0 and 3.6E6, but not 60.000, whose dot may be a thousands separator. */
+    private static final Pattern DECIMAL =
+            Pattern.compile("(?![0-9]{1,3}\\.000$)[0-9]{1,18}(\\.[0-9]{1,18})?([eE]\\+?[0-9]{1,2})?");
+
+    private static final int DISPLAY_LENGTH_MAX = 200;
+
+    /** @throws IllegalArgumentException if it is not such an object */
+    public static KeyRecord parse(JsonNode node) {
+        JsonNode value = node.path("value");
+        Check.argument(
+                !value.isNumber() && !value.isBoolean(),
+                "the value %s is not a string: put it in quotation marks",
+                value);
+        if (!node.isObject()
+                || !node.path("key").isTextual()
+                || !node.path("value").isTextual()) {
+            throw new IllegalArgumentException("expected an object with the string fields key and value");
+        }
+        return new KeyRecord(
+                decode(node.path("key").textValue(), node.path("key_encoding").asText("utf8")),
+                decode(node.path("value").textValue(), node.path("encoding").asText("utf8")),
+                node.path("revision").asLong(0),
+                life(node));
+    }
+
+    private static KeyLife life(JsonNode node) {
+        List<KeyLife> lives = new ArrayList<>();
+        for (String field : List.of(TTL, EXPIRES_IN)) {
+            if (node.hasNonNull(field)) {
+                JsonNode left = node.get(field);
+                lives.add(timed(field, left.isTextual() ? left.textValue() : left.toString()));
+            }
+        }
+        // Consul's sessions have the same field, but no numbers.
+        String session = node.path(SESSION).asText("");
+        if (NUMBER.matcher(session).matches()) {
+            lives.add(new KeyLife.OfSession(session));
+        }
+        Check.argument(lives.size() < 2, "a key can have only one of %s, %s and %s", TTL, EXPIRES_IN, SESSION);
+        return lives.isEmpty() ? KeyLife.PERMANENT : lives.get(0);
+    }
+
+    private static KeyLife timed(String field, String millis) {
+        double number = DECIMAL.matcher(millis).matches() ? Double.parseDouble(millis) : -1;
+        Check.argument(
+                number >= 0 && number == Math.rint(number) && (long) number <= LEFT_MILLIS_MAX,
+                "%s is %s, but must be a whole number of milliseconds, at most 366 days; omit it for a"
+                        + " key that does not expire",
+                field,
+                millis);
+        return new KeyLife.Timed((long) number);
+    }
+
+    /**
+     * The same from separate texts; an encoding may be empty for text, and the ttl for a key that stays.
+     *
+     * @throws IllegalArgumentException if a text is not in its encoding
+     */
+    public static KeyRecord of(String key, String keyEncoding, String value, String encoding, String ttlMillis) {
+        KeyLife life = ttlMillis.isBlank() ? KeyLife.PERMANENT : timed(TTL, ttlMillis.strip());
+        return new KeyRecord(decode(key, keyEncoding), decode(value, encoding), 0, life);
+    }
+
+    /** Formats a key for a message: shortened if it is long, and in base64 if it is not text. */
+    public static String displayName(byte[] key) {
+        String name = LosslessUtf8.decode(key)
+                .orElseGet(() -> "base64:" + Base64.getEncoder().encodeToString(key));
+        return name.length() > DISPLAY_LENGTH_MAX ? name.substring(0, DISPLAY_LENGTH_MAX) + "..." : name;
+    }
+
+    public boolean isOfSession() {
+        return life instanceof KeyLife.OfSession;
+    }
+
+    private static byte[] decode(String text, String encoding) {
+        return switch (encoding.strip().toLowerCase(Locale.ROOT)) {
+            case "", "utf8", "utf-8" -> LosslessUtf8.encode(text);
+            case "base64" -> base64(text);
+            default -> throw new IllegalArgumentException("unknown encoding '" + encoding + "'; use utf8 or base64");
+        };
+    }
+
+    /** The program of that name breaks its lines. */
+    public static byte[] base64(String text) {
+        return Base64.getDecoder().decode(text.replaceAll("\\s+", ""));
+    }
+
+    public ObjectNode toJson() {
+        ObjectNode node = Json.mapper().createObjectNode();
+        LosslessUtf8.decode(key)
+                .ifPresentOrElse(
+                        text -> node.put("key", text),
+                        () -> node.put("key", Base64.getEncoder().encodeToString(key))
+                                .put("key_encoding", "base64"));
+        LosslessUtf8.decode(value)
+                .ifPresentOrElse(
+                        text -> node.put("value", text).put("encoding", "utf8"),
+                        () -> node.put("value", Base64.getEncoder().encodeToString(value))
+                                .put("encoding", "base64"));
+        node.put("revision", revision);
+        if (life instanceof KeyLife.Timed timed) {
+            node.put(TTL, timed.leftMillis());
+        } else if (life instanceof KeyLife.OfSession session) {
+            node.put(SESSION, session.id());
+        }
+        return node;
+    }
+}

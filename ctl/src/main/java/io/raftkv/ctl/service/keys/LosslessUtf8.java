@@ -1,0 +1,33 @@
+package io.raftkv.ctl.service.keys;
+
+import io.raftkv.util.Check;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/** Bytes as text, only when nothing gets lost. */
+public final class LosslessUtf8 {
+    private LosslessUtf8() {}
+
+    /** @throws IllegalArgumentException if a character is not whole, which Java would replace */
+    public static byte[] encode(String text) {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        boolean isWhole = text.chars().noneMatch(each -> Character.isSurrogate((char) each))
+                || new String(bytes, StandardCharsets.UTF_8).equals(text);
+        Check.argument(isWhole, "a string contains an unpaired surrogate; encode binary data as base64");
+        return bytes;
+    }
+
+    /** @return empty when the bytes are not valid UTF-8 */
+    public static Optional<String> decode(byte[] bytes) {
+        try {
+            return Optional.of(StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString());
+        } catch (CharacterCodingException e) {
+            return Optional.empty();
+        }
+    }
+}

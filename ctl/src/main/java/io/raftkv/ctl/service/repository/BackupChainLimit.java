@@ -1,0 +1,74 @@
+package io.raftkv.ctl.service.repository;
+
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.util.Check;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.Optional;
+
+/**
+ * How long a chain may grow: a restore reads all of it, and one damaged archive makes all that follow useless.
+ *
+ * @param fullEvery how old the backup may be that stands alone at its beginning
+ * @param fullAt instead: the first backup after this time of the day, in the zone, stands alone
+ */
+public record BackupChainLimit(Duration fullEvery, Optional<LocalTime> fullAt, ZoneId zone) {
+    /** Hourly backups of a week fit in. */
+    public static final int LENGTH_MAX = 200;
+
+    public static final Duration FULL_EVERY = Duration.ofDays(7);
+
+    /** Timers are not exact: what is due within this time counts as due now. */
+    private static final Duration JITTER = Duration.ofMinutes(10);
+
+    public BackupChainLimit {
+        Check.argument(
+                fullEvery.compareTo(Duration.ofMinutes(1)) >= 0,
+                "the full backup interval is less than one minute: %s",
+                fullEvery);
+    }
+
+    public BackupChainLimit(Duration fullEvery) {
+        this(fullEvery, Optional.empty(), ZoneOffset.UTC);
+    }
+
+    public static BackupChainLimit fullAt(LocalTime time, ZoneId zone) {
+        return new BackupChainLimit(FULL_EVERY, Optional.of(time), zone);
+    }
+
+    /** The last time that it was that time of the day. */
+    private static Instant last(LocalTime time, ZoneId zone, Instant now) {
+        LocalDate today = now.atZone(zone).toLocalDate();
+        Instant due = today.atTime(time).atZone(zone).toInstant();
+        return due.isAfter(now) ? today.minusDays(1).atTime(time).atZone(zone).toInstant() : due;
+    }
+
+    /** Why another backup must not continue it, in words. */
+    Optional<String> reachedBy(BackupChain chain, Instant now) {
+        if (chain.archives().size() >= LENGTH_MAX) {
+            return Optional.of("the chain up to " + chain.end().id() + " has "
+                    + chain.archives().size() + " backups, and a chain can have at most " + LENGTH_MAX);
+        }
+        Instant made = Instant.ofEpochMilli(chain.first().createdMillis());
+        if (now.plus(JITTER).isBefore(made)) {
+            return Optional.of(
+                    "the last full backup, " + chain.first().id() + ", is dated in the future, so its age is unknown");
+        }
+        if (fullAt.isPresent()) {
+            return made.isBefore(last(fullAt.get(), zone, now).minus(JITTER))
+                    ? Optional.of("a full backup is due each day at " + fullAt.get() + ", and the last one was "
+                            + chain.first().id())
+                    : Optional.empty();
+        }
+        Duration tenth = fullEvery.dividedBy(10);
+        Instant due = made.plus(fullEvery).minus(tenth.compareTo(JITTER) < 0 ? tenth : JITTER);
+        return now.isBefore(due)
+                ? Optional.empty()
+                : Optional.of("a full backup is due every " + HumanDuration.of(fullEvery) + ", and the last one was "
+                        + chain.first().id());
+    }
+}

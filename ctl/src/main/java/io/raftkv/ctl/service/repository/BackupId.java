@@ -1,0 +1,77 @@
+package io.raftkv.ctl.service.repository;
+
+import io.raftkv.util.Check;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * How a backup is called: {@code b-20261122T020001Z}, with a number behind it when several began in one second. Strict:
+ * what is not called so is not ours, and is left alone.
+ */
+public record BackupId(String value) implements Comparable<BackupId> {
+    private static final Pattern VALUE = Pattern.compile("b-\\d{8}T\\d{6}Z(-[2-9]|-[1-9]\\d)?");
+    private static final Pattern ARCHIVE = Pattern.compile("(" + VALUE.pattern() + ")\\.tar\\.gz(\\.enc)?");
+    private static final Pattern BEGINNING = Pattern.compile("b-\\d{1,8}(T(\\d{1,6}(Z(-\\d?)?)?)?)?");
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("'b-'yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
+    private static final int TIME_LENGTH = "b-20261122T020001Z".length();
+    /** So many backups may begin in one second. */
+    static final int NUMBER_MAX = 99;
+
+    public BackupId {
+        Check.argument(VALUE.matcher(value).matches(), "'%s' is not a backup ID", value);
+    }
+
+    /** When it was begun, by the clock of the machine that made it; whole seconds. */
+    public Instant begun() {
+        return Instant.from(TIME.parse(value.substring(0, TIME_LENGTH)));
+    }
+
+    /** @param number 1 for the first of a second */
+    static BackupId of(Instant begun, int number) {
+        return new BackupId(TIME.format(begun) + (number == 1 ? "" : "-" + number));
+    }
+
+    public static boolean isId(String text) {
+        return VALUE.matcher(text).matches();
+    }
+
+    /**
+     * Whether a backup of a repository is meant: by its id, by the beginning of it, or by the name of its archive. A
+     * file of that name goes first.
+     */
+    public static boolean isMeantBy(String text) {
+        boolean partly = BEGINNING.matcher(text).matches() || ofArchive(text).isPresent();
+        return isId(text) || partly && !Files.exists(Path.of(text));
+    }
+
+    /** The id in an archive's file name; empty for a name that the repository did not give. */
+    static Optional<BackupId> ofArchive(String fileName) {
+        Matcher matcher = ARCHIVE.matcher(fileName);
+        return matcher.matches() ? Optional.of(new BackupId(matcher.group(1))) : Optional.empty();
+    }
+
+    public static boolean isEncrypted(String archive) {
+        return archive.endsWith(".enc");
+    }
+
+    String archive(boolean encrypted) {
+        return value + ".tar.gz" + (encrypted ? ".enc" : "");
+    }
+
+    @Override
+    public int compareTo(BackupId other) {
+        return value.compareTo(other.value);
+    }
+
+    @Override
+    public String toString() {
+        return value;
+    }
+}

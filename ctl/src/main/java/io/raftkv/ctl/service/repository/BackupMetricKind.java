@@ -1,0 +1,13 @@
+package io.raftkv.ctl.service.repository;
+
+/** The label {@code kind}: of a run what it was asked for, of everything else what the backup is. */
+public enum BackupMetricKind {
+    FULL,
+    INCREMENTAL,
+    COPY,
+    DRILL;
+
+    static BackupMetricKind of(CatalogueEntry entry) {
+        return entry.continues().isPresent() ? INCREMENTAL : FULL;
+    }
+}

@@ -1,0 +1,62 @@
+package io.raftkv.ctl.service.repository;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftkv.api.Json;
+import io.raftkv.util.Sha256;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+
+/**
+ * The bytes of a catalogue entry: its JSON on one line, then {@code sha256} and the digest of that line. So a
+ * person can read it, {@code head -n 1} can extract it, and a flipped bit is noticed.
+ */
+final class CatalogCodec {
+    static final int FORMAT_VERSION = 1;
+    private static final String SEAL = "sha256 ";
+
+    private CatalogCodec() {}
+
+    static byte[] encode(CatalogueEntry entry) {
+        ObjectNode json = Json.mapper().createObjectNode();
+        json.put("format_version", FORMAT_VERSION);
+        json.setAll((ObjectNode) Json.mapper().valueToTree(entry));
+        byte[] line = Json.bytes(json);
+        String text = new String(line, StandardCharsets.UTF_8) + "\n" + SEAL + digest(line) + "\n";
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /**
+     * @throws CorruptCatalogException if it is not, byte for byte, what was written, or written by a newer
+     *     version
+     */
+    static CatalogueEntry decode(String name, byte[] bytes) throws CorruptCatalogException {
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        int end = text.indexOf('\n');
+        if (end < 0 || !text.endsWith("\n")) {
+            throw new CorruptCatalogException(name, "it is truncated");
+        }
+        byte[] line = text.substring(0, end).getBytes(StandardCharsets.UTF_8);
+        if (!text.substring(end + 1).equals(SEAL + digest(line) + "\n")) {
+            throw new CorruptCatalogException(name, "its checksum does not match its content");
+        }
+        try {
+            JsonNode json = Json.mapper().readTree(line);
+            int version = json.path("format_version").asInt();
+            if (version != FORMAT_VERSION) {
+                throw new CorruptCatalogException(
+                        name, "format version " + version + ", but this version supports " + FORMAT_VERSION);
+            }
+            return Json.mapper().treeToValue(json, CatalogueEntry.class);
+        } catch (CorruptCatalogException e) {
+            throw e;
+        } catch (IOException | IllegalArgumentException e) {
+            throw new CorruptCatalogException(name, "it is not a catalog entry");
+        }
+    }
+
+    private static String digest(byte[] line) {
+        return HexFormat.of().formatHex(Sha256.start().digest(line));
+    }
+}

@@ -1,0 +1,319 @@
+package io.raftkv.ctl.service.repository;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.PlaceException;
+import io.raftkv.disk.Disk;
+import io.raftkv.disk.DiskFile;
+import io.raftkv.disk.LocalDisk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/**
+ * A directory of this machine, on its own disk or mounted. Only its owner may read it: archives hold every value. What
+ * root adds, by hand or by a timer, belongs to that owner, too.
+ */
+public final class DirectoryStorage implements RepositoryStorage {
+    /** Where archives lie until they are proven, with the marks of those who make them. */
+    public static final String INCOMING = "incoming";
+
+    /** Catalogue entries, locks and markers have less than two kilobytes. */
+    private static final int SMALL_BYTES_MAX = 1 << 20;
+
+    private static final Set<PosixFilePermission> PRIVATE_DIRECTORY = PosixFilePermissions.fromString("rwx------");
+
+    private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
+
+    private final Disk disk;
+    private final Path directory;
+
+    private final Modes modes;
+    private final Consumer<String> warnings;
+
+    /** What {@code chmod} does. Shares refuse it, or only pretend. */
+    interface Modes {
+        void set(Path path, Set<PosixFilePermission> mode) throws IOException;
+    }
+
+    public DirectoryStorage(Disk disk, Path directory) {
+        this(disk, directory, Files::setPosixFilePermissions, warning -> {});
+    }
+
+    DirectoryStorage(Disk disk, Path directory, Modes modes, Consumer<String> warnings) {
+        this.modes = modes;
+        this.warnings = warnings;
+        this.disk = disk;
+        this.directory = directory.toAbsolutePath().normalize();
+    }
+
+    public static DirectoryStorage of(Path directory) {
+        return new DirectoryStorage(new LocalDisk(), directory);
+    }
+
+    /** @param warnings hears of each archive that others can read */
+    public static DirectoryStorage of(Path directory, Consumer<String> warnings) {
+        return new DirectoryStorage(new LocalDisk(), directory, Files::setPosixFilePermissions, warnings);
+    }
+
+    @Override
+    public String location() {
+        return directory.toString();
+    }
+
+    @Override
+    public Optional<Path> directory() {
+        return Optional.of(directory);
+    }
+
+    @Override
+    public List<StorageItem> list(String subdirectory) throws IOException {
+        List<StorageItem> items = new ArrayList<>();
+        for (Path path : disk.list(directory.resolve(subdirectory))) {
+            try {
+                BasicFileAttributes attributes =
+                        Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+                items.add(new StorageItem(
+                        path.getFileName().toString(),
+                        !attributes.isRegularFile(),
+                        attributes.size(),
+                        attributes.lastModifiedTime().toInstant()));
+            } catch (NoSuchFileException goneMeanwhile) {
+                continue;
+            }
+        }
+        return items;
+    }
+
+    @Override
+    public Optional<byte[]> read(String name) throws IOException {
+        try (DiskFile file = disk.openForReading(directory.resolve(name))) {
+            long size = file.size();
+            if (size > SMALL_BYTES_MAX) {
+                throw new CtlException(
+                        ExitCode.DAMAGED, directory.resolve(name) + " is unexpectedly large: " + size + " bytes");
+            }
+            ByteBuffer content = ByteBuffer.allocate((int) size);
+            while (content.hasRemaining() && file.read(content, content.position()) >= 0) {
+                continue;
+            }
+            return Optional.of(java.util.Arrays.copyOf(content.array(), content.position()));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public boolean create(String name, byte[] content) throws IOException {
+        Path path = directory.resolve(name);
+        makePrivate(path.getParent());
+        Path temporary = temporary(path);
+        try {
+            write(temporary, content);
+            claim(path, temporary, content);
+        } catch (FileAlreadyExistsException taken) {
+            return false;
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
+        disk.syncDirectory(path.getParent());
+        return true;
+    }
+
+    /** Written as a whole: half a lock, left by a killed process, would block everybody for five minutes. */
+    private void claim(Path path, Path whole, byte[] content) throws IOException {
+        try {
+            Files.createLink(path, whole);
+        } catch (FileAlreadyExistsException taken) {
+            throw taken;
+        } catch (UnsupportedOperationException | FileSystemException noHardLinksHere) {
+            write(path, content);
+        }
+    }
+
+    private static Path temporary(Path path) {
+        return path.resolveSibling(temporaryName(path.getFileName().toString()));
+    }
+
+    /** For a small file in the same directory until it is written. What is left of it later is cleared away. */
+    public static String temporaryName(String name) {
+        int slash = name.lastIndexOf('/') + 1;
+        return name.substring(0, slash) + "." + name.substring(slash) + "." + UUID.randomUUID() + ".new";
+    }
+
+    @Override
+    public void put(String name, byte[] content) throws IOException {
+        Path path = directory.resolve(name);
+        makePrivate(path.getParent());
+        Path temporary = temporary(path);
+        try {
+            write(temporary, content);
+            disk.rename(temporary, path);
+        } catch (IOException | RuntimeException e) {
+            Files.deleteIfExists(temporary);
+            throw e;
+        }
+        disk.syncDirectory(path.getParent());
+    }
+
+    /** Whether this is what {@link #create} and {@link #put} write before they give it its name. */
+    static boolean isTemporary(String name) {
+        return name.startsWith(".") && name.endsWith(".new");
+    }
+
+    private void write(Path path, byte[] content) throws IOException {
+        try (DiskFile file = disk.create(path)) {
+            restrict(path);
+            file.write(ByteBuffer.wrap(content), 0);
+            file.force();
+        }
+    }
+
+    @Override
+    public boolean refresh(String name, byte[] content) throws IOException {
+        Path path = directory.resolve(name);
+        try (DiskFile file = disk.openForWriting(path)) {
+            file.write(ByteBuffer.wrap(content), 0);
+            file.force();
+        } catch (NoSuchFileException gone) {
+            return false;
+        }
+        // It may have been removed between the two; then what was written went nowhere.
+        return disk.exists(path);
+    }
+
+    @Override
+    public boolean delete(String name) throws IOException {
+        Path path = directory.resolve(name);
+        try {
+            disk.delete(path);
+        } catch (NoSuchFileException e) {
+            return false;
+        }
+        disk.syncDirectory(path.getParent());
+        return true;
+    }
+
+    @Override
+    public Path stage(String archive) throws IOException {
+        Path incoming = directory.resolve(INCOMING);
+        makePrivate(incoming);
+        return incoming.resolve(archive);
+    }
+
+    @Override
+    public void publish(String archive) throws IOException {
+        Path target = directory.resolve(archive);
+        if (disk.exists(target)) {
+            throw new FileAlreadyExistsException(target.toString());
+        }
+        Path staged = stage(archive);
+        boolean refused = !restrict(staged);
+        boolean open = !BackupId.isEncrypted(archive) && OpenArchive.is(staged, directory);
+        if (open && refused) {
+            throw new PlaceException(
+                    ExitCode.REFUSED,
+                    directory + ": other users could read the backup, because its file system does not allow setting"
+                            + " file permissions",
+                    OpenArchive.REMEDY,
+                    null);
+        }
+        disk.rename(staged, target);
+        if (open) {
+            warnings.accept(OpenArchive.warning(target.toString()));
+        }
+        disk.syncDirectory(directory);
+        disk.syncDirectory(staged.getParent());
+    }
+
+    @Override
+    public void discard(String archive) throws IOException {
+        Path incoming = directory.resolve(INCOMING);
+        for (Path left : disk.list(incoming)) {
+            String name = left.getFileName().toString().replaceFirst("^\\.+", "");
+            if (name.equals(archive) || name.startsWith(archive + ".")) {
+                if (Files.isDirectory(left, LinkOption.NOFOLLOW_LINKS)) {
+                    disk.deleteTree(left);
+                } else {
+                    disk.delete(left);
+                }
+            }
+        }
+    }
+
+    @Override
+    public Path file(String archive) {
+        return directory.resolve(archive);
+    }
+
+    private void makePrivate(Path path) throws IOException {
+        if (!disk.isDirectory(path)) {
+            disk.createDirectories(path.getParent());
+            // With its mode from the start: some shares take one only then.
+            Files.createDirectories(path, PosixFilePermissions.asFileAttribute(PRIVATE_DIRECTORY));
+            disk.syncDirectory(path.getParent());
+            restrict(path);
+        }
+    }
+
+    /** @return false if the file system refuses; only archives hold values, and {@link #publish} looks at each */
+    private boolean restrict(Path path) throws IOException {
+        boolean set = true;
+        try {
+            modes.set(path, Files.isDirectory(path) ? PRIVATE_DIRECTORY : PosixFilePermissions.fromString("rw-------"));
+        } catch (UnsupportedOperationException | FileSystemException noModesHere) {
+            set = false;
+        }
+        giveToOwner(path);
+        return set;
+    }
+
+    private void giveToOwner(Path path) throws IOException {
+        PosixFileAttributes whole = Files.readAttributes(directory, PosixFileAttributes.class);
+        PosixFileAttributeView own =
+                Files.getFileAttributeView(path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+        if (IS_ROOT && !own.readAttributes().owner().equals(whole.owner())) {
+            try {
+                own.setOwner(whole.owner());
+                own.setGroup(whole.group());
+            } catch (FileSystemException ownersAreFixedHere) {
+                // A mount that gives all files one owner, or one that trusts no other machine's root.
+            }
+        }
+    }
+
+    @Override
+    public void unifyRights() throws IOException {
+        for (StorageItem item : IS_ROOT ? list("") : List.<StorageItem>of()) {
+            Path path = directory.resolve(item.name());
+            if (!item.directory() && !Files.isSymbolicLink(path)) {
+                giveToOwner(path);
+            }
+        }
+        for (String ours : List.of(Repository.CATALOGUE, INCOMING, RepositoryLock.DIRECTORY)) {
+            Path path = directory.resolve(ours);
+            if (IS_ROOT && disk.isDirectory(path)) {
+                giveToOwner(path);
+                for (Path each : disk.list(path)) {
+                    giveToOwner(each);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,20 @@
+package io.raftkv.ctl.service.repository;
+
+/**
+ * @param good {@code null} when there was none
+ * @param failed {@code null} when there was none
+ */
+public record LastClusterDrills(RecordedDrill good, RecordedDrill failed) {
+    static final LastClusterDrills NONE = new LastClusterDrills(null, null);
+
+    LastClusterDrills with(LastClusterDrills other) {
+        return new LastClusterDrills(later(good, other.good), later(failed, other.failed));
+    }
+
+    private static RecordedDrill later(RecordedDrill known, RecordedDrill drill) {
+        boolean older = known != null
+                && (drill == null
+                        || known.outcome().atMillis() > drill.outcome().atMillis());
+        return older ? known : drill;
+    }
+}

@@ -1,0 +1,56 @@
+package io.raftkv.ctl.service.repository;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.backup.RestoreTarget;
+import io.raftkv.ctl.base.output.CtlException;
+import java.time.Instant;
+import java.util.Optional;
+
+/** No backup holds the instant that was asked for. Names the nearest ones that can be brought back. */
+public final class PointNotCoveredException extends CtlException {
+    private static final long serialVersionUID = 1L;
+
+    /** The first epoch raises the revisions to this; few logs ever get so far. */
+    private static final long REVISIONS_BEGIN = 1L << 32;
+
+    private final transient Optional<RecoveryPoint> before;
+    private final transient Optional<RecoveryPoint> after;
+
+    PointNotCoveredException(
+            RestoreTarget target, String where, Optional<RecoveryPoint> before, Optional<RecoveryPoint> after) {
+        super(
+                ExitCode.NOT_COVERED,
+                "no backup in " + where + " covers " + target + "; nearest earlier point: "
+                        + before.map(RecoveryPoint::words).orElse("none") + "; nearest later point: "
+                        + after.map(RecoveryPoint::words).orElse("none"),
+                before.or(() -> after)
+                        .map(point -> "raftkvctl restore plan " + point.backup() + " --to-index " + point.index())
+                        .map(nearest -> after.isPresent() ? nearest : afterAll(target, where, nearest))
+                        .orElse(null));
+        this.before = before;
+        this.after = after;
+    }
+
+    /** Usually such a moment lies after the last backup, and the nodes still have what was written since. */
+    private static String afterAll(RestoreTarget target, String where, String nearest) {
+        if (target instanceof RestoreTarget.AtIndex index && index.wanted() >= REVISIONS_BEGIN) {
+            return "if " + index.wanted()
+                    + " is a key's revision, raftkvctl kv history KEY shows when it was written; use that time"
+                    + " with --to-time";
+        }
+        if (target instanceof RestoreTarget.AtTime time && time.wanted().isAfter(Instant.now())) {
+            return "that time is in the future: check the date and time zone, or restore the newest point: " + nearest;
+        }
+        return "if a node is still running, back up the latest changes, then repeat this command: raftkvctl"
+                + " backup create --incremental --repo " + where + "; otherwise, restore an earlier point: "
+                + nearest;
+    }
+
+    public Optional<RecoveryPoint> before() {
+        return before;
+    }
+
+    public Optional<RecoveryPoint> after() {
+        return after;
+    }
+}

@@ -1,0 +1,251 @@
+package io.raftkv.ctl.service.repository;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.util.Daemon;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * The right to work on a repository, beside others or alone, for as long as this is open.
+ *
+ * <p>Each holder has a file of its own. It is written first and the others are read after that, so that of two who come
+ * at the same time at least one sees the other. A file that was not touched for {@code LockTimes#expiry} counts for
+ * nothing, and nor does that of a process which is known to be gone. Whoever was stopped for so long that others may
+ * have taken over finds out by {@link #requireHeld} before it publishes or deletes.
+ */
+public final class RepositoryLock implements AutoCloseable {
+    static final String DIRECTORY = "locks";
+    private static final String SUFFIX = ".json";
+    private static final int ATTEMPTS_MAX = 3;
+    private static final long BACK_OFF_MILLIS = 200;
+
+    private final RepositoryStorage storage;
+    private final RepositoryLockTiming times;
+    private final RepositoryLockHolder holder;
+    private final String name;
+    private final Map<String, byte[]> kept = new ConcurrentHashMap<>();
+    private final ScheduledExecutorService heartbeat;
+    private volatile long provenNanos = System.nanoTime();
+    private volatile boolean lost;
+    private Runnable afterwards = () -> {};
+
+    private RepositoryLock(
+            RepositoryStorage storage, RepositoryLockTiming times, RepositoryLockHolder holder, String name) {
+        this.storage = storage;
+        this.times = times;
+        this.holder = holder;
+        this.name = name;
+        this.kept.put(name, holder.encode());
+        this.heartbeat = Executors.newSingleThreadScheduledExecutor(Daemon.named("repository-lock"));
+    }
+
+    /**
+     * @param takenOver hears of locks that counted for nothing and were removed
+     * @throws CtlException {@link ExitCode#LOCKED} while somebody is in the way
+     */
+    static RepositoryLock take(
+            RepositoryStorage storage,
+            RepositoryLockTiming times,
+            RepositoryLockHolder holder,
+            Consumer<String> takenOver)
+            throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            String name = DIRECTORY + "/" + UUID.randomUUID() + SUFFIX;
+            storage.create(name, holder.encode());
+            Optional<RepositoryLockFile> inTheWay;
+            try {
+                inTheWay = inTheWay(storage, times, holder, name, takenOver);
+            } catch (IOException | RuntimeException e) {
+                storage.delete(name);
+                throw e;
+            }
+            if (inTheWay.isEmpty()) {
+                RepositoryLock lock = new RepositoryLock(storage, times, holder, name);
+                lock.beat();
+                return lock;
+            }
+            storage.delete(name);
+            if (attempt == ATTEMPTS_MAX) {
+                throw locked(storage, inTheWay.get());
+            }
+            backOff();
+        }
+    }
+
+    private static Optional<RepositoryLockFile> inTheWay(
+            RepositoryStorage storage,
+            RepositoryLockTiming times,
+            RepositoryLockHolder holder,
+            String own,
+            Consumer<String> takenOver)
+            throws IOException {
+        Instant now = modified(storage, own);
+        Optional<RepositoryLockFile> found = Optional.empty();
+        for (RepositoryLockFile other : holders(storage, times, now)) {
+            if (other.name().equals(own)) {
+                continue;
+            }
+            if (other.stale()) {
+                storage.revoke(other.name());
+                takenOver.accept("removed a stale lock: " + other.holder().words(Instant.now()));
+            } else if (holder.excludes(other.holder())) {
+                found = Optional.of(other);
+            }
+        }
+        return found;
+    }
+
+    /** The time of the place: that of the file which was just written. */
+    private static Instant modified(RepositoryStorage storage, String name) throws IOException {
+        return storage.list(DIRECTORY).stream()
+                .filter(item -> name.equals(DIRECTORY + "/" + item.name()))
+                .map(StorageItem::modified)
+                .findFirst()
+                .orElseThrow(() -> new CtlException(
+                        ExitCode.LOCKED, "another process removed the lock on " + storage.location(), "try again"));
+    }
+
+    /** Everybody who has a file there, whether it still counts or not. */
+    static List<RepositoryLockFile> holders(RepositoryStorage storage, RepositoryLockTiming times, Instant now)
+            throws IOException {
+        List<RepositoryLockFile> holders = new ArrayList<>();
+        for (StorageItem item : storage.list(DIRECTORY)) {
+            if (item.directory() || !item.name().endsWith(SUFFIX) || item.name().startsWith(".")) {
+                continue;
+            }
+            Optional<byte[]> content = storage.read(DIRECTORY + "/" + item.name());
+            if (content.isEmpty()) {
+                continue;
+            }
+            Optional<RepositoryLockHolder> holder = RepositoryLockHolder.decode(content.get());
+            RepositoryLockHolder known = holder.orElseGet(() -> unknown(item.modified()));
+            holders.add(new RepositoryLockFile(
+                    DIRECTORY + "/" + item.name(),
+                    known,
+                    item.modified(),
+                    isStale(known, item.modified(), now, times)));
+        }
+        return holders;
+    }
+
+    static boolean isStale(RepositoryLockHolder holder, Instant modified, Instant now, RepositoryLockTiming times)
+            throws IOException {
+        return modified.plus(times.expiry()).isBefore(now) || holder.isKnownDead();
+    }
+
+    /** Somebody who is writing the lock right now, or was killed while doing so: treated as exclusive, to be safe. */
+    private static RepositoryLockHolder unknown(Instant since) {
+        return new RepositoryLockHolder(
+                "an unknown operation", true, "?", "?", null, "", since.toEpochMilli(), null, null, null);
+    }
+
+    private static CtlException locked(RepositoryStorage storage, RepositoryLockFile other) {
+        return new CtlException(
+                ExitCode.LOCKED,
+                storage.location() + " is in use: " + other.holder().words(Instant.now()),
+                "wait for that operation to finish; if its process is no longer running: raftkvctl repo"
+                        + " unlock --repo " + storage.location());
+    }
+
+    private static void backOff() {
+        try {
+            TimeUnit.MILLISECONDS.sleep(ThreadLocalRandom.current().nextLong(BACK_OFF_MILLIS));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CtlException(ExitCode.INTERRUPTED, "interrupted while waiting for a lock", null, e);
+        }
+    }
+
+    private void beat() {
+        long pause = times.heartbeat().toMillis();
+        heartbeat.scheduleWithFixedDelay(this::sign, pause, pause, TimeUnit.MILLISECONDS);
+    }
+
+    /** If the storage does not answer, the next heartbeat tries again; a lock file that is gone is not made again. */
+    private void sign() {
+        try {
+            refresh();
+        } catch (IOException triedAgainNextBeat) {
+            // What matters is asked again in requireHeld, with the time that went by.
+        }
+    }
+
+    private synchronized void refresh() throws IOException {
+        long started = System.nanoTime();
+        for (Map.Entry<String, byte[]> each : kept.entrySet()) {
+            if (!storage.refresh(each.getKey(), each.getValue())) {
+                lost = true;
+            }
+        }
+        provenNanos = started;
+    }
+
+    /** From now on kept alive with the lock, and lost with it: whoever removes one has given up this process. */
+    void keepAlive(String file, byte[] content) {
+        kept.put(file, content);
+    }
+
+    synchronized void letGo(String file) {
+        kept.remove(file);
+    }
+
+    RepositoryLockHolder holder() {
+        return holder;
+    }
+
+    /** Done once this lock is released. */
+    void afterwards(Runnable last) {
+        afterwards = last;
+    }
+
+    /** The time of the place, as of now. */
+    Instant now() throws IOException {
+        requireHeld();
+        return modified(storage, name);
+    }
+
+    /**
+     * @throws CtlException {@link ExitCode#LOCKED} when somebody removed it, or could have taken it over; nothing may
+     *     be published or deleted any more
+     */
+    void requireHeld() throws IOException {
+        if (isTrusted() && !lost) {
+            refresh();
+        }
+        // Also after a refresh, which may have taken long.
+        if (!isTrusted() || lost) {
+            lost = true;
+            throw new CtlException(
+                    ExitCode.LOCKED,
+                    "the lock on " + storage.location()
+                            + " was lost: this process was paused for too long, or another process removed the lock",
+                    "run the command again");
+        }
+    }
+
+    private boolean isTrusted() {
+        return System.nanoTime() - provenNanos < times.trust().toNanos();
+    }
+
+    @Override
+    public void close() throws IOException {
+        heartbeat.shutdownNow();
+        synchronized (this) {
+            kept.clear();
+        }
+        storage.delete(name);
+        afterwards.run();
+    }
+}

@@ -1,0 +1,71 @@
+package io.raftkv.ctl.service.repository;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
+import io.raftkv.ctl.base.output.CtlException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The file that makes a directory a repository.
+ *
+ * @param repositoryId random, so that a copy or another disk under the same mount point can be told apart
+ * @param keyId of the key that new archives are encrypted with; {@code null} when they are not
+ * @param lockForMillis how long nobody can delete a backup; {@code null} when they are not locked
+ */
+public record RepositoryMarker(
+        int formatVersion, String repositoryId, String keyId, long createdMillis, Long lockForMillis) {
+    static final int FORMAT_VERSION = 1;
+    static final String FILE_NAME = "raftkv-repository.json";
+
+    Optional<Duration> lockFor() {
+        return Optional.ofNullable(lockForMillis).map(Duration::ofMillis);
+    }
+
+    byte[] encode() {
+        return (Json.text(this) + "\n").getBytes(java.nio.charset.StandardCharsets.UTF_8);
+    }
+
+    /** @throws CtlException if there is none, or if its version is not known here */
+    static RepositoryMarker read(RepositoryStorage storage) throws IOException {
+        Optional<byte[]> bytes = storage.read(FILE_NAME);
+        if (bytes.isEmpty() && Repository.holdsBackups(storage.list(""))) {
+            throw Repository.withoutItsFile(storage);
+        }
+        if (bytes.isEmpty()) {
+            throw new CtlException(
+                    ExitCode.NOT_FOUND,
+                    storage.location() + " is not a repository"
+                            + (storage.directory().isPresent() ? ", or its disk is not mounted" : ""),
+                    (storage.directory().isPresent() ? "check the mount" : "check the address")
+                            + (storage.retention().isPresent()
+                                    ? "; if the repository was deleted, append ?as_of=TIME to the"
+                                            + " address to read an earlier version"
+                                    : "")
+                            + "; to create a new repository: raftkvctl repo init " + storage.location());
+        }
+        return decode(storage, bytes.get());
+    }
+
+    static RepositoryMarker decode(RepositoryStorage storage, byte[] bytes) throws IOException {
+        try {
+            RepositoryMarker marker = Json.mapper().readValue(bytes, RepositoryMarker.class);
+            if (marker.formatVersion() == FORMAT_VERSION && marker.repositoryId() != null) {
+                return marker;
+            }
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    storage.location() + " has format version " + marker.formatVersion()
+                            + ", but this version supports " + FORMAT_VERSION,
+                    "use the version that created the repository, or a newer one");
+        } catch (JsonProcessingException e) {
+            throw new CtlException(
+                    ExitCode.DAMAGED,
+                    storage.location() + "/" + FILE_NAME + " is corrupt",
+                    "the archives are not affected: verify them by their paths, then create a new repository",
+                    e);
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package io.raftkv.ctl.service.repository;
+
+import io.raftkv.backup.BackupInvalidException;
+import io.raftkv.backup.BackupKey;
+import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupVerifier;
+import io.raftkv.backup.VerifiedBackup;
+import io.raftkv.disk.Disk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.Optional;
+
+/** Reads back archives of a repository, and records the results in the catalogue. */
+public final class RepositoryVerifier {
+    private final Repository repository;
+    private final RepositoryLock lock;
+    private final Disk disk;
+    private final Clock clock;
+
+    public RepositoryVerifier(Repository repository, RepositoryLock lock, Disk disk, Clock clock) {
+        this.repository = repository;
+        this.lock = lock;
+        this.disk = disk;
+        this.clock = clock;
+    }
+
+    /**
+     * Whether the file is, byte for byte, the one that was catalogued. Needs no key.
+     *
+     * @throws BackupInvalidException if not; the catalogue then says so
+     */
+    public CatalogueEntry proveBytes(CatalogueEntry entry, BackupProgress progress) throws IOException {
+        return recorded(entry, VerificationLevel.BYTES, () -> requireSameBytes(entry, progress));
+    }
+
+    /**
+     * Whether a restore can use it: it is unpacked, and all that is in it compared with its manifest.
+     *
+     * @throws BackupInvalidException if not; the catalogue then says so
+     * @throws io.raftkv.backup.BackupKeyException if the key is missing or another one; the catalogue is not
+     *     touched
+     */
+    public CatalogueEntry proveContents(CatalogueEntry entry, Optional<BackupKey> key, BackupProgress progress)
+            throws IOException {
+        return recorded(entry, VerificationLevel.CONTENTS, () -> {
+            Path file = repository.file(entry);
+            if (entry.keyId() != null) {
+                BackupVerifier.requireEncrypted(file);
+            }
+            VerifiedBackup read = new BackupVerifier(disk, key).verify(file, progress);
+            boolean same = read.last().equals(entry.last())
+                    && read.follows().equals(entry.snapshot())
+                    && read.knownState().stateHash().equals(entry.stateHash());
+            if (!same) {
+                throw new BackupInvalidException(file, "it is intact, but does not match the catalog entry");
+            }
+        });
+    }
+
+    private interface Look {
+        void run() throws IOException;
+    }
+
+    private CatalogueEntry recorded(CatalogueEntry entry, VerificationLevel proof, Look look) throws IOException {
+        try {
+            look.run();
+        } catch (NoSuchFileException e) {
+            if (isThere(entry)) {
+                throw e; // something else is missing, as a directory for temporary files
+            }
+            BackupInvalidException gone = new BackupInvalidException(place(entry), "it is missing");
+            record(entry, BackupCheckResult.bad(clock.millis(), proof, gone.reason()));
+            throw gone;
+        } catch (BackupInvalidException e) {
+            record(entry, BackupCheckResult.of(e, proof, clock.millis()));
+            // Nobody looks for the copy of a remote archive on this machine, which is gone when this is read.
+            throw repository.directory().isPresent() ? e : new BackupInvalidException(place(entry), e.reason());
+        } finally {
+            repository.release(entry);
+        }
+        return record(entry, BackupCheckResult.good(clock.millis(), proof));
+    }
+
+    private boolean isThere(CatalogueEntry entry) throws IOException {
+        return repository.storage().list("").stream()
+                .anyMatch(item -> item.name().equals(entry.archive()));
+    }
+
+    private Path place(CatalogueEntry entry) {
+        Path name = Path.of(entry.archive());
+        return repository.directory().map(here -> here.resolve(name)).orElse(name);
+    }
+
+    private CatalogueEntry record(CatalogueEntry entry, BackupCheckResult outcome) throws IOException {
+        return repository.record(lock, entry.id(), outcome);
+    }
+
+    private void requireSameBytes(CatalogueEntry entry, BackupProgress progress) throws IOException {
+        Path file = repository.file(entry);
+        long size = Files.size(file);
+        if (size != entry.sizeBytes()) {
+            throw new BackupInvalidException(file, "it has " + size + " bytes instead of " + entry.sizeBytes());
+        }
+        StoredArchive stored = StoredArchive.read(
+                file, entry.archive(), Optional.ofNullable(entry.keyId()), done -> progress.progress(done, size));
+        if (!stored.sha256().equals(entry.sha256())) {
+            throw new BackupInvalidException(file, "its SHA-256 differs from the one in the catalog");
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package io.raftkv.ctl.service.repository;
+
+import io.raftkv.disk.LocalDisk;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HexFormat;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+
+/**
+ * A directory for large files that only this process needs. Beside it is a lock file, whose lock the kernel releases
+ * when the process ends, however it ends: so the next command can tell leftovers of a killed one from files in use.
+ */
+public final class ScratchDirectory implements AutoCloseable {
+    private static final String PREFIX = "raftkv-drill-";
+    private static final String LOCK = ".lock";
+
+    private final Path path;
+    private final Path lockFile;
+    private final FileChannel lock;
+
+    private ScratchDirectory(Path path, Path lockFile, FileChannel lock) {
+        this.path = path;
+        this.lockFile = lockFile;
+        this.lock = lock;
+    }
+
+    /**
+     * Makes one, after clearing away those whose process is gone.
+     *
+     * @param parent that exists
+     * @param cleared hears of each that was left
+     */
+    public static ScratchDirectory claim(Path parent, Consumer<Path> cleared) throws IOException {
+        sweep(parent, cleared);
+        while (true) {
+            String name = PREFIX
+                    + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
+            Path lockFile = parent.resolve(name + LOCK);
+            FileChannel channel = FileChannel.open(lockFile, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+            // Between the two, another command may have taken it for a leftover.
+            if (isLocked(channel) && Files.exists(lockFile)) {
+                Path path = Files.createDirectory(
+                        parent.resolve(name),
+                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+                return new ScratchDirectory(path, lockFile, channel);
+            }
+            channel.close();
+        }
+    }
+
+    private static void sweep(Path parent, Consumer<Path> cleared) throws IOException {
+        try (DirectoryStream<Path> locks = Files.newDirectoryStream(parent, PREFIX + "*" + LOCK)) {
+            for (Path lockFile : locks) {
+                try (FileChannel channel = FileChannel.open(lockFile, StandardOpenOption.WRITE)) {
+                    if (isLocked(channel)) {
+                        Path left = withoutLock(lockFile);
+                        cleared.accept(left);
+                        remove(left, lockFile);
+                    }
+                } catch (NoSuchFileException | AccessDeniedException endedOrOfSomebodyElse) {
+                    continue;
+                }
+            }
+        }
+    }
+
+    private static Path withoutLock(Path lockFile) {
+        String name = lockFile.getFileName().toString();
+        return lockFile.resolveSibling(name.substring(0, name.length() - LOCK.length()));
+    }
+
+    private static boolean isLocked(FileChannel channel) throws IOException {
+        try {
+            FileLock held = channel.tryLock();
+            return held != null;
+        } catch (OverlappingFileLockException heldByThisProcess) {
+            return false;
+        }
+    }
+
+    /** The lock file goes last: without it nobody would clear the rest away. */
+    private static void remove(Path path, Path lockFile) throws IOException {
+        new LocalDisk().deleteTree(path);
+        Files.deleteIfExists(lockFile);
+    }
+
+    public Path path() {
+        return path;
+    }
+
+    /** The same as {@link #close}, which may still come. */
+    public void remove() throws IOException {
+        remove(path, lockFile);
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (lock) {
+            remove();
+        }
+    }
+}

@@ -1,0 +1,186 @@
+package io.raftkv.ctl.service.repository.s3;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.PlaceException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import software.amazon.awssdk.core.exception.RetryableException;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.CommonPrefix;
+import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.ObjectVersion;
+import software.amazon.awssdk.services.s3.model.S3Object;
+
+/**
+ * Small objects by their keys: as they are, or as they were once, from the versions that the store keeps. What went
+ * wrong is an {@link IOException} that names cause and remedy.
+ */
+final class Bucket {
+    /** Everything but archives has less than two kilobytes. */
+    private static final int SMALL_BYTES_MAX = 1 << 20;
+
+    private final S3Client client;
+    private final String name;
+    private final S3Problem problem;
+    private final Optional<Instant> past;
+    /** Ids of those that were current in the past, as far as a list was asked for them. */
+    private final Map<String, String> versions = new ConcurrentHashMap<>();
+
+    Bucket(S3Client client, S3Address address) {
+        this.client = client;
+        this.past = address.past();
+        this.name = address.bucket();
+        this.problem = new S3Problem(client, address);
+    }
+
+    S3Client client() {
+        return client;
+    }
+
+    String name() {
+        return name;
+    }
+
+    <T> T ask(S3Action access, Supplier<T> request) throws PlaceException {
+        if (past.isPresent() && access.changes()) {
+            throw new PlaceException(
+                    ExitCode.NOT_WRITABLE,
+                    "bucket " + name + " was opened as of " + past.get() + " and is therefore read-only",
+                    "omit " + S3Address.AS_OF,
+                    null);
+        }
+        try {
+            return request.get();
+        } catch (SdkException e) {
+            throw problem.of(e, access);
+        }
+    }
+
+    /** What begins with the prefix, up to the next slash. */
+    BucketListing list(String prefix) throws IOException {
+        return past.isPresent() ? listPast(prefix, past.get()) : listPresent(prefix);
+    }
+
+    private BucketListing listPresent(String prefix) throws IOException {
+        return ask(S3Action.LIST, () -> {
+            List<S3Object> objects = new ArrayList<>();
+            List<String> folders = new ArrayList<>();
+            for (ListObjectsV2Response page : client.listObjectsV2Paginator(
+                    list -> list.bucket(name).prefix(prefix).delimiter("/"))) {
+                objects.addAll(page.contents());
+                page.commonPrefixes().stream().map(CommonPrefix::prefix).forEach(folders::add);
+            }
+            return new BucketListing(objects, folders);
+        });
+    }
+
+    /** Of each key, what was written last before that time, unless it was deleted after that. */
+    private BucketListing listPast(String prefix, Instant time) throws IOException {
+        return ask(S3Action.LIST_VERSIONS, () -> {
+            Map<String, ObjectVersion> newest = new TreeMap<>();
+            Map<String, Instant> deleted = new HashMap<>();
+            List<String> folders = new ArrayList<>();
+            for (ListObjectVersionsResponse page : client.listObjectVersionsPaginator(
+                    list -> list.bucket(name).prefix(prefix).delimiter("/"))) {
+                page.versions().stream()
+                        .filter(version -> !version.lastModified().isAfter(time))
+                        .forEach(version -> newest.merge(version.key(), version, Bucket::later));
+                page.deleteMarkers().stream()
+                        .filter(marker -> !marker.lastModified().isAfter(time))
+                        .forEach(marker -> deleted.merge(marker.key(), marker.lastModified(), Bucket::later));
+                page.commonPrefixes().stream().map(CommonPrefix::prefix).forEach(folders::add);
+            }
+            newest.values()
+                    .removeIf(version ->
+                            deleted.getOrDefault(version.key(), Instant.MIN).isAfter(version.lastModified()));
+            newest.forEach((key, version) -> versions.put(key, version.versionId()));
+            return new BucketListing(
+                    newest.values().stream().map(Bucket::object).toList(), folders);
+        });
+    }
+
+    /** A store lists the newest version first, also of two within one second. */
+    private static ObjectVersion later(ObjectVersion listed, ObjectVersion next) {
+        return next.lastModified().isAfter(listed.lastModified()) ? next : listed;
+    }
+
+    private static Instant later(Instant one, Instant other) {
+        return one.isAfter(other) ? one : other;
+    }
+
+    private static S3Object object(ObjectVersion version) {
+        return S3Object.builder()
+                .key(version.key())
+                .size(version.size())
+                .eTag(version.eTag())
+                .lastModified(version.lastModified())
+                .build();
+    }
+
+    /** What to read of a key that was found; {@code null} for what is current. */
+    String version(String key) {
+        return versions.get(key);
+    }
+
+    Optional<S3Object> find(String key) throws IOException {
+        return list(key).objects().stream()
+                .filter(object -> object.key().equals(key))
+                .findFirst();
+    }
+
+    Optional<byte[]> read(String key) throws IOException {
+        if (past.isPresent() && version(key) == null && find(key).isEmpty()) {
+            return Optional.empty();
+        }
+        return read(key, version(key));
+    }
+
+    /** @param version {@code null} for the current one */
+    Optional<byte[]> read(String key, String version) throws IOException {
+        Optional<byte[]> content = ask(S3Action.READ, () -> {
+            try {
+                return Optional.of(client.getObject(
+                        get -> get.bucket(name).key(key).versionId(version), (answer, body) -> content(key, body)));
+            } catch (NoSuchKeyException e) {
+                return Optional.empty();
+            }
+        });
+        if (content.isPresent() && content.get().length > SMALL_BYTES_MAX) {
+            throw new CtlException(
+                    ExitCode.DAMAGED, key + " is unexpectedly large: more than " + SMALL_BYTES_MAX + " bytes");
+        }
+        return content;
+    }
+
+    private static byte[] content(String key, InputStream body) {
+        try {
+            return body.readNBytes(SMALL_BYTES_MAX + 1);
+        } catch (IOException e) {
+            throw RetryableException.create("the connection was lost while reading " + key, e);
+        }
+    }
+
+    void put(String key, byte[] content) throws IOException {
+        ask(S3Action.WRITE, () -> client.putObject(put -> put.bucket(name).key(key), RequestBody.fromBytes(content)));
+    }
+
+    void delete(String key) throws IOException {
+        ask(
+                S3Action.DELETE,
+                () -> client.deleteObject(delete -> delete.bucket(name).key(key)));
+    }
+}

@@ -1,0 +1,30 @@
+package io.raftkv.ctl.service.repository.s3;
+
+import io.raftkv.api.ExitCode;
+
+/** What was tried, and the permission that it takes. */
+enum S3Action {
+    LIST("list the objects in", "s3:ListBucket", ExitCode.ACCESS_DENIED),
+    LIST_VERSIONS("list object versions in", "s3:ListBucketVersions", ExitCode.ACCESS_DENIED),
+    READ("read from", "s3:GetObject", ExitCode.ACCESS_DENIED),
+    WRITE("write to", "s3:PutObject", ExitCode.NOT_WRITABLE),
+    DELETE("delete from", "s3:DeleteObject", ExitCode.NOT_WRITABLE),
+    LIST_UPLOADS("list multipart uploads in", "s3:ListBucketMultipartUploads", ExitCode.NOT_WRITABLE),
+    ABORT("abort multipart uploads in", "s3:AbortMultipartUpload", ExitCode.NOT_WRITABLE),
+    LOCK("lock objects in", "s3:PutObjectRetention", ExitCode.NOT_WRITABLE),
+    SEE_LOCKS("read object retention in", "s3:GetObjectRetention", ExitCode.ACCESS_DENIED);
+
+    final String words;
+    final String permission;
+    final ExitCode denied;
+
+    S3Action(String words, String permission, ExitCode denied) {
+        this.words = words;
+        this.permission = permission;
+        this.denied = denied;
+    }
+
+    boolean changes() {
+        return denied == ExitCode.NOT_WRITABLE;
+    }
+}

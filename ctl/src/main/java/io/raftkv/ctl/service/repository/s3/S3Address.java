@@ -1,0 +1,162 @@
+package io.raftkv.ctl.service.repository.s3;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.config.Values;
+import io.raftkv.ctl.base.context.RepositoryAddress;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanTime;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * A place in a bucket, and how to reach it: {@code s3://bucket/prefix?endpoint=https://host:9000}. What the address does
+ * not say comes from the variables of the AWS command line. It never holds a secret. Needs no class of the SDK.
+ *
+ * @param prefix of all its objects; ends with a slash, or is empty
+ * @param settings by the names below
+ */
+public record S3Address(String bucket, String prefix, Map<String, String> settings) {
+    static final String ENDPOINT = "endpoint";
+    static final String REGION = "region";
+    static final String PATH_STYLE = "path_style";
+    static final String CA_FILE = "ca_file";
+    static final String PROFILE = "profile";
+    static final String CONFIG_FILE = "config_file";
+    static final String CREDENTIALS_FILE = "credentials_file";
+    /** Everything is read as it was at that time, from the versions that the bucket keeps. */
+    static final String AS_OF = "as_of";
+
+    private static final List<String> NAMES =
+            List.of(ENDPOINT, REGION, PATH_STYLE, CA_FILE, PROFILE, CONFIG_FILE, CREDENTIALS_FILE, AS_OF);
+    private static final List<String> FILES = List.of(CA_FILE, CONFIG_FILE, CREDENTIALS_FILE);
+
+    /** The first that is set counts. */
+    private static final Map<String, List<String>> VARIABLES = Map.of(
+            ENDPOINT, List.of("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"),
+            REGION, List.of("AWS_REGION", "AWS_DEFAULT_REGION"),
+            CA_FILE, List.of("AWS_CA_BUNDLE"),
+            PROFILE, List.of("AWS_PROFILE"),
+            CONFIG_FILE, List.of("AWS_CONFIG_FILE"),
+            CREDENTIALS_FILE, List.of("AWS_SHARED_CREDENTIALS_FILE"));
+
+    static final String KEY_VARIABLE = "AWS_ACCESS_KEY_ID";
+
+    /** @throws CtlException if it names no bucket, or a setting that there is not */
+    static S3Address of(RepositoryAddress address) {
+        String[] place = address.place().split("/", 2);
+        if (place[0].isEmpty()) {
+            throw new CtlException(ExitCode.USAGE, "the address has no bucket name", "s3://BUCKET/PREFIX");
+        }
+        String prefix = place.length == 1 ? "" : place[1].replaceAll("^/+|/+$", "");
+        Map<String, String> settings = new LinkedHashMap<>(settings(address));
+        for (String name : settings.keySet()) {
+            if (!NAMES.contains(name)) {
+                // Without its value: somebody may have tried to give a secret.
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        "unknown setting '" + name + "' in the S3 repository address",
+                        "the settings are " + String.join(", ", NAMES)
+                                + "; credentials belong in an AWS profile or in AWS_ACCESS_KEY_ID and"
+                                + " AWS_SECRET_ACCESS_KEY");
+            }
+        }
+        settings.computeIfPresent(ENDPOINT, (name, url) -> withScheme(url));
+        settings.computeIfPresent(PATH_STYLE, S3Address::flag);
+        return new S3Address(place[0], prefix.isEmpty() ? "" : prefix + "/", settings);
+    }
+
+    private static Map<String, String> settings(RepositoryAddress address) {
+        try {
+            return address.settings();
+        } catch (IllegalArgumentException e) {
+            throw new CtlException(ExitCode.USAGE, e.getMessage(), "s3://BUCKET/PREFIX?region=REGION", e);
+        }
+    }
+
+    private static String flag(String name, String value) {
+        try {
+            return String.valueOf(Values.bool(value));
+        } catch (IllegalArgumentException e) {
+            throw new CtlException(ExitCode.USAGE, name + ": " + e.getMessage(), null, e);
+        }
+    }
+
+    private static String withScheme(String endpoint) {
+        return endpoint.contains("://") ? endpoint : "https://" + endpoint;
+    }
+
+    Optional<String> setting(String name) {
+        return Optional.ofNullable(settings.get(name));
+    }
+
+    /** Empty for the present. */
+    Optional<Instant> past() {
+        try {
+            return setting(AS_OF).map(time -> HumanTime.parse(time, Instant.now(), ZoneId.systemDefault()));
+        } catch (IllegalArgumentException e) {
+            throw new CtlException(ExitCode.USAGE, AS_OF + ": " + e.getMessage(), null, e);
+        }
+    }
+
+    /** The same with all that the environment adds to it. */
+    S3Address in(Map<String, String> environment) {
+        Map<String, String> complete = new LinkedHashMap<>(settings);
+        Path home = Path.of(environment.getOrDefault("HOME", System.getProperty("user.home")));
+        VARIABLES.forEach((name, variables) -> variables.stream()
+                .map(variable -> environment.getOrDefault(variable, ""))
+                .filter(value -> !value.isBlank())
+                .findFirst()
+                .ifPresent(value -> complete.putIfAbsent(name, name.equals(ENDPOINT) ? withScheme(value) : value)));
+        complete.putIfAbsent(CONFIG_FILE, home.resolve(".aws/config").toString());
+        complete.putIfAbsent(CREDENTIALS_FILE, home.resolve(".aws/credentials").toString());
+        for (String name : FILES) {
+            complete.computeIfPresent(name, (same, file) -> absolute(file, home));
+        }
+        return new S3Address(bucket, prefix, complete);
+    }
+
+    private static String absolute(String file, Path home) {
+        Path path = file.startsWith("~/") ? home.resolve(file.substring(2)) : Path.of(file);
+        return path.toAbsolutePath().normalize().toString();
+    }
+
+    /**
+     * The address that reaches the same place from a timer of this machine, which has neither this environment nor this
+     * home directory.
+     *
+     * @throws CtlException when the credentials are in this environment only
+     */
+    public static RepositoryAddress lasting(RepositoryAddress address, Map<String, String> environment) {
+        S3Address given = of(address);
+        if (given.setting(PROFILE).isEmpty()
+                && !environment.getOrDefault(KEY_VARIABLE, "").isBlank()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "a scheduled job cannot use the credentials from this shell's " + KEY_VARIABLE,
+                    "save the credentials in a profile (aws configure --profile raftkv), and add"
+                            + " profile=raftkv to the repository address");
+        }
+        Map<String, String> lasting = new LinkedHashMap<>(given.in(environment).settings());
+        lasting.entrySet().removeIf(each -> FILES.contains(each.getKey()) && !Files.exists(Path.of(each.getValue())));
+        String query = lasting.entrySet().stream()
+                .map(each -> each.getKey() + "=" + encoded(each.getValue()))
+                .collect(Collectors.joining("&"));
+        return new RepositoryAddress(address.key() + (query.isEmpty() ? "" : "?" + query));
+    }
+
+    private static String encoded(String value) {
+        return value.replace("%", "%25").replace("&", "%26").replace(" ", "%20");
+    }
+
+    /** Without settings, as the AWS command line writes it. */
+    String url() {
+        return "s3://" + bucket + "/" + prefix;
+    }
+}

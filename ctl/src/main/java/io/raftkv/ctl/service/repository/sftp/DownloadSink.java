@@ -1,0 +1,21 @@
+package io.raftkv.ctl.service.repository.sftp;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+
+/** Takes the file from its beginning to its end. */
+interface DownloadSink {
+    DownloadSink NOWHERE = (offset, piece) -> {};
+
+    void take(long offset, ByteBuffer piece) throws IOException;
+
+    static DownloadSink of(FileChannel file) {
+        return (offset, piece) -> {
+            long next = offset;
+            while (piece.hasRemaining()) {
+                next += file.write(piece, next);
+            }
+        };
+    }
+}

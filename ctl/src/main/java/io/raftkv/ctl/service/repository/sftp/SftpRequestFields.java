@@ -1,0 +1,45 @@
+package io.raftkv.ctl.service.repository.sftp;
+
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+
+/** The fields of a request, in the order in which they are sent. */
+final class SftpRequestFields {
+    final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    private final DataOutputStream data = new DataOutputStream(bytes);
+
+    private interface Part {
+        void write() throws IOException;
+    }
+
+    private SftpRequestFields with(Part part) {
+        try {
+            part.write();
+            return this;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    SftpRequestFields number(int value) {
+        return with(() -> data.writeInt(value));
+    }
+
+    SftpRequestFields large(long value) {
+        return with(() -> data.writeLong(value));
+    }
+
+    SftpRequestFields bytes(byte[] value) {
+        return with(() -> {
+            data.writeInt(value.length);
+            data.write(value);
+        });
+    }
+
+    SftpRequestFields text(String value) {
+        return bytes(value.getBytes(StandardCharsets.UTF_8));
+    }
+}

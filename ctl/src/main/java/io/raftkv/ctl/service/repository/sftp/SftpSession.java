@@ -1,0 +1,252 @@
+package io.raftkv.ctl.service.repository.sftp;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.host.HostException;
+import io.raftkv.ctl.base.host.HostProblem;
+import io.raftkv.ctl.base.host.SftpChannel;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.util.Daemon;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+
+/**
+ * Requests and replies of SFTP version 3 (draft-ietf-secsh-filexfer-02), which every server speaks. Many requests can be
+ * under way at the same time, from several threads.
+ */
+final class SftpSession implements AutoCloseable {
+    private static final int INIT = 1;
+    private static final int VERSION_REPLY = 2;
+    private static final int VERSION = 3;
+    /** OpenSSH sends at most 256 KiB. What is larger is no packet. */
+    private static final int PACKET_BYTES_MAX = 1 << 20;
+
+    /** A server whose disk hangs still answers the signs of life of ssh. */
+    private static final Duration SILENCE_MAX = Duration.ofMinutes(1);
+    /** Writing to the disk what it has taken so far may take a server longer. */
+    private static final Duration FORCING_MAX = Duration.ofMinutes(2);
+
+    private static final int CHATTER_BYTES_MAX = 120;
+
+    private final SftpChannel channel;
+    private final String server;
+    private final DataOutputStream out;
+    private final DataInputStream in;
+    private final AtomicInteger ids = new AtomicInteger();
+    private final Map<Integer, PendingSftpRequest> waiting = new ConcurrentHashMap<>();
+    private final CompletableFuture<Map<String, String>> greeting = new CompletableFuture<>();
+    private final ScheduledExecutorService watch;
+    private volatile long heardNanos = System.nanoTime();
+    private SftpConnectionLostException failure;
+
+    private SftpSession(SftpChannel channel, String server) {
+        this.channel = channel;
+        this.server = server;
+        this.out = new DataOutputStream(channel.out());
+        this.in = new DataInputStream(channel.in());
+        this.watch = Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "sftp watch"));
+    }
+
+    static <T> T awaited(CompletableFuture<T> future) throws IOException {
+        try {
+            return future.get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CtlException(ExitCode.INTERRUPTED, "interrupted while waiting for a server", null, e);
+        } catch (ExecutionException e) {
+            throw new SftpConnectionLostException(((SftpConnectionLostException) e.getCause()).reason);
+        }
+    }
+
+    /**
+     * @param server for messages
+     * @throws SftpConnectionLostException when it does not speak SFTP, or does not let us in
+     */
+    static SftpSession open(SftpChannel channel, String server) throws IOException {
+        SftpSession session = new SftpSession(channel, server);
+        daemon(session::listen, "sftp replies").start();
+        session.watch.scheduleWithFixedDelay(session::look, 1, 1, TimeUnit.SECONDS);
+        session.greet();
+        awaited(session.greeting);
+        return session;
+    }
+
+    private static Thread daemon(Runnable task, String name) {
+        Thread thread = Daemon.of(name, task);
+        return thread;
+    }
+
+    private void greet() {
+        try {
+            synchronized (out) {
+                out.writeInt(5);
+                out.writeByte(INIT);
+                out.writeInt(VERSION);
+                out.flush();
+            }
+        } catch (IOException ended) {
+            // The reader hears why.
+        }
+    }
+
+    /** What the server can do beyond the protocol, by name, with a version each. */
+    Map<String, String> extensions() throws IOException {
+        return awaited(greeting);
+    }
+
+    PendingSftpRequest send(int type, SftpRequestFields head) {
+        return send(type, head, new byte[0], 0, false);
+    }
+
+    /** @param forcing whether the server first writes what it has to a disk */
+    PendingSftpRequest sendForcing(int type, SftpRequestFields head) {
+        return send(type, head, new byte[0], 0, true);
+    }
+
+    /** @param length of {@code data} that is sent behind the fields */
+    PendingSftpRequest send(int type, SftpRequestFields head, byte[] data, int length) {
+        return send(type, head, data, length, false);
+    }
+
+    private PendingSftpRequest send(int type, SftpRequestFields head, byte[] data, int length, boolean forcing) {
+        PendingSftpRequest pending = new PendingSftpRequest(new CompletableFuture<>(), forcing);
+        int id = ids.incrementAndGet();
+        if (waiting.isEmpty()) {
+            heardNanos = System.nanoTime();
+        }
+        waiting.put(id, pending);
+        try {
+            synchronized (out) {
+                out.writeInt(1 + Integer.BYTES + head.bytes.size() + length);
+                out.writeByte(type);
+                out.writeInt(id);
+                head.bytes.writeTo(out);
+                out.write(data, 0, length);
+                out.flush();
+            }
+        } catch (IOException e) {
+            giveUp(channel::failure);
+        }
+        synchronized (this) {
+            if (failure != null) {
+                pending.reply().completeExceptionally(failure);
+            }
+        }
+        return pending;
+    }
+
+    private void listen() {
+        try {
+            readGreeting();
+            while (true) {
+                int length = in.readInt();
+                if (length < 1 + Integer.BYTES || length > PACKET_BYTES_MAX) {
+                    throw new IOException("invalid SFTP packet length: " + length + " bytes");
+                }
+                byte[] packet = new byte[length];
+                in.readFully(packet);
+                heardNanos = System.nanoTime();
+                ByteBuffer body = ByteBuffer.wrap(packet);
+                int type = body.get();
+                PendingSftpRequest pending = waiting.remove(body.getInt());
+                if (pending != null) {
+                    pending.reply().complete(new SftpReply(type, body));
+                }
+            }
+        } catch (IOException | RuntimeException e) {
+            giveUp(channel::failure);
+        }
+    }
+
+    private void readGreeting() throws IOException {
+        byte[] start = in.readNBytes(Integer.BYTES);
+        int length = start.length < Integer.BYTES ? 0 : ByteBuffer.wrap(start).getInt();
+        if (start.length > 0 && (length < 1 + Integer.BYTES || length > PACKET_BYTES_MAX)) {
+            throw chatter(start);
+        }
+        byte[] packet = new byte[length];
+        in.readFully(packet);
+        if (length == 0 || packet[0] != VERSION_REPLY) {
+            throw new IOException("the server did not send an SFTP handshake");
+        }
+        SftpReply reply =
+                new SftpReply(VERSION_REPLY, ByteBuffer.wrap(packet, 1 + Integer.BYTES, length - 1 - Integer.BYTES));
+        Map<String, String> extensions = new TreeMap<>();
+        while (reply.body().hasRemaining()) {
+            extensions.put(reply.text(), reply.text());
+        }
+        heardNanos = System.nanoTime();
+        greeting.complete(extensions);
+    }
+
+    /** What a login shell prints comes before the first packet, and looks like a very long one. */
+    private IOException chatter(byte[] start) throws IOException {
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        text.write(start);
+        while (in.available() > 0 && text.size() < CHATTER_BYTES_MAX) {
+            text.write(in.read());
+        }
+        String line = text.toString(StandardCharsets.UTF_8)
+                .strip()
+                .lines()
+                .findFirst()
+                .orElse("");
+        giveUp(() -> new HostException(
+                HostProblem.HOST_COMMAND_FAILED,
+                server + ": the login shell prints text that interferes with SFTP: "
+                        + line.replaceAll("\\p{Cntrl}.*", ""),
+                "in ~/.bashrc on that host, print only to a terminal: [ -t 1 ] && echo …; or in its"
+                        + " sshd_config: Subsystem sftp internal-sftp"));
+        return new IOException("received text instead of an SFTP handshake");
+    }
+
+    /** Called every second. */
+    private void look() {
+        boolean forcing = waiting.values().stream().anyMatch(PendingSftpRequest::forcing);
+        Duration patience = forcing ? FORCING_MAX : SILENCE_MAX;
+        boolean awaits = !greeting.isDone() || !waiting.isEmpty();
+        if (awaits && System.nanoTime() - heardNanos > patience.toNanos()) {
+            giveUp(() -> new HostException(
+                    HostProblem.HOST_TIMEOUT,
+                    server + ": the SFTP server has not responded for " + HumanDuration.of(patience),
+                    "check that host for a hung disk or network mount"));
+        }
+    }
+
+    /** @param reason is asked only if there is none yet */
+    private void giveUp(Supplier<HostException> reason) {
+        synchronized (this) {
+            if (failure == null) {
+                failure = new SftpConnectionLostException(reason.get());
+            }
+        }
+        close();
+        greeting.completeExceptionally(failure);
+        waiting.values().forEach(pending -> pending.reply().completeExceptionally(failure));
+    }
+
+    synchronized boolean isLost() {
+        return failure != null;
+    }
+
+    @Override
+    public void close() {
+        watch.shutdownNow();
+        channel.close();
+    }
+}

@@ -1,0 +1,101 @@
+package io.raftkv.ctl.service.rolling;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.node.DrainResponse;
+import io.raftkv.ctl.base.client.Deadline;
+import io.raftkv.ctl.base.cluster.Cluster;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.output.CtlException;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Takes one node out of service: leadership first, while it still serves, so that clients wait for one short election
+ * and for nothing else; then its readiness; then the requests under way.
+ */
+public final class NodeDrain {
+    private final Cluster cluster;
+    private final String node;
+    private final Set<String> preferredHeirs;
+
+    /** @param preferredHeirs who should lead next, when they can; of equals, the one that has run longest does */
+    public NodeDrain(Cluster cluster, String node, Set<String> preferredHeirs) {
+        this.cluster = cluster;
+        this.node = node;
+        this.preferredHeirs = Set.copyOf(preferredHeirs);
+    }
+
+    /**
+     * Returns when nothing is left to wait for; the node leads still when nobody else can.
+     *
+     * @param listener hears what is waited for
+     * @throws CtlException {@link ExitCode#TIMEOUT} when requests or leadership stay; the node stays drained
+     */
+    public DrainResponse run(Consumer<String> listener) {
+        Deadline deadline = Deadline.in(cluster.patience().stop());
+        while (true) {
+            Optional<String> heir = handOver(listener);
+            DrainResponse answer = cluster.node(node).drain(deadline.left(), now -> listener.accept(remaining(now)));
+            boolean away = !answer.leader().isEmpty() && !answer.leader().equals(node);
+            if (answer.status().equals(DrainResponse.DRAINED) && (away || heir.isEmpty())) {
+                return answer;
+            }
+            listener.accept(remaining(answer));
+            if (deadline.isOver()) {
+                throw new CtlException(
+                        ExitCode.TIMEOUT,
+                        node + " is drained, but some work did not finish in time: " + remaining(answer),
+                        "raftkvctl node drain " + node + " to keep waiting, or raftkvctl node undrain " + node);
+            }
+            deadline.pause(cluster.patience().look());
+        }
+    }
+
+    /** @return who leads instead, or shall; empty when nobody else can */
+    private Optional<String> handOver(Consumer<String> listener) {
+        ClusterStatus status = cluster.status();
+        if (!status.leader().equals(node)) {
+            return Optional.of(status.leader());
+        }
+        Optional<String> heir = heir(status);
+        heir.ifPresent(next -> {
+            listener.accept("transferring leadership to " + next);
+            try {
+                cluster.transfer(next);
+            } catch (CtlException e) {
+                if (e.exitCode() == ExitCode.LOCKED || e.exitCode() == ExitCode.ACCESS_DENIED) {
+                    throw e;
+                }
+                listener.accept("leadership could not be transferred yet: "
+                        + e.getMessage()); // the drain itself tries it again
+            }
+        });
+        return heir;
+    }
+
+    private Optional<String> heir(ClusterStatus status) {
+        return status.nodes().stream()
+                .filter(each -> !each.id().equals(node) && each.votes() && !each.isDraining())
+                .min(Comparator.<NodeStatus, Boolean>comparing(
+                                each -> each.state().equals("degraded"))
+                        .thenComparing(each -> !each.isCaughtUp())
+                        .thenComparing(each -> !preferredHeirs.contains(each.id()))
+                        .thenComparing(NodeDrain::warmth, Comparator.reverseOrder())
+                        .thenComparing(each -> each.lag() == null ? Long.MAX_VALUE : each.lag()))
+                .map(NodeStatus::id);
+    }
+
+    /** A process is slow until its code is compiled. That counts only among those that keep up. */
+    private static long warmth(NodeStatus node) {
+        return node.isCaughtUp() && node.uptimeSeconds() != null ? node.uptimeSeconds() : 0;
+    }
+
+    /** What is left, in figures, such as {@code 3 requests under way, node1 leads}. */
+    public static String remaining(DrainResponse drain) {
+        String requests = drain.inFlight() + (drain.inFlight() == 1 ? " request" : " requests") + " in progress";
+        return requests + ", " + (drain.leader().isEmpty() ? "no leader" : drain.leader() + " is the leader");
+    }
+}

@@ -1,0 +1,2 @@
+/** Rolling updates: drains, changes and restarts one node at a time while preserving quorum. */
+package io.raftkv.ctl.service.rolling;

@@ -1,0 +1,187 @@
+package io.raftkv.ctl.service.schedule;
+
+import io.raftkv.ctl.service.repository.FileOwner;
+import io.raftkv.disk.TextFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The schedules that lie in one directory. Two repositories may have the same name, so what a schedule belongs to is
+ * read from its files.
+ *
+ * @param cron whether they are written for cron, not for systemd
+ */
+public record InstalledSchedules(Path directory, boolean cron) {
+    public static final Path SYSTEMD = Path.of("/etc/systemd/system");
+    public static final Path CRON = Path.of("/etc/cron.d");
+
+    /** Where systemd looks for units instead, separated by colons (systemd.unit(5)). */
+    private static final String UNIT_PATH = "SYSTEMD_UNIT_PATH";
+
+    /** Whose the files of one name are. */
+    private enum Owner {
+        NOBODY,
+        THIS_REPOSITORY,
+        ANOTHER
+    }
+
+    public static List<InstalledSchedules> ofThisMachine(Map<String, String> environment) {
+        String units = environment.getOrDefault(UNIT_PATH, "").split(":")[0];
+        return List.of(
+                new InstalledSchedules(units.isBlank() ? SYSTEMD : Path.of(units), false),
+                new InstalledSchedules(CRON, true));
+    }
+
+    /** The repositories that get copies of what goes into this one. */
+    List<FileOwner> copiesOf(FileOwner repository) throws IOException {
+        List<FileOwner> copies = new ArrayList<>();
+        for (BackupSchedule schedule : of(repository)) {
+            Path file = directory.resolve(cron ? schedule.crontab() : schedule.service());
+            if (schedule.purpose() == ScheduledJobKind.BACKUP && Files.isReadable(file)) {
+                BackupSchedule.copiedToIn(new String(TextFile.bytes(file), StandardCharsets.UTF_8))
+                        .ifPresent(copies::add);
+            }
+        }
+        return copies;
+    }
+
+    /** Where its runs leave their figures. */
+    public Set<Path> metricsOf(FileOwner repository) throws IOException {
+        Set<Path> directories = new LinkedHashSet<>();
+        for (BackupSchedule schedule : of(repository)) {
+            Path file = directory.resolve(cron ? schedule.crontab() : schedule.service());
+            if (Files.isReadable(file)) {
+                BackupSchedule.metricsIn(new String(TextFile.bytes(file), StandardCharsets.UTF_8))
+                        .ifPresent(directories::add);
+            }
+        }
+        return directories;
+    }
+
+    /** Whose backups its runs make. */
+    public Optional<String> clusterOf(FileOwner repository) throws IOException {
+        return callers(repository).stream()
+                .flatMap(text -> BackupSchedule.clusterIn(text).stream())
+                .findFirst();
+    }
+
+    /** The texts of its units or crontabs that call the cluster. */
+    public List<String> callers(FileOwner repository) throws IOException {
+        List<String> texts = new ArrayList<>();
+        for (BackupSchedule schedule : of(repository)) {
+            Path file = directory.resolve(cron ? schedule.crontab() : schedule.service());
+            if (schedule.purpose() != ScheduledJobKind.COPY && Files.isReadable(file)) {
+                texts.add(new String(TextFile.bytes(file), StandardCharsets.UTF_8));
+            }
+        }
+        return texts;
+    }
+
+    /** The names of the files that it has here. */
+    public List<String> files(BackupSchedule schedule) {
+        return cron ? List.of(schedule.crontab()) : List.copyOf(schedule.units().keySet());
+    }
+
+    /** What this repository has here, however it was called then. */
+    public List<BackupSchedule> of(FileOwner repository) throws IOException {
+        List<String> usual = List.of(repository.name(), repository.longerName());
+        Set<String> names = new LinkedHashSet<>(usual);
+        names.addAll(names());
+        Set<List<String>> seen = new LinkedHashSet<>();
+        List<BackupSchedule> own = new ArrayList<>();
+        for (String name : names) {
+            Owner owner = owner(repository, name);
+            // Half a schedule, which an interrupted removal leaves, does not say whose it was.
+            if (owner == Owner.THIS_REPOSITORY || owner == Owner.NOBODY && usual.contains(name)) {
+                named(repository, name).stream()
+                        .filter(this::isThere)
+                        .filter(schedule -> seen.add(files(schedule)))
+                        .forEach(own::add);
+            }
+        }
+        return own;
+    }
+
+    /** The name of the schedule that this repository has here, or else one that no other repository uses. */
+    public String nameFor(FileOwner repository) throws IOException {
+        List<BackupSchedule> own = of(repository);
+        if (!own.isEmpty()) {
+            return own.get(0).name();
+        }
+        return owner(repository, repository.name()) == Owner.ANOTHER ? repository.longerName() : repository.name();
+    }
+
+    /** Another repository that uses the plain name here. */
+    public Optional<FileOwner> rivalOf(FileOwner repository) throws IOException {
+        for (BackupSchedule schedule : named(repository, repository.name())) {
+            Path file = directory.resolve(cron ? schedule.crontab() : schedule.service());
+            Optional<FileOwner> owner = Files.exists(file)
+                    ? BackupSchedule.ownerIn(
+                            new String(TextFile.bytes(file), StandardCharsets.UTF_8), repository.name())
+                    : Optional.empty();
+            if (owner.isPresent() && !owner.get().isSameAs(repository)) {
+                return owner;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Of all schedules here, and of some other files that only look like one. */
+    private List<String> names() throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        String ending = cron ? "" : ".service";
+        List<String> names = new ArrayList<>();
+        try (Stream<Path> files = Files.list(directory)) {
+            for (String file :
+                    files.map(each -> each.getFileName().toString()).sorted().toList()) {
+                for (ScheduledJobKind purpose : ScheduledJobKind.values()) {
+                    purpose.nameIn(file, ending).ifPresent(names::add);
+                }
+            }
+        }
+        return names;
+    }
+
+    private static List<BackupSchedule> named(FileOwner repository, String name) {
+        return Arrays.stream(ScheduledJobKind.values())
+                .map(purpose -> new BackupSchedule(purpose, repository, Optional.empty(), name, "-", "root", List.of()))
+                .toList();
+    }
+
+    private boolean isThere(BackupSchedule schedule) {
+        return files(schedule).stream().map(directory::resolve).anyMatch(Files::exists);
+    }
+
+    private Owner owner(FileOwner repository, String name) throws IOException {
+        Owner found = Owner.NOBODY;
+        for (BackupSchedule schedule : named(repository, name)) {
+            for (String each : files(schedule)) {
+                Path file = directory.resolve(each);
+                if (!Files.exists(file)) {
+                    continue;
+                }
+                Optional<FileOwner> owner =
+                        BackupSchedule.ownerIn(new String(TextFile.bytes(file), StandardCharsets.UTF_8), name);
+                boolean runsIt = cron || each.equals(schedule.service());
+                // "x-failed.service" is the report of a failure of "x", or the backup into "x-failed".
+                if (owner.isEmpty() ? runsIt : !owner.get().isSameAs(repository)) {
+                    return Owner.ANOTHER;
+                }
+                found = owner.isEmpty() ? found : Owner.THIS_REPOSITORY;
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,41 @@
+package io.raftkv.ctl.service.schedule;
+
+import io.raftkv.ctl.base.context.NamedRepository;
+import io.raftkv.ctl.service.repository.FileOwner;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** What the schedules of this machine do with a repository, as far as this user may read them. */
+public record ScheduledRuns(boolean backups, boolean drills) {
+    public static ScheduledRuns of(Map<String, String> environment, FileOwner owner) {
+        Set<ScheduledJobKind> purposes = EnumSet.noneOf(ScheduledJobKind.class);
+        for (InstalledSchedules installed : InstalledSchedules.ofThisMachine(environment)) {
+            try {
+                installed.of(owner).forEach(schedule -> purposes.add(schedule.purpose()));
+            } catch (IOException onlyForRoot) {
+                continue; // many machines keep others out of /etc/cron.d
+            }
+        }
+        return new ScheduledRuns(purposes.contains(ScheduledJobKind.BACKUP), purposes.contains(ScheduledJobKind.DRILL));
+    }
+
+    /** Where the schedules of this machine copy the backups of a repository to, as far as this user may read them. */
+    public static List<NamedRepository> copyTargets(Map<String, String> environment, FileOwner owner) {
+        List<NamedRepository> copies = new ArrayList<>();
+        for (InstalledSchedules installed : InstalledSchedules.ofThisMachine(environment)) {
+            try {
+                for (FileOwner copy : installed.copiesOf(owner)) {
+                    copies.add(new NamedRepository(copy.name(), copy.address(), Optional.empty()));
+                }
+            } catch (IOException onlyForRoot) {
+                continue; // many machines keep others out of /etc/cron.d
+            }
+        }
+        return copies.stream().distinct().toList();
+    }
+}

@@ -1,0 +1,2 @@
+/** Generates and reads the systemd units and crontabs of backup schedules. */
+package io.raftkv.ctl.service.schedule;

@@ -1,4 +1,0 @@
-package io.raftkv.ctl.sftp;
-
-/** An open file. */
-record SftpHandle(byte[] bytes) {}

@@ -1,8 +1,0 @@
-package io.raftkv.ctl.support;
-
-import java.io.IOException;
-
-interface BundlePartSource {
-    /** @throws io.raftkv.ctl.output.CtlException with the reason why the part, or its rest, is missing */
-    void writeTo(Content content) throws IOException;
-}

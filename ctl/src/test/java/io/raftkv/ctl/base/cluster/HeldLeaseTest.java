@@ -1,0 +1,37 @@
+package io.raftkv.ctl.base.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.cluster.HeldLease.LeaseHolder;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.testing.FakeCluster;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Whose lease is taken over, when the agent that is asked has only just started. */
+final class HeldLeaseTest {
+    private static final String OPERATION = "Recover (operation 5af4)";
+
+    @Test
+    void shouldTakeOverFromItsKilledProcessAndFromNobodyElse() throws IOException {
+        try (FakeCluster cluster = FakeCluster.of(1);
+                AgentClient client = AgentClient.of(
+                        Context.of("test", List.of(cluster.endpoints())), Optional.empty(), Duration.ofSeconds(30))) {
+            cluster.lease().heldBy(LeaseHolder.self() + "0", OPERATION);
+            cluster.lease().lagFor(2);
+            try (HeldLease lease = HeldLease.takeAgain(client, OPERATION)) {
+                lease.requireInForce();
+                assertThat(cluster.lease().holder().holder()).isEqualTo(LeaseHolder.self());
+            }
+
+            cluster.lease().heldBy("eva@elsewhere pid 7", OPERATION);
+            cluster.lease().lagFor(2);
+            assertThatThrownBy(() -> HeldLease.takeAgain(client, OPERATION)).hasMessageContaining("eva@elsewhere");
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.raftkv.ctl.base.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.FakeCluster;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Where no node can give the data, the operator hears why of each. */
+final class SourceNodeTest {
+    @TempDir
+    private Path home;
+
+    private FakeCluster cluster;
+
+    @BeforeEach
+    void start() throws Exception {
+        cluster = FakeCluster.of(1);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void shouldSayThatTheTokenIsRefused() {
+        cluster.node(1).denyFigures();
+
+        CtlRun run = CtlRun.with(home).endpoints(cluster.endpoints()).run("snapshot", "create");
+
+        assertThat(run.code()).isEqualTo(ExitCode.ACCESS_DENIED);
+        assertThat(run.err()).contains(cluster.node(1).url(), "the token has expired", "--token-file");
+    }
+
+    @Test
+    void shouldNameTheAddressThatCannotBeReached() {
+        String endpoint = cluster.endpoints();
+        cluster.node(1).stop();
+
+        CtlRun run = CtlRun.with(home).endpoints(endpoint).run("snapshot", "create");
+
+        assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run.err()).contains(endpoint + " is unreachable: Connection refused");
+    }
+}

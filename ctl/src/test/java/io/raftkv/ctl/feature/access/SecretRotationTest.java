@@ -1,0 +1,67 @@
+package io.raftkv.ctl.feature.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkv.ctl.base.host.SecretsFile;
+import io.raftkv.ctl.service.credentials.ClusterSecret;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The files on the hosts alone tell how far a change of the secret has come. */
+final class SecretRotationTest {
+    private static final String BY_HAND = "x".repeat(32);
+    private static final String FIRST = ClusterSecret.random(1);
+    private static final String SECOND = ClusterSecret.random(2);
+
+    @Test
+    void shouldBeginTheNextChangeOnlyWhenNoNodeHasTwoSecrets() {
+        assertThat(AccessRotateCommand.nextNumber(List.of(file(BY_HAND, "")))).isEqualTo(1);
+        assertThat(AccessRotateCommand.nextNumber(List.of(file(BY_HAND, FIRST), file(BY_HAND, ""))))
+                .isEqualTo(1);
+        assertThat(AccessRotateCommand.nextNumber(
+                        List.of(file(SECOND, ""), file(SECOND, FIRST) + SecretChange.SECOND_IS_OLD)))
+                .isEqualTo(2);
+        assertThat(AccessRotateCommand.nextNumber(List.of(file(SECOND, ""), file(SECOND, ""))))
+                .isEqualTo(3);
+    }
+
+    @Test
+    void shouldNeverTakeTheNewSecretForTheOldOne() {
+        assertThat(turnsLeft(file(FIRST, SECOND))).containsExactly(SecretRotationPhase.USE, SecretRotationPhase.FORGET);
+        assertThat(turnsLeft(file(SECOND, FIRST) + SecretChange.SECOND_IS_OLD))
+                .containsExactly(SecretRotationPhase.FORGET);
+    }
+
+    @Test
+    void shouldNotGuessInAChangeThatWasBegunByHand() {
+        for (String used : List.of("y".repeat(32), FIRST, SECOND)) {
+            assertThatThrownBy(() -> AccessRotateCommand.nextNumber(List.of(file(used, BY_HAND))))
+                    .hasMessageContaining("manual rotation");
+        }
+    }
+
+    @Test
+    void shouldReadAndChangeAFileAsPeopleSaveIt() {
+        String saved =
+                "# Secrets\r\n#RAFTKV_JWT_SECRET=\r\nRAFTKV_JWT_SECRET=old\r\nJAVA_OPTS=-Dx=1\r\n RAFTKV_JWT_SECRET = \"a b=\" ";
+
+        assertThat(SecretsFile.valueIn(saved, SecretsFile.SECRET)).hasValue("\"a b=\"");
+        assertThat(SecretsFile.valueIn(saved, SecretsFile.SECOND_SECRET)).isEmpty();
+        assertThat(SecretsFile.with(saved, SecretsFile.SECRET, Optional.of("new")))
+                .isEqualTo("# Secrets\n#RAFTKV_JWT_SECRET=\nJAVA_OPTS=-Dx=1\nRAFTKV_JWT_SECRET=new\n");
+    }
+
+    private static List<SecretRotationPhase> turnsLeft(String file) {
+        int number = AccessRotateCommand.nextNumber(List.of(file));
+        return Stream.of(SecretRotationPhase.values())
+                .filter(turn -> !turn.isMadeIn(file, number))
+                .toList();
+    }
+
+    private static String file(String used, String also) {
+        return SecretsFile.SECRET + "=" + used + "\n" + SecretsFile.SECOND_SECRET + "=" + also + "\n";
+    }
+}

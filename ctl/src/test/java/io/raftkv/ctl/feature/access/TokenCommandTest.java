@@ -1,0 +1,98 @@
+package io.raftkv.ctl.feature.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.access.TokenSecret;
+import io.raftkv.ctl.base.context.SecretFile;
+import io.raftkv.ctl.testing.CtlRun;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What is refused before any agent is asked. */
+final class TokenCommandTest {
+    @TempDir
+    private Path home;
+
+    private CtlRun run(String... arguments) {
+        return CtlRun.with(home).endpoints("http://127.0.0.1:1").run(arguments);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--write=, for all keys: --role write",
+        "--read=*, for all keys: --role read",
+        "--read=app/*, --read app/",
+        "--role=root, 'monitor, read, write, backup or admin'",
+        "--expires=1y, specify the token's permissions"
+    })
+    void shouldRefuseRightsThatWouldNotMeanWhatTheySay(String option, String advice) {
+        CtlRun run = run("token", "create", "app", option);
+
+        assertThat(run.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(run.err()).contains(advice);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "never, with no expiration",
+        "Never, with no expiration",
+        "2y, until 2",
+        "1 year, until 2",
+        "12w, until 2"
+    })
+    void shouldTakeLifetimesAsPeopleSayThem(String lifetime, String shown) {
+        assertThat(run("token", "create", "app", "--role", "Read", "--expires", lifetime, "--dry-run")
+                        .out())
+                .contains("grant read, " + shown);
+    }
+
+    @Test
+    void shouldNeitherSendNorWriteDownASecretThatWasGivenAsAName() throws IOException {
+        String secret = TokenSecret.random();
+
+        CtlRun run = run("token", "revoke", secret, "--yes");
+
+        assertThat(run.err()).contains("specify the token's name").doesNotContain(secret);
+        assertThat(run("audit", "list", "--local", "-o", "json").out())
+                .contains("revoke")
+                .doesNotContain(secret);
+    }
+
+    @Test
+    void shouldNoticeATokenThatWasCut() throws IOException {
+        Path file =
+                Files.writeString(home.resolve("token"), TokenSecret.random().substring(0, 40) + "\r\n");
+
+        assertThat(run("whoami", "--token-file", file.toString()).err())
+                .contains("it may have been truncated when it was copied");
+    }
+
+    @Test
+    void shouldReplaceAProgramsFileOnlyOnceTheClusterHasTheSecretAndKeepItsMode() throws IOException {
+        Path file = Files.writeString(Files.createDirectory(home.resolve("app")).resolve("token"), "old");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
+
+        SecretFile.prepare(file, "refused").close();
+        assertThat(file).hasContent("old");
+
+        try (SecretFile next = SecretFile.prepare(file, "new")) {
+            next.putInPlace();
+        }
+        assertThat(file).hasContent("new");
+        assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
+        assertThat(file.getParent().toFile().list()).containsExactly("token");
+    }
+
+    @Test
+    void shouldWarnAboutACommaSeparatedListOfPrefixes() {
+        assertThat(run("token", "create", "app", "--read", "a/,b/", "--dry-run").err())
+                .contains("a comma does not separate prefixes");
+    }
+}

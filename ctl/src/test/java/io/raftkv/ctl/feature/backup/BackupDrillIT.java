@@ -1,0 +1,202 @@
+package io.raftkv.ctl.feature.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
+import io.raftkv.campaign.Campaign;
+import io.raftkv.ctl.testing.Await;
+import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.MortalProgram;
+import io.raftkv.ctl.testing.SilentPlaygroundAgents;
+import io.raftkv.disk.LocalDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Test restores into real agents, beside a cluster that lives. */
+@ExtendWith(SilentPlaygroundAgents.class)
+final class BackupDrillIT {
+    private static final int KEYS = 30;
+    private static final Duration GONE_WITHIN = Duration.ofSeconds(60);
+
+    @TempDir
+    private Path home;
+
+    private Path work;
+    private MortalProgram program;
+
+    @BeforeEach
+    void backUp() throws Exception {
+        program = new MortalProgram(home, new Random(1));
+        work = Files.createDirectory(home.resolve("work"));
+        program.succeed("playground", "start", "--nodes", "1");
+        Path keys = home.resolve("keys.ndjson");
+        StringBuilder lines = new StringBuilder();
+        for (int i = 0; i < KEYS; i++) {
+            lines.append("{\"key\":\"key%02d\",\"value\":\"secret-%d\"}\n".formatted(i, i));
+        }
+        Files.writeString(keys, lines);
+        program.succeed("kv", "import", keys.toString(), "--context", "playground", "--yes");
+        program.succeed("repo", "init", home.resolve("repo").toString(), "--name", "main");
+        program.succeed("backup", "create", "--repo", "main", "--context", "playground");
+    }
+
+    @AfterEach
+    void stopPlayground() {
+        program.ctl("playground", "stop");
+    }
+
+    private CtlRun drill(String... more) {
+        return program.ctl(Stream.concat(
+                        Stream.of("backup", "drill", "--work-dir", work.toString(), "--context", "playground"),
+                        Stream.of(more))
+                .toArray(String[]::new));
+    }
+
+    private JsonNode entry() throws IOException {
+        return Json.mapper()
+                .readTree(program.succeed("backup", "list", "-o", "json").out())
+                .path("backups")
+                .get(0);
+    }
+
+    @Test
+    void shouldProveABackupAndCompareItWithTheLivingCluster() throws Exception {
+        program.succeed("kv", "put", "key03", "secret-new", "--context", "playground");
+        program.succeed("kv", "delete", "key04", "--context", "playground");
+
+        CtlRun run = drill("-o", "json", "--metrics-dir", home.toString());
+
+        assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
+        JsonNode result = Json.mapper().readTree(run.out()).path("result");
+        assertThat(result.path("key_count").asInt()).isEqualTo(KEYS);
+        assertThat(result.path("state_hash").asText())
+                .isEqualTo(entry().path("state_hash").asText());
+        assertThat(result.path("values").path("same").asInt()).isEqualTo(KEYS - 2);
+        assertThat(result.path("values").path("changed_since").asInt()).isEqualTo(2);
+        assertThat(result.path("times").path("restore_millis").asLong()).isPositive();
+        assertThat(run.out() + run.err()).doesNotContain("secret-");
+        assertThat(entry().path("drill").path("good").asBoolean()).isTrue();
+        assertThat(home.resolve("raftkv_backup_playground_main.prom"))
+                .content()
+                .contains("raftkv_backup_last_drill_timestamp_seconds{");
+        assertThat(work).isEmptyDirectory();
+        program.succeed("health", "--context", "playground");
+    }
+
+    @Test
+    void shouldRestoreAChainWithoutAClusterAndSayNothingWhenQuiet() throws Exception {
+        program.succeed("kv", "put", "later", "secret-later", "--context", "playground");
+        program.succeed("backup", "create", "--incremental", "--repo", "main", "--context", "playground");
+        assertThat(entry().path("parent").asText()).startsWith("b-");
+        program.succeed("playground", "stop", "--keep");
+
+        CtlRun run = drill("--quiet", "--sample", "3");
+
+        assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
+        assertThat(run.out())
+                .contains((KEYS + 1) + " keys, each read", "3 values sampled", "not compared with the live cluster: ");
+        assertThat(run.err()).isEmpty();
+    }
+
+    /** All digests are right, and the archive verifies: only who restores it and reads every key can tell. */
+    @Test
+    void shouldFindAValueThatWasChangedBeforeTheArchiveWasMade() throws Exception {
+        program.succeed("kv", "put", "key05", "secret-good", "--context", "playground");
+        program.succeed("playground", "kill", "node1");
+        Path data = home.resolve(".local/state/raftkvctl/playgrounds/playground/node1/data");
+        Path honest = home.resolve("honest.tar.gz");
+        Path forged = home.resolve("forged.tar.gz");
+        program.succeed("backup", "create", "--offline", data.toString(), honest.toString());
+        ForgedArchive.write(honest, data, "secret-good", "secret-evil", forged);
+
+        program.succeed("backup", "verify", forged.toString());
+        CtlRun run = drill(forged.toString());
+
+        assertThat(drill(honest.toString()).code()).isEqualTo(ExitCode.OK);
+        assertThat(run.code()).isEqualTo(ExitCode.DAMAGED);
+        assertThat(run.err()).contains("state hash at index ", ": the restore produced ");
+        assertThat(work).isEmptyDirectory();
+    }
+
+    /**
+     * The next drill clears away what a killed one left; no process outlives its maker; of the backup it says nothing.
+     */
+    @Test
+    void shouldLeaveNothingWhenItIsKilledOrInterruptedAnywhere() throws Exception {
+        long started = System.nanoTime();
+        assertThat(drill().code()).isEqualTo(ExitCode.OK);
+        long wholeNanos = System.nanoTime() - started;
+        Campaign.of("drill killed", 3, 100)
+                .forEachSeed(seed ->
+                        killOnce(new Random(seed), Victim.values()[(int) (seed % Victim.values().length)], wholeNanos));
+
+        CtlRun last = drill();
+
+        assertThat(last.code()).as(last.err()).isEqualTo(ExitCode.OK);
+        assertThat(work).isEmptyDirectory();
+        program.succeed("backup", "verify", "--read-data");
+    }
+
+    private enum Victim {
+        RAFTKVCTL,
+        RAFTKVCTL_BY_CONTROL_C,
+        ITS_AGENT
+    }
+
+    private void killOnce(Random random, Victim victim, long wholeNanos) throws Exception {
+        List<Path> ofKilledOnes = new LocalDisk().list(work);
+        Process process = program.start("backup", "drill", "--work-dir", work.toString(), "--context", "playground");
+        boolean ended = process.waitFor((long) (random.nextDouble() * wholeNanos), TimeUnit.NANOSECONDS);
+        switch (victim) {
+            case RAFTKVCTL_BY_CONTROL_C -> MortalProgram.signal("INT", process);
+            case ITS_AGENT -> process.descendants().forEach(ProcessHandle::destroyForcibly);
+            case RAFTKVCTL -> process.destroyForcibly();
+        }
+        assertThat(process.waitFor(MortalProgram.STEP_MAX.toSeconds(), TimeUnit.SECONDS))
+                .isTrue();
+
+        Await.that(
+                "no process of the drill lives on",
+                GONE_WITHIN,
+                () -> processesOn(work).isEmpty());
+        if (victim == Victim.RAFTKVCTL_BY_CONTROL_C && !ended) {
+            // Interrupted at once, it has not even cleared away what the one before it left.
+            assertThat(ofKilledOnes).as(program.said()).containsAll(new LocalDisk().list(work));
+            assertThat(process.exitValue()).isIn(0, 130);
+        }
+        assertThat(entry().path("drill").path("good").asBoolean())
+                .as("what was interrupted says nothing of the backup")
+                .isTrue();
+    }
+
+    private static List<String> processesOn(Path directory) throws IOException {
+        try (Stream<Path> processes = Files.list(Path.of("/proc"))) {
+            return processes
+                    .filter(process -> process.getFileName().toString().matches("\\d+"))
+                    .map(BackupDrillIT::commandLine)
+                    .filter(line -> line.contains(directory.toString()))
+                    .toList();
+        }
+    }
+
+    private static String commandLine(Path process) {
+        try {
+            return Files.readString(process.resolve("cmdline"), java.nio.charset.StandardCharsets.ISO_8859_1);
+        } catch (IOException ended) {
+            return "";
+        }
+    }
+}

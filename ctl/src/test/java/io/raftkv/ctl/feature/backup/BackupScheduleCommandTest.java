@@ -1,0 +1,458 @@
+package io.raftkv.ctl.feature.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.host.FreePorts;
+import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.FakeAgent;
+import io.raftkv.ctl.testing.FakeCluster;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class BackupScheduleCommandTest {
+    @TempDir
+    private Path home;
+
+    private Path units;
+    private Path contexts;
+    private String nobody;
+    private String nobodyElse;
+
+    @BeforeEach
+    void repository() throws IOException {
+        List<Integer> ports = FreePorts.choose(2);
+        nobody = "http://localhost:" + ports.get(0);
+        nobodyElse = "http://localhost:" + ports.get(1);
+        units = home.resolve("units");
+        contexts = home.resolve("config/raftkvctl/config.yaml");
+        run("context", "add", "prod", "--endpoints", nobody);
+        run("repo", "init", home.resolve("repo").toString(), "--name", "main");
+    }
+
+    private CtlRun run(String... arguments) {
+        return CtlRun.with(home).run(arguments);
+    }
+
+    private CtlRun schedule(String verb, String... more) {
+        List<String> arguments = new ArrayList<>(List.of("backup", "schedule", verb, "--dir", units.toString()));
+        arguments.addAll(List.of(more));
+        return run(arguments.toArray(String[]::new));
+    }
+
+    private List<String> names() throws IOException {
+        try (Stream<Path> files = Files.list(units)) {
+            return files.map(file -> file.getFileName().toString()).sorted().toList();
+        }
+    }
+
+    @Test
+    void shouldInstallATimerThatMakesUpForWhatItMissed() throws Exception {
+        assertThat(schedule("install", "--keep-daily", "7", "--at", "*-*-* 03:15")
+                        .code())
+                .isEqualTo(ExitCode.OK);
+
+        assertThat(names())
+                .containsExactly(
+                        "raftkv-backup-main-failed.service", "raftkv-backup-main.service", "raftkv-backup-main.timer");
+        assertThat(Files.readString(units.resolve("raftkv-backup-main.timer")))
+                .contains("OnCalendar=*-*-* 03:15\nPersistent=true\n", "FixedRandomDelay=true\n");
+        String repo = home.resolve("repo").toString();
+        assertThat(Files.readString(units.resolve("raftkv-backup-main.service")))
+                .contains("OnFailure=raftkv-backup-main-failed.service\n")
+                .endsWith("ExecStart=/usr/bin/raftkvctl backup create --config " + contexts + " --context prod --repo "
+                        + repo
+                        + " --no-overlap --quiet --no-input\nExecStopPost=/usr/bin/raftkvctl backup prune --config "
+                        + contexts
+                        + " --context prod --repo " + repo
+                        + " --keep-daily 7 --yes --quiet --no-input\n");
+        assertThat(schedule("show").out()).contains("OnCalendar=*-*-* 03:15");
+    }
+
+    /** Else an alarm for old backups would ring for ever. */
+    @Test
+    void shouldTakeItsFiguresWithItWhenItIsRemoved() throws Exception {
+        Path metrics = Files.createDirectories(home.resolve("metrics"));
+        String own = "# Repository main: " + home.resolve("repo") + "\n";
+        Files.writeString(metrics.resolve("raftkv_backup_prod_main.prom"), own);
+        Files.writeString(metrics.resolve("raftkv_backup_prod_main_drills.prom"), own);
+        Files.writeString(metrics.resolve("raftkv_backup_prod_other.prom"), "# Repository other: /srv/other\n");
+        Files.writeString(metrics.resolve("apt.prom"), own);
+        schedule("install", "--metrics-dir", metrics.toString());
+
+        assertThat(schedule("remove", "--yes").code()).isEqualTo(ExitCode.OK);
+
+        try (Stream<Path> left = Files.list(metrics)) {
+            assertThat(left.map(file -> file.getFileName().toString()))
+                    .containsExactlyInAnyOrder("raftkv_backup_prod_other.prom", "apt.prom");
+        }
+    }
+
+    /** The unit that tells of a failure is tried by nobody until there is one. */
+    @Test
+    void shouldTellOfAFailureInWordsThatLoggerTakes() throws Exception {
+        schedule("install");
+        String unit = Files.readString(units.resolve("raftkv-backup-main-failed.service"));
+        List<String> command =
+                new ArrayList<>(List.of(unit.substring(unit.indexOf("ExecStart=") + "ExecStart=".length())
+                        .strip()
+                        .split(" ")));
+        // Not every machine has a log to write to: a datagram's address is enough, and nothing is sent.
+        command.addAll(1, List.of("--no-act", "--stderr", "--server", "127.0.0.1", "--port", "9", "--udp"));
+
+        Process logger = new ProcessBuilder(command).redirectErrorStream(true).start();
+
+        assertThat(new String(logger.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                .contains("backup into main failed, see journalctl -u raftkv-backup-main.service");
+        assertThat(logger.waitFor()).isZero();
+    }
+
+    @Test
+    void shouldScheduleBackupsThatContinueEachOther() throws Exception {
+        assertThat(schedule("install", "--at", "hourly", "--incremental", "--full-every", "1d", "--rate", "20MiB")
+                        .code())
+                .isEqualTo(ExitCode.OK);
+
+        assertThat(Files.readString(units.resolve("raftkv-backup-main.service")))
+                .contains(" --incremental --full-every 1d --rate 20MiB --no-overlap --quiet --no-input\n");
+        assertThat(schedule("install", "--full-every", "1d").code()).isEqualTo(ExitCode.USAGE);
+        assertThat(schedule("install", "--incremental", "--full-every", "soon").code())
+                .isEqualTo(ExitCode.USAGE);
+    }
+
+    @Test
+    void shouldWriteALineForCron() throws Exception {
+        assertThat(schedule("install", "--cron", "--at", "5 1 * * *", "--user", "backup")
+                        .code())
+                .isEqualTo(ExitCode.OK);
+
+        assertThat(names()).containsExactly("raftkv-backup-main");
+        assertThat(Files.readString(units.resolve("raftkv-backup-main")))
+                .endsWith("\n5 1 * * * backup /usr/bin/raftkvctl backup create --config " + contexts
+                        + " --context prod --repo " + home.resolve("repo")
+                        + " --no-overlap --quiet --no-input >/dev/null\n");
+        schedule("install", "--cron", "--keep-last", "3");
+        assertThat(Files.readString(units.resolve("raftkv-backup-main")))
+                .contains(" --no-input >/dev/null; /usr/bin/raftkvctl backup prune --config " + contexts);
+        assertThat(schedule("install", "--cron", "--at", "daily").code()).isEqualTo(ExitCode.USAGE);
+    }
+
+    @Test
+    void shouldTryBackupsOnAScheduleOfTheirOwn() throws Exception {
+        assertThat(schedule("install", "--drill", "monthly", "--drill-dir", "/srv")
+                        .code())
+                .isEqualTo(ExitCode.OK);
+        schedule("install", "--cron", "--drill", "monthly");
+
+        assertThat(names()).contains("raftkv-drill-main.timer", "raftkv-backup-main.timer", "raftkv-drill-main");
+        assertThat(Files.readString(units.resolve("raftkv-drill-main.timer"))).contains("OnCalendar=*-*-01 04:30\n");
+        assertThat(Files.readString(units.resolve("raftkv-drill-main.service")))
+                .contains("OnFailure=raftkv-drill-main-failed.service\n")
+                .endsWith("ExecStart=/usr/bin/raftkvctl backup drill --work-dir /srv --config " + contexts
+                        + " --context prod --repo " + home.resolve("repo") + " --quiet --no-input\n");
+        assertThat(Files.readString(units.resolve("raftkv-drill-main"))).contains("\n30 4 1 * * root ");
+        assertThat(schedule("install", "--cron", "--drill", "daily").code()).isEqualTo(ExitCode.USAGE);
+        assertThat(schedule("show").out()).contains("backup create", "backup drill");
+        assertThat(schedule("remove", "--yes").code()).isEqualTo(ExitCode.OK);
+        assertThat(schedule("remove", "--cron", "--yes").code()).isEqualTo(ExitCode.OK);
+        assertThat(names()).isEmpty();
+    }
+
+    @Test
+    void shouldChangeNothingOnADryRunAndRemoveOnlyWhatItWrote() throws Exception {
+        assertThat(schedule("install", "--dry-run").err()).contains("DRY RUN: nothing changed");
+        assertThat(units).doesNotExist();
+        assertThat(schedule("remove", "--yes").code()).isEqualTo(ExitCode.NOT_FOUND);
+        schedule("install");
+        Files.writeString(units.resolve("other.timer"), "of somebody");
+
+        assertThat(schedule("remove").code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
+        assertThat(schedule("remove", "--yes").code()).isEqualTo(ExitCode.OK);
+
+        assertThat(names()).containsExactly("other.timer");
+        assertThat(schedule("show").code()).isEqualTo(ExitCode.NOT_FOUND);
+    }
+
+    @Test
+    void shouldTakeNoWordThatAShellWouldReadSomethingInto() {
+        assertThat(schedule("install", "--program", "/bin/sh;id").code()).isEqualTo(ExitCode.USAGE);
+        assertThat(schedule("install", "--at", "daily\nUser=eva").code()).isEqualTo(ExitCode.USAGE);
+    }
+
+    @Test
+    void shouldNotEndTheBackupsOfAnotherClusterWithoutAWord() throws Exception {
+        schedule("install");
+        run("context", "add", "staging", "--endpoints", nobodyElse);
+
+        CtlRun install = schedule("install", "--context", "staging");
+
+        assertThat(install.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(install.err()).contains("already backs up context prod into the same repository");
+        assertThat(units.resolve("raftkv-backup-main.service")).content().contains("--context prod");
+        assertThat(schedule("install", "--context", "prod", "--at", "*-*-* 04:00")
+                        .code())
+                .as("its own")
+                .isEqualTo(ExitCode.OK);
+    }
+
+    @Test
+    void shouldRefuseATimeThatNeverComes() {
+        for (String never : List.of("70 99 a b c", "30 2 * * *", "2020-01-01", "soon")) {
+            assertThat(schedule("install", "--at", never).code()).as(never).isEqualTo(ExitCode.USAGE);
+        }
+        for (String never : List.of("60 2 * * *", "0 24 * * *", "0 0 0 * *", "0 0 * 13 *", "0 0 * * 8", "a b c d e")) {
+            assertThat(schedule("install", "--cron", "--at", never).code())
+                    .as(never)
+                    .isEqualTo(ExitCode.USAGE);
+        }
+        assertThat(schedule("install", "--cron", "--at", "*/15 1-5,22 1 jan-Mar mon")
+                        .code())
+                .isEqualTo(ExitCode.OK);
+        assertThat(schedule("install", "--cron", "--program", "/" + "x".repeat(998))
+                        .err())
+                .contains("cron allows at most 998");
+    }
+
+    /** A delay that is longer than the interval swallows every other run. */
+    @Test
+    void shouldNotDelayWhatRunsEveryFewMinutes() throws Exception {
+        schedule("install", "--at", "*:0/5");
+        assertThat(units.resolve("raftkv-backup-main.timer")).content().contains("RandomizedDelaySec=0\n");
+        schedule("install", "--at", "hourly");
+        assertThat(units.resolve("raftkv-backup-main.timer")).content().contains("RandomizedDelaySec=10m\n");
+    }
+
+    /** From Lisbon to Helsinki, clocks skip an hour between one and four. */
+    @Test
+    void shouldRunByDefaultAtATimeThatExistsEachNight() throws Exception {
+        schedule("install");
+        schedule("install", "--cron");
+        assertThat(units.resolve("raftkv-backup-main.timer")).content().contains("OnCalendar=*-*-* 04:00\n");
+        assertThat(units.resolve("raftkv-backup-main")).content().contains("\n0 4 * * * root ");
+    }
+
+    /** Nothing is written here: a dry run tells it too. */
+    @Test
+    void shouldRefuseAScheduleThatCannotRunOnThisMachine() throws Exception {
+        Path program = Files.writeString(home.resolve("raftkvctl"), "#!/bin/sh\necho no access >&2; exit 19\n");
+        String me = System.getProperty("user.name");
+        String[] install = {
+            "backup", "schedule", "install", "--cron", "--dry-run", "--user", me, "--program", program.toString()
+        };
+
+        assertThat(run(install).code()).isEqualTo(ExitCode.NOT_FOUND);
+        Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
+
+        CtlRun denied = run(install);
+        assertThat(denied.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(denied.err()).contains("as user " + me, "exited with code 19: no access");
+        List<String> measured = new ArrayList<>(List.of(install));
+        measured.addAll(List.of("--metrics-dir", home.resolve("none").toString()));
+        assertThat(run(measured.toArray(String[]::new)).err()).contains("none, so no metrics would be written");
+        Files.writeString(program, "#!/bin/sh\necho /mnt/backups: permission denied >&2; exit 1\n");
+        assertThat(run(install).err()).contains("exited with code 1: /mnt/backups: permission denied");
+        for (ExitCode passing : List.of(ExitCode.NO_LEADER, ExitCode.REFUSED, ExitCode.TIMEOUT)) {
+            Files.writeString(program, "#!/bin/sh\nexit " + passing.value() + "\n");
+            assertThat(run(install).code())
+                    .as("the cluster may be back at night")
+                    .isEqualTo(ExitCode.OK);
+        }
+    }
+
+    /** An unnamed repository is called as its directory is, and many a directory is called "backups". */
+    @Test
+    void shouldKeepTheScheduleOfARepositoryWhoseDirectoryHasTheSameName() throws Exception {
+        String first = home.resolve("a/backups").toString();
+        String second = home.resolve("b/backups").toString();
+        run("repo", "init", first);
+        run("repo", "init", second);
+        for (String cron : List.of("--no-input", "--cron")) {
+            schedule("install", "--repo", first, cron);
+
+            assertThat(schedule("show", "--repo", second, cron).code()).isEqualTo(ExitCode.NOT_FOUND);
+            CtlRun install = schedule("install", "--repo", second, cron);
+            assertThat(install.err()).contains(first + " already has the schedule", "remove --repo " + first);
+            assertThat(schedule("install", "--repo", second, cron).err()).isEmpty();
+
+            assertThat(schedule("show", "--repo", first, cron).out())
+                    .contains(first)
+                    .doesNotContain(second);
+            assertThat(schedule("remove", "--repo", second, "--yes", cron).code())
+                    .isEqualTo(ExitCode.OK);
+            assertThat(schedule("show", "--repo", second, cron).code()).isEqualTo(ExitCode.NOT_FOUND);
+            assertThat(schedule("show", "--repo", first, cron).out()).contains(first);
+        }
+        assertThat(names()).contains("raftkv-backup-backups.service", "raftkv-backup-backups");
+    }
+
+    /** Two schedules would go on then, and one of them into the old place. */
+    @Test
+    void shouldReplaceTheScheduleOfANamedRepositoryThatHasMoved() throws Exception {
+        for (String cron : List.of("--no-input", "--cron")) {
+            run("repo", "init", home.resolve("first" + cron).toString(), "--name", "main");
+            schedule("install", "--repo", "main", cron);
+            Path file = units.resolve(cron.equals("--cron") ? "raftkv-backup-main" : "raftkv-backup-main.service");
+            // As version 1.0.0 wrote it.
+            Files.writeString(file, Files.readString(file).replaceFirst("# Repository.*\n", ""));
+            for (String moved : List.of("second", "main")) {
+                Path there = home.resolve("moved" + cron).resolve(moved);
+                run("repo", "init", there.toString(), "--name", "main");
+
+                assertThat(schedule("install", "--repo", "main", cron).code()).isEqualTo(ExitCode.OK);
+
+                assertThat(file).content().contains(" --repo " + there + " ");
+            }
+        }
+        assertThat(names())
+                .containsExactly(
+                        "raftkv-backup-main",
+                        "raftkv-backup-main-failed.service",
+                        "raftkv-backup-main.service",
+                        "raftkv-backup-main.timer");
+    }
+
+    @Test
+    void shouldFindTheScheduleOfARepositoryThatHadAnotherName() throws Exception {
+        String repo = home.resolve("repo").toString();
+        schedule("install", "--repo", "main");
+        Files.delete(contexts);
+
+        assertThat(schedule("show", "--repo", repo).out()).contains("raftkv-backup-main.timer");
+        assertThat(schedule("remove", "--repo", repo, "--yes").code()).isEqualTo(ExitCode.OK);
+        assertThat(names()).isEmpty();
+    }
+
+    /** Who is told that there is none installs a second one. */
+    @Test
+    void shouldNameTheScheduleOfTheOtherKind() {
+        String repo = home.resolve("repo").toString();
+        assertThat(schedule("show").err()).contains("raftkvctl backup schedule install --repo main");
+        schedule("install", "--cron");
+
+        assertThat(schedule("show").err()).contains("raftkvctl backup schedule show --repo main --cron");
+        assertThat(schedule("remove", "--yes").err()).contains("schedule remove --repo main --cron");
+        assertThat(schedule("remove", "--yes", "--cron").code()).isEqualTo(ExitCode.OK);
+        schedule("install");
+        assertThat(schedule("show", "--cron", "--repo", repo).err())
+                .endsWith("schedule show --repo main --dir " + units + "\n");
+    }
+
+    /** The unit that reports a failure of "main" is called as the service of "main-failed" would be. */
+    @Test
+    void shouldNotTakeTheReportOfAFailureForTheBackupOfAnotherRepository() throws Exception {
+        String other = home.resolve("main-failed").toString();
+        run("repo", "init", other);
+        schedule("install", "--repo", "main");
+
+        schedule("install", "--repo", other);
+
+        assertThat(units.resolve("raftkv-backup-main-failed.service")).content().contains("/usr/bin/logger");
+        assertThat(schedule("show", "--repo", other).out()).contains(" --repo " + other + " ");
+    }
+
+    /**
+     * A later run has no home, no environment and another directory: what opened the cluster here has to be in the
+     * file.
+     */
+    @Test
+    void shouldInstallWhatFindsAndOpensTheClusterByItself() throws Exception {
+        Path token = Files.writeString(home.resolve("token"), "opens-it");
+        Path authority = Files.writeString(home.resolve("ca.pem"), "");
+        run("context", "remove", "prod");
+
+        assertThat(schedule("install").code()).isEqualTo(ExitCode.OK);
+
+        assertThat(scheduled())
+                .contains(" --endpoints http://localhost:8080 --repo ")
+                .doesNotContain("--context");
+        schedule("remove", "--yes");
+        CtlRun install = CtlRun.with(home)
+                .environment("RAFTKVCTL_TOKEN_FILE", token.toString())
+                .run(
+                        "backup",
+                        "schedule",
+                        "install",
+                        "--dir",
+                        units.toString(),
+                        "--endpoints",
+                        "node1,https://node2:8443",
+                        "--ca",
+                        Path.of("").toAbsolutePath().relativize(authority).toString());
+        assertThat(install.code()).as(install.err()).isEqualTo(ExitCode.OK);
+        assertThat(scheduled())
+                .contains(
+                        " --endpoints http://node1:8080,https://node2:8443 --repo ",
+                        " --token-file " + token + " --ca " + authority + " --no-overlap");
+    }
+
+    @Test
+    void shouldAddToAContextOnlyWhatItDoesNotSayItself() throws Exception {
+        Path token = Files.writeString(home.resolve("token"), "opens-it");
+        run("context", "add", "prod", "--replace", "--endpoints", nobody, "--token-file", token + "");
+
+        schedule("install", "--context", "prod", "--endpoints", nobodyElse);
+
+        assertThat(scheduled())
+                .contains(" --context prod --endpoints " + nobodyElse + " --repo ")
+                .doesNotContain("--token-file");
+    }
+
+    @Test
+    void shouldUseTheTokenOfTheOperatorAndWarnWhereAgentsHaveNoneForBackups() throws Exception {
+        try (FakeCluster cluster = FakeCluster.of(1)) {
+            FakeAgent agent = cluster.node(1);
+            Path token = Files.writeString(home.resolve("token"), "opens-it");
+            run("context", "add", "prod", "--replace", "--endpoints", agent.url(), "--token-file", token + "");
+            agent.failNext(ErrorCode.UNKNOWN_PATH);
+
+            CtlRun plan = run("backup", "schedule", "install", "--cron", "--program", "/bin/true", "--dry-run");
+
+            assertThat(plan.code()).as(plan.err()).isEqualTo(ExitCode.OK);
+            assertThat(plan.out()).doesNotContain("token");
+            assertThat(plan.err()).contains("the schedule uses your token", "version 1.0 and 1.1");
+        }
+    }
+
+    @Test
+    void shouldRefuseAScheduleThatCouldNotOpenTheCluster() {
+        CtlRun secret = CtlRun.with(home)
+                .environment("RAFTKVCTL_TOKEN", "opens-it")
+                .run("backup", "schedule", "install", "--dir", units.toString());
+
+        assertThat(secret.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(secret.err()).contains("--token-file").doesNotContain("opens-it");
+        assertThat(schedule("install", "--token-file", "/none").code()).isEqualTo(ExitCode.ACCESS_DENIED);
+        assertThat(schedule("install", "--repo", home.resolve("unmounted").toString())
+                        .code())
+                .isEqualTo(ExitCode.NOT_FOUND);
+        assertThat(units).doesNotExist();
+    }
+
+    @Test
+    void shouldNameTheKeyOfAnEncryptedRepository() throws Exception {
+        String encrypted = home.resolve("encrypted").toString();
+        String key = home.resolve("key").toString();
+        run("repo", "init", encrypted, "--encrypt", "--key-file", key);
+
+        assertThat(schedule("install", "--repo", encrypted).code()).isEqualTo(ExitCode.KEY_NEEDED);
+        assertThat(schedule("install", "--repo", encrypted, "--key-file", key).code())
+                .isEqualTo(ExitCode.OK);
+
+        assertThat(Files.readString(units.resolve("raftkv-backup-encrypted.service")))
+                .contains(" --key-file " + key);
+    }
+
+    private String scheduled() throws IOException {
+        return Files.readString(units.resolve("raftkv-backup-main.service"));
+    }
+}

@@ -1,0 +1,63 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.backup.ArchivedState;
+import io.raftkv.backup.BackupSource;
+import io.raftkv.backup.BackupStart;
+import io.raftkv.backup.BackupVerifier;
+import io.raftkv.backup.BackupWriter;
+import io.raftkv.backup.VerifiedBackup;
+import io.raftkv.disk.LocalDisk;
+import io.raftkv.wal.Wal;
+import io.raftkv.wal.WalEntry;
+import io.raftkv.wal.WalListener;
+import io.raftkv.wal.WalOptions;
+import io.raftkv.wal.WalRecovery;
+import io.raftkv.wal.WalScan;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+
+/** An archive with every checksum right, of which one value is not what was written. */
+final class ForgedArchive {
+    private ForgedArchive() {}
+
+    /**
+     * @param honest archive of the same directory, whose state the forged one claims to hold
+     * @param data of a stopped node whose log begins with entry 1
+     * @param value in the log behind the snapshot of {@code honest}
+     * @param other of the same length
+     */
+    static void write(Path honest, Path data, String value, String other, Path target) throws IOException {
+        LocalDisk disk = new LocalDisk();
+        VerifiedBackup original = new BackupVerifier(disk).verify(honest, (done, total) -> {});
+        List<WalEntry> entries = new ArrayList<>();
+        new WalScan(disk, data)
+                .upTo(original.last().index())
+                .run((entry, file, offset, length) -> entries.add(changed(entry, value, other)));
+        Path log = target.resolveSibling("forged-log");
+        WalOptions options = new WalOptions(1 << 20, original.clusterId(), original.epoch());
+        try (Wal wal = WalRecovery.open(disk, log, options, WalListener.NONE).wal()) {
+            wal.append(entries);
+        }
+        ArchivedState claimed = original.state().orElseThrow();
+        Path snapshot = data.resolve("snapshots/snapshot-" + original.follows().index());
+        new BackupWriter(disk, Clock.systemUTC())
+                .write(
+                        new BackupSource(new BackupStart.Snapshot(snapshot), log, claimed, "forger"),
+                        target,
+                        (done, total) -> {});
+    }
+
+    private static WalEntry changed(WalEntry entry, String value, String other) {
+        String payload = new String(entry.payload(), StandardCharsets.ISO_8859_1).replace(value, other);
+        return new WalEntry(
+                entry.term(),
+                entry.index(),
+                entry.type(),
+                entry.stampMillis(),
+                payload.getBytes(StandardCharsets.ISO_8859_1));
+    }
+}

@@ -1,0 +1,322 @@
+package io.raftkv.ctl.feature.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.service.repository.BackupCheckResult;
+import io.raftkv.ctl.service.repository.DirectoryStorage;
+import io.raftkv.ctl.service.repository.Repository;
+import io.raftkv.ctl.service.repository.RepositoryLock;
+import io.raftkv.ctl.service.repository.VerificationLevel;
+import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.DataDirectoryFixture;
+import io.raftkv.ctl.testing.FakeCluster;
+import io.raftkv.disk.LocalDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Backups that continue each other, from the first to a restore of an instant between two of them. */
+final class IncrementalBackupTest {
+    @TempDir
+    private Path home;
+
+    private FakeCluster cluster;
+    private Path data;
+    private Path repository;
+
+    @BeforeEach
+    void start() throws Exception {
+        cluster = FakeCluster.of(1);
+        data = home.resolve("node1-data");
+        repository = home.resolve("repository");
+        cluster.node(1).backupOf(data, 60);
+        write(100);
+        run(
+                "context",
+                "add",
+                "test",
+                "--endpoints",
+                cluster.endpoints(),
+                "--node",
+                "id=node1,http=" + cluster.node(1).url() + ",data_dir=" + data);
+        run("repo", "init", repository.toString(), "--name", "main");
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    private void write(long lastIndex) throws IOException {
+        DataDirectoryFixture.create(data, 60, lastIndex);
+        cluster.node(1).applied(lastIndex);
+    }
+
+    private CtlRun run(String... arguments) {
+        // The data of these tests is made up: no agent's program could rebuild a state from it.
+        return CtlRun.with(home).environment("RAFTKV_AGENT", "/none").run(arguments);
+    }
+
+    private CtlRun succeed(String... arguments) {
+        CtlRun run = run(arguments);
+        assertThat(run.code()).as("%s: %s", List.of(arguments), run.err()).isEqualTo(ExitCode.OK);
+        return run;
+    }
+
+    private String backUp() {
+        return succeed("backup", "create", "--incremental", "-o", "name")
+                .outLines()
+                .get(0);
+    }
+
+    /** A full one up to 100, one that continues it up to 130, and one that continues that up to 160. */
+    private List<String> chain() throws IOException {
+        List<String> ids = new ArrayList<>(List.of(backUp()));
+        for (long last = 130; last <= 160; last += 30) {
+            write(last);
+            ids.add(backUp());
+        }
+        return ids;
+    }
+
+    private CtlRun restore(String name, String... what) {
+        List<String> arguments = new ArrayList<>(List.of("restore", "run"));
+        arguments.addAll(List.of(what));
+        arguments.addAll(List.of("--data-dir", home.resolve(name).toString(), "--yes"));
+        return run(arguments.toArray(String[]::new));
+    }
+
+    private Path archive(String id) {
+        return repository.resolve(id + ".tar.gz");
+    }
+
+    private void damage(String id) throws IOException {
+        byte[] bytes = Files.readAllBytes(archive(id));
+        bytes[bytes.length / 2] ^= 0x40;
+        Files.write(archive(id), bytes);
+        assertThat(run("backup", "verify", id).code()).isEqualTo(ExitCode.DAMAGED);
+    }
+
+    @Test
+    void shouldTakeOnlyTheLogSinceTheNewestBackup() throws Exception {
+        CtlRun first = succeed("backup", "create", "--incremental");
+        write(130);
+        CtlRun second = succeed("backup", "create", "--incremental");
+
+        assertThat(first.err()).contains("Creating a full backup: there is no backup of this cluster yet");
+        assertThat(second.err()).doesNotContain("full");
+        assertThat(second.out()).contains("based on b-").contains("index 130");
+        assertThat(run("backup", "list").out()).contains(" incr 1 ", " full ");
+        assertThat(run("backup", "show").out())
+                .contains("2 archives")
+                .contains("from index 60, 1970-01-01T00:00:01.060Z")
+                .contains("to   index 130, 1970-01-01T00:00:01.130Z");
+        succeed("backup", "verify", "latest", "--chain", "--read-data");
+    }
+
+    @Test
+    void shouldRestoreAnyInstantOfTheChain() throws Exception {
+        List<String> ids = chain();
+
+        assertThat(restore("index", "--to-index", "115").out()).startsWith("restored to index 115, ");
+        assertThat(restore("time", "--to-time", "1970-01-01T00:00:01.140Z").out())
+                .startsWith("restored to index 140, ");
+        assertThat(restore("id", ids.get(1)).out()).startsWith("restored to index 130, ");
+        assertThat(restore("further", ids.get(1), "--latest").out()).startsWith("restored to index 160, ");
+        assertThat(restore("latest", "latest").out()).startsWith("restored to index 160, ");
+        assertThat(restore(
+                                "files",
+                                archive(ids.get(0)).toString(),
+                                archive(ids.get(1)).toString(),
+                                "--to-index",
+                                "129")
+                        .out())
+                .startsWith("restored to index 129, ");
+        assertThat(succeed("restore", "plan", "--to-time", "1970-01-01T00:00:01.100Z", "--data-dir", home + "/plan")
+                        .out())
+                .contains("the requested time is 1970-01-01T00:00:01.100Z", "KEPT: the state at index 100, ")
+                .contains("LOST: 60 entries in the log; the cluster is at index 160 now, ");
+        assertThat(succeed("restore", "plan", "latest", "--new-cluster-id", "--data-dir", home + "/plan")
+                        .out())
+                .as("beside the cluster, which loses nothing")
+                .doesNotContain("LOST");
+    }
+
+    /** One without backups of its own gets those of the only other cluster in the repository. */
+    @Test
+    void shouldReplaceAnotherClustersDataOnlyWhenItIsNamed() throws Exception {
+        backUp();
+        UUID id = UUID.randomUUID();
+        Path there = home.resolve("there");
+        DataDirectoryFixture.create(there, id, 60, 70);
+        try (FakeCluster other = FakeCluster.withId(id)) {
+            CtlRun plan = succeed(
+                    "restore", "plan", "latest", "--endpoints", other.endpoints(), "--data-dir", there.toString());
+            CtlRun refused = restore("there", "latest", "--endpoints", other.endpoints());
+            CtlRun mistaken = restore("there", "latest", "--endpoints", other.endpoints(), "--confirm", "test");
+
+            assertThat(plan.out())
+                    .contains("LOST: all current data. It belongs to ANOTHER CLUSTER, " + id, "--confirm " + id)
+                    .contains("the existing log ends with entry 70, 1970-01-01T00:00:01.070Z")
+                    .contains("is still running elsewhere, add --new-cluster-id");
+            assertThat(refused.code()).isEqualTo(ExitCode.REFUSED);
+            assertThat(refused.err()).contains("the backup is from another cluster", "--confirm " + id);
+            assertThat(mistaken.code()).isEqualTo(ExitCode.REFUSED);
+            assertThat(there.resolve("raft/identity")).hasContent("of the node");
+            assertThat(restore("there", "latest", "--endpoints", other.endpoints(), "--confirm", id.toString())
+                            .code())
+                    .isEqualTo(ExitCode.OK);
+        }
+    }
+
+    @Test
+    void shouldNameTheNearestInstantsOfOneThatNoBackupHolds() throws Exception {
+        String last = chain().get(2);
+
+        CtlRun later = restore("no", "--to-index", "161");
+        CtlRun earlier = restore("no", "--to-time", "1970-01-01T00:00:01Z");
+
+        assertThat(later.code()).isEqualTo(ExitCode.NOT_COVERED);
+        assertThat(later.err())
+                .contains("nearest earlier point: index 160, 1970-01-01T00:00:01.160Z (" + last
+                        + "); nearest later point: none")
+                .contains("raftkvctl backup create --incremental --repo ");
+        assertThat(earlier.code()).isEqualTo(ExitCode.NOT_COVERED);
+        assertThat(earlier.err())
+                .contains("earlier point: none; nearest later point: index 60, 1970-01-01T00:00:01.060Z");
+        assertThat(restore("no", "b-20200101T000000Z").code()).isEqualTo(ExitCode.NOT_FOUND);
+        assertThat(restore("no").code()).isEqualTo(ExitCode.USAGE);
+        assertThat(restore("no", "latest", "--to-time", "soon").code()).isEqualTo(ExitCode.USAGE);
+        assertThat(restore("no", "latest", "--latest", "--to-index", "1").code())
+                .isEqualTo(ExitCode.USAGE);
+        assertThat(home.resolve("no")).doesNotExist();
+    }
+
+    @Test
+    void shouldMakeAFullBackupWhereItCannotContinue() throws Exception {
+        List<String> ids = chain();
+        damage(ids.get(1));
+
+        CtlRun damaged = succeed("backup", "create", "--incremental");
+        CtlRun due = succeed("backup", "create", "--incremental", "--full-every", "1m", "--dry-run");
+        cluster.node(1).epoch(2);
+        CtlRun founded = succeed("backup", "create", "--incremental");
+
+        assertThat(damaged.err()).contains("Creating a full backup: " + ids.get(1) + " is corrupt: ");
+        assertThat(due.code()).isEqualTo(ExitCode.OK);
+        assertThat(founded.err())
+                .contains("Creating a full backup: the cluster has started a new epoch since its last backup");
+        assertThat(run("backup", "create", home + "/x.tar.gz", "--incremental").code())
+                .isEqualTo(ExitCode.USAGE);
+        assertThat(run("backup", "create", "--full-every", "1d").code()).isEqualTo(ExitCode.USAGE);
+    }
+
+    @Test
+    void shouldMakeAFullBackupWhenTheLogDoesNotReachBack() throws Exception {
+        backUp();
+        DataDirectoryFixture.create(data, 130, 130);
+        cluster.node(1).backupOf(data, 130);
+        cluster.node(1).applied(130);
+        try (Stream<Path> files = Files.list(data)) {
+            for (Path segment :
+                    files.filter(file -> file.toString().endsWith(".wal")).toList()) {
+                Files.delete(segment);
+            }
+        }
+
+        CtlRun run = succeed("backup", "create", "--incremental");
+
+        assertThat(run.err()).contains("Creating a full backup: ");
+        assertThat(run("backup", "show").out()).contains("none: this is a full backup");
+    }
+
+    @Test
+    void shouldNotRestoreOverADamagedArchive() throws Exception {
+        List<String> ids = chain();
+        damage(ids.get(1));
+
+        assertThat(restore("no", ids.get(2)).code()).isEqualTo(ExitCode.DAMAGED);
+        assertThat(restore("no", "--to-index", "140").code()).isEqualTo(ExitCode.NOT_COVERED);
+        assertThat(home.resolve("no")).doesNotExist();
+        CtlRun latest = restore("latest", "latest");
+        assertThat(latest.out()).startsWith("restored to index 100, ");
+        assertThat(run("backup", "list").out()).contains("incr BROKEN");
+    }
+
+    /** Each of two commands named the other as the remedy, and no backup could be made any more. */
+    @Test
+    void shouldWriteTheFileThatMakesARepositoryAgain() throws Exception {
+        String before = backUp();
+        Files.delete(repository.resolve("raftkv-repository.json"));
+        String remedy = "raftkvctl repo check --rebuild --repo " + repository;
+
+        assertThat(run("backup", "create").err()).contains("has backups, but its repository marker file", remedy);
+        assertThat(run("repo", "init", repository.toString()).err()).contains(remedy);
+
+        assertThat(succeed("repo", "check", "--rebuild").err()).contains("has been recreated: not encrypted");
+        assertThat(succeed("repo", "check").out()).contains("1 backup, no problems");
+        write(130);
+        succeed("backup", "create", "--incremental");
+        assertThat(run("backup", "list", "-o", "name").outLines()).hasSize(2).contains(before);
+    }
+
+    /** A rule of the store, or a hand, that tidied up: its entry says that it was verified, and nobody looked since. */
+    @Test
+    void shouldCallNoBackupGoodWhoseBeginningIsGone() throws Exception {
+        List<String> ids = chain();
+        assertThat(run("backup", "status").code()).isEqualTo(ExitCode.OK);
+        Files.delete(repository.resolve(ids.get(0) + ".tar.gz"));
+
+        CtlRun status = run("backup", "status", "--max-age", "26h");
+        CtlRun list = run("backup", "list");
+
+        assertThat(status.code()).isEqualTo(ExitCode.UNHEALTHY);
+        assertThat(status.out())
+                .contains("last verified   never  TOO OLD")
+                .contains("unrestorable    " + ids.get(2) + ": " + ids.get(0) + ", the parent of " + ids.get(1)
+                        + ", is missing");
+        assertThat(run("backup", "status").code()).isEqualTo(ExitCode.UNHEALTHY);
+        assertThat(list.out()).contains("full BROKEN").contains("incr BROKEN").doesNotContain(" ago");
+        assertThat(list.err()).contains(ids.get(0) + " cannot be restored: its archive is missing");
+    }
+
+    @Test
+    void shouldPassOverABackupWhoseTestRestoreFailed() throws Exception {
+        String good = backUp();
+        write(130);
+        String doubtful = succeed("backup", "create", "-o", "name").outLines().get(0);
+        Repository opened = Repository.open(new DirectoryStorage(new LocalDisk(), repository));
+        try (RepositoryLock lock = opened.lockShared("backup drill", ignored -> {})) {
+            opened.record(lock, doubtful, BackupCheckResult.bad(1, VerificationLevel.RESTORED, "it has another hash"));
+        }
+
+        assertThat(succeed("restore", "plan", "latest", "--data-dir", home + "/plan")
+                        .out())
+                .contains(good, doubtful + " is newer, but is not used: the test restore of " + doubtful + " failed: ");
+        assertThat(restore("latest", "latest").out()).startsWith("restored to index 100, ");
+        assertThat(restore("named", doubtful).out()).startsWith("restored to index 130, ");
+        assertThat(restore("furthest", "--latest").out()).startsWith("restored to index 130, ");
+    }
+
+    @Test
+    void shouldKeepWhatTheNewestNeeds() throws Exception {
+        List<String> ids = chain();
+        succeed("backup", "create");
+
+        CtlRun prune = succeed("backup", "prune", "--keep-last", "2", "--yes");
+
+        assertThat(prune.outLines().get(0)).matches("ID +DECISION +REASON");
+        assertThat(run("backup", "list", "-o", "name").outLines()).hasSize(4).containsAll(ids);
+        succeed("backup", "prune", "--keep-last", "1", "--yes");
+        assertThat(run("backup", "list", "-o", "name").outLines()).hasSize(1).doesNotContainAnyElementsOf(ids);
+    }
+}

@@ -1,0 +1,285 @@
+package io.raftkv.ctl.feature.doctor;
+
+import static io.raftkv.api.history.HistoryMetric.DISK_BYTES;
+import static io.raftkv.api.history.HistoryMetric.FORCE_P99_MICROS;
+import static io.raftkv.api.history.HistoryMetric.FREE_BYTES;
+import static io.raftkv.api.history.HistoryMetric.GETS;
+import static io.raftkv.api.history.HistoryMetric.GET_P99_MICROS;
+import static io.raftkv.api.history.HistoryMetric.HEAP_BYTES;
+import static io.raftkv.api.history.HistoryMetric.HEAP_MAX_BYTES;
+import static io.raftkv.api.history.HistoryMetric.PUTS;
+import static io.raftkv.api.history.HistoryMetric.PUT_P99_MICROS;
+import static io.raftkv.api.history.HistoryMetric.REFUSALS;
+import static io.raftkv.api.history.HistoryMetric.ROUND_TRIP_MICROS;
+import static io.raftkv.api.history.HistoryMetric.STARTS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.history.HistoryMetric;
+import io.raftkv.api.history.HistorySample;
+import io.raftkv.ctl.service.history.MadeUpCluster;
+import io.raftkv.ctl.service.history.NodePast;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.IntPredicate;
+import java.util.function.LongUnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** Minutes are named by their age: 0 is the one that is under way. */
+class HistoryChecksTest {
+    private static final Instant NOW = Instant.parse("2026-12-17T11:00:00Z");
+    private static final int NINE_TWELVE = 108;
+    private static final int DAY = 24 * 60;
+    private static final long MIB = 1L << 20;
+    private static final Map<HistoryMetric, Long> ORDINARY = Map.of(
+            PUTS, 600L,
+            GETS, 600L,
+            PUT_P99_MICROS, 3000L,
+            GET_P99_MICROS, 400L,
+            FORCE_P99_MICROS, 1000L,
+            ROUND_TRIP_MICROS, 300L);
+
+    private final List<Change> changes = new ArrayList<>();
+    private final List<NodePast> others = new ArrayList<>();
+    private List<HistorySample> hours = List.of();
+    private int minutes = 3 * DAY;
+
+    private record Change(HistoryMetric measure, long value, IntPredicate when) {}
+
+    @Test
+    void shouldSaySinceWhenPutsAreSlowAndWhoseDiskIs() {
+        set(PUT_P99_MICROS, 120_000, age -> age <= NINE_TWELVE);
+        set(FORCE_P99_MICROS, 110_000, age -> age <= NINE_TWELVE);
+
+        assertThat(check().complaints()).singleElement().satisfies(found -> {
+            assertThat(found.code()).isEqualTo("PUTS_SLOWER");
+            assertThat(found.evidence())
+                    .isEqualTo("p99 put latency is 120 ms, up from 3 ms before 09:12 today; node2's disk has been"
+                            + " slow since the same minute (110 ms, was 1 ms)");
+            assertThat(found.finding().sinceMillis()).isEqualTo(millis(NINE_TWELVE));
+            assertThat(found.remedy()).isEqualTo("raftkvctl leader transfer");
+        });
+    }
+
+    @Test
+    void shouldFindEachFigureThatHasRisenByItself() {
+        set(GET_P99_MICROS, 30_000, age -> age <= 10);
+        set(FORCE_P99_MICROS, 30_000, age -> age <= 20);
+        set(ROUND_TRIP_MICROS, 30_000, age -> age <= 30);
+        set(REFUSALS, 300, age -> age <= DAY + 60);
+        minutes = 4 * DAY;
+
+        assertThat(check().complaints())
+                .extracting(found -> found.code() + ": " + found.evidence())
+                .containsExactly(
+                        "GETS_SLOWER: p99 get latency is 30 ms, up from 0.4 ms before 10:50 today",
+                        "DISK_SLOWER: p99 fsync latency is 30 ms, up from 1 ms before 10:40 today",
+                        "NETWORK_SLOWER: the round-trip time from the leader to the slowest member is 30 ms,"
+                                + " up from 0.3 ms before 10:30 today",
+                        "MORE_FAILURES: 20% of requests are rejected or fail, up from none before 10:00 yesterday");
+    }
+
+    @Test
+    void shouldDateTheFindingOfAFixedLimitInsteadOfRepeatingIt() {
+        set(PUT_P99_MICROS, 120_000, age -> age <= NINE_TWELVE);
+
+        HistoryCheckResult result =
+                check(Complaint.warning("WRITE_LATENCY", "node2", "slow", null, null, "HighWriteLatency"));
+
+        assertThat(result.complaints()).singleElement().satisfies(found -> {
+            assertThat(found.evidence()).isEqualTo("slow; p99 put latency is 120 ms, up from 3 ms before 09:12 today");
+            assertThat(found.finding().sinceMillis()).isEqualTo(millis(NINE_TWELVE));
+        });
+    }
+
+    @Test
+    void shouldSeeThroughHourlySpikesAndALull() {
+        set(PUT_P99_MICROS, 60_000, age -> age <= NINE_TWELVE && (age < 40 || age > 50));
+        set(PUT_P99_MICROS, 400_000, age -> age % 60 == 7);
+
+        assertThat(check().complaints())
+                .extracting(found -> found.finding().sinceMillis())
+                .containsExactly(millis(NINE_TWELVE));
+    }
+
+    @Test
+    void shouldNotLetANightlyBackupHideWhatBeganHoursBefore() {
+        set(PUT_P99_MICROS, 120_000, age -> age % DAY < 20 || age <= 300);
+
+        assertThat(codes()).containsExactly("PUTS_SLOWER");
+    }
+
+    @Test
+    void shouldBeSilentAboutJobsThatAreSlowEveryNightOrEveryWeek() {
+        minutes = 8 * DAY;
+        // The clocks have changed since last night.
+        set(PUT_P99_MICROS, 120_000, age -> age < 20 || age > DAY && age % DAY >= 60 && age % DAY < 80);
+        set(GET_P99_MICROS, 120_000, age -> age % (7 * DAY) < 20);
+
+        assertThat(check()).isEqualTo(new HistoryCheckResult(List.of(), List.of()));
+    }
+
+    @Test
+    void shouldBeSilentAboutWhatIsShortOverOrHarmless() {
+        set(PUT_P99_MICROS, 900_000, age -> age < 4);
+        set(FORCE_P99_MICROS, 900_000, age -> age > 0 && age < 60);
+        set(GET_P99_MICROS, 8_000, age -> age < 60);
+
+        assertThat(codes()).isEmpty();
+    }
+
+    @Test
+    void shouldBeSilentAboutAFewRequests() {
+        set(PUT_P99_MICROS, 900_000, age -> age < 60);
+        set(FORCE_P99_MICROS, 900_000, age -> age < 60);
+        set(PUTS, 5, age -> age < 60);
+
+        assertThat(codes()).isEmpty();
+    }
+
+    @Test
+    void shouldBeSilentOnceTheSlowRequestsHaveCeased() {
+        set(PUT_P99_MICROS, 900_000, age -> age < 60);
+        set(PUTS, 0, age -> age < 4);
+
+        assertThat(codes()).isEmpty();
+    }
+
+    @Test
+    void shouldBeSilentAboutTheMinutesAfterAStart() {
+        set(PUT_P99_MICROS, 900_000, age -> age <= 8);
+        set(STARTS, 1, age -> age == 8);
+
+        assertThat(codes()).isEmpty();
+    }
+
+    @Test
+    void shouldBeSilentAboutANoisyDisk() {
+        long seed = Long.getLong("raftkv.seed", 1);
+        System.out.println("seed " + seed);
+        SplittableRandom random = new SplittableRandom(seed);
+        set(FORCE_P99_MICROS, 15_000, age -> random.nextInt(3) == 0);
+        set(FORCE_P99_MICROS, 50_000, age -> random.nextInt(5) == 0);
+
+        for (int i = 0; i < 30; i++) {
+            assertThat(codes()).as("seed %d", seed).isEmpty();
+        }
+    }
+
+    @Test
+    void shouldOnlyRemarkOnAYoungCluster() {
+        set(PUT_P99_MICROS, 120_000, age -> age <= NINE_TWELVE);
+        minutes = NINE_TWELVE + 20;
+        assertThat(check()).isEqualTo(new HistoryCheckResult(List.of(), List.of()));
+
+        minutes = DAY / 2;
+
+        assertThat(codes()).isEmpty();
+        assertThat(check().remarks())
+                .singleElement()
+                .asString()
+                .contains("3 ms before 09:12 today", "not enough history");
+    }
+
+    @Test
+    void shouldOnlyRemarkOnNodesThatTellNothing() {
+        others.add(NodePast.unknown("node1", NodePast.TOO_OLD));
+        others.add(NodePast.unknown("node3", "this token may not"));
+
+        assertThat(check())
+                .isEqualTo(new HistoryCheckResult(
+                        List.of(),
+                        List.of(
+                                "node3: node history could not be read: this token may not",
+                                "node1: node history requires version 1.2 or later")));
+    }
+
+    @Test
+    void shouldWarnOfWhatIsFullWithinAMonthAndRemarkOnALaterDate() {
+        grow(age -> 512 + 10 * 24 + age, age -> 900 - age / 2);
+        assertThat(check().complaints())
+                .extracting(found -> found.code() + ": " + found.evidence() + ": " + found.remedy())
+                .satisfiesExactly(
+                        disk -> assertThat(disk).startsWith("DISK_FILLS: the disk will be full around 2026-12-27 (bet"),
+                        heap -> assertThat(heap).contains("MEMORY_FILLS", "limits.memory=4096MiB --node node2"));
+
+        grow(age -> 512 + 100 * 24 + age, age -> 100);
+
+        assertThat(codes()).isEmpty();
+        assertThat(check().remarks())
+                .singleElement()
+                .asString()
+                .startsWith("node2: the disk will be full around 2027-03-27");
+    }
+
+    /** Both in MiB, by the age of the hour. */
+    private void grow(LongUnaryOperator free, LongUnaryOperator heap) {
+        hours = LongStream.iterate(20 * 24, age -> age >= 0, age -> age - 1)
+                .mapToObj(age -> HistorySample.of(
+                        NOW.minusSeconds(3600 * age),
+                        Map.of(
+                                DISK_BYTES, 10_000 * MIB,
+                                FREE_BYTES, free.applyAsLong(age) * MIB,
+                                HEAP_MAX_BYTES, 1024 * MIB,
+                                HEAP_BYTES, heap.applyAsLong(age) * MIB)))
+                .toList();
+    }
+
+    private void set(HistoryMetric measure, long value, IntPredicate when) {
+        changes.add(new Change(measure, value, when));
+    }
+
+    private static long millis(int age) {
+        return NOW.minusSeconds(60L * age).toEpochMilli();
+    }
+
+    private HistorySample minute(int age) {
+        Map<HistoryMetric, Long> figures = new EnumMap<>(ORDINARY);
+        changes.stream()
+                .filter(change -> change.when().test(age))
+                .forEach(change -> figures.put(change.measure(), change.value()));
+        return HistorySample.of(Instant.ofEpochMilli(millis(age)), figures);
+    }
+
+    private List<String> codes() {
+        return check().complaints().stream().map(Complaint::code).toList();
+    }
+
+    private HistoryCheckResult check(Complaint... found) {
+        List<NodePast> pasts = new ArrayList<>(others);
+        pasts.add(NodePast.of(
+                "node2",
+                IntStream.iterate(minutes - 1, age -> age >= 0, age -> age - 1)
+                        .mapToObj(this::minute)
+                        .toList(),
+                List.of()));
+        List<NodeFacts> nodes = MadeUpCluster.STATUS.nodes().stream()
+                .map(node -> new NodeFacts(
+                        node,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty()))
+                .toList();
+        HistoryCheckResult result = HistoryChecks.of(
+                new Examination(MadeUpCluster.STATUS, nodes, Optional.empty(), List.of()),
+                new Memories(pasts, List.of(NodePast.of("node2", hours, List.of())), NOW),
+                List.of(found),
+                ZoneOffset.UTC);
+        result.complaints()
+                .forEach(complaint -> assertThat(List.of("", "alerts/"))
+                        .anySatisfy(folder -> assertThat(Path.of("../runbooks/" + folder + complaint.page() + ".md"))
+                                .exists()));
+        return result;
+    }
+}

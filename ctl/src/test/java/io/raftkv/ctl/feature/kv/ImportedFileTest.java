@@ -1,0 +1,380 @@
+package io.raftkv.ctl.feature.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.KeyLife;
+import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.FakeCluster;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What people give to {@code kv import} and {@code kv put}: the same result as a clean form, or what is wrong. */
+final class ImportedFileTest {
+    @TempDir
+    private Path home;
+
+    private FakeCluster cluster;
+
+    @BeforeEach
+    void start() throws Exception {
+        cluster = FakeCluster.of(1);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    private CtlRun run(String... arguments) {
+        return CtlRun.with(home).endpoints(cluster.endpoints()).run(arguments);
+    }
+
+    private CtlRun given(String input, String... arguments) {
+        return CtlRun.with(home).endpoints(cluster.endpoints()).input(input).run(arguments);
+    }
+
+    private static String input(String name) throws Exception {
+        return Path.of(ImportedFileTest.class.getResource("/inputs/" + name).toURI())
+                .toString();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"09-bom.ndjson", "11-jq-pretty.ndjson", "12-array.json"})
+    void shouldReadJsonInAnyLayout(String name) throws Exception {
+        CtlRun run = run("kv", "import", input(name));
+
+        assertThat(run.err()).isEmpty();
+        assertThat(run.code()).isEqualTo(ExitCode.OK);
+        assertThat(cluster.value("a")).isEqualTo("1");
+        assertThat(cluster.keyCount()).isEqualTo(name.endsWith(".json") ? 2 : 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            sep=;\\r\\nkey;value\\r\\na;1\\r\\n                                         | 1
+            key, value\\na, "1"\\n                                                     | 1
+            key,value\\na,1\\n,\\n ,\\n                                                 | 1
+            [{"key": "a", "value": "MQ==", "Encoding": "base64"}]                     | 1
+            [{"key": "a", "value": "1", "encoding": "UTF-8"}]                         | 1
+            [{"Key": "a", "Value": "1"}]                                              | 1
+            [{"Key": "a", "Value": "MQ==", "Encoding": "base64"}]                     | 1
+            [{"key": "a", "value": "MQ\\\\n==\\\\n", "encoding": "base64"}]                 | 1
+            [{"LockIndex":0,"Key":"a","Flags":0,"Value":"MQ==","CreateIndex":1,"ModifyIndex":1}] | 1
+            [{"LockIndex":0,"Key":"a","Flags":0,"Value":null,"CreateIndex":1,"ModifyIndex":1}]   | ``
+            """)
+    void shouldReadWhatOtherProgramsMakeOfARecord(String text, String value) throws Exception {
+        CtlRun run = given(text.translateEscapes(), "kv", "import");
+
+        assertThat(run.err()).isEmpty();
+        assertThat(cluster.value("a")).isEqualTo(value);
+        assertThat(cluster.keyCount()).isEqualTo(1);
+    }
+
+    @Test
+    void shouldNameWhatItCannotTake() {
+        assertThat(given("key,value,note\na,1,x\n", "kv", "import").err()).contains("unknown column 'note'");
+        assertThat(given("key,value\nport,1\nb,2\nport,3\n", "kv", "import").err())
+                .contains("duplicate key port: stdin:2 and stdin:4");
+    }
+
+    @Test
+    void shouldSayWhatMayNotBeMeant() {
+        assertThat(given("key, value\na,1\nb, 2\n", "kv", "import").err()).contains("spaces around", "stdin:3");
+        assertThat(cluster.value("b")).isEqualTo(" 2");
+        assertThat(given("key,value\n", "kv", "import").err()).contains("stdin has no keys");
+    }
+
+    @Test
+    void shouldNameLeftoversOfEditorsAlreadyInThePlan() throws Exception {
+        Path tree = Files.createDirectory(home.resolve("tree"));
+        for (String name : List.of("a", "a~", "#a#", "._a", ".DS_Store")) {
+            Files.writeString(tree.resolve(name), "1");
+        }
+
+        CtlRun plan = run("kv", "import", "--dir", tree.toString(), "--dry-run");
+
+        assertThat(plan.out()).contains("1 files");
+        assertThat(plan.err()).contains("skipped a~", "skipped #a#", "skipped ._a", "skipped .DS_Store");
+        assertThat(run("kv", "import", "--dir", tree.toString(), "--include", "*.POM")
+                        .err())
+                .contains("matches *.POM");
+    }
+
+    /** The file is what etcdctl 3.4 printed. */
+    @Test
+    void shouldImportWhatEtcdPrints() throws Exception {
+        CtlRun run = run("kv", "import", input("17-etcd.json"));
+
+        assertThat(run.code()).isEqualTo(ExitCode.OK);
+        assertThat(run.out()).contains("imported 4 keys");
+        assertThat(run.err())
+                .isEqualTo(
+                        "warning: 1 key has a lease: leases are not imported, so nothing will expire; use --lease-ttl"
+                                + " TIME to give these keys a TTL\n");
+        assertThat(cluster.value("/a/b/")).isEqualTo("hello");
+        assertThat(cluster.value("empty")).isEmpty();
+        CtlRun binary = run("kv", "get", "--key-base64", "a/4=", "-o", "json");
+        assertThat(binary.out()).contains("\"Ymlu/wAK\"").contains("base64");
+    }
+
+    @Test
+    void shouldImportWhatPowerShellSavedOfEtcd() throws Exception {
+        byte[] text = Files.readString(Path.of(input("17-etcd.json"))).getBytes(StandardCharsets.UTF_16LE);
+        Path file = home.resolve("saved.json");
+        Files.write(file, new byte[] {(byte) 0xFF, (byte) 0xFE});
+        Files.write(file, text, StandardOpenOption.APPEND);
+
+        assertThat(run("kv", "import", file.toString()).code()).isEqualTo(ExitCode.OK);
+        assertThat(cluster.value("/a/b/")).isEqualTo("hello");
+    }
+
+    @Test
+    void shouldWriteNothingOfAnExportThatWasCut() throws Exception {
+        String whole = Files.readString(Path.of(input("17-etcd.json"))).strip();
+        for (String end : List.of("\"version\":1}", "\"version\":1},", "\"aGVs", "]", "4")) {
+            String cut = whole.substring(0, whole.lastIndexOf(end) + end.length());
+
+            CtlRun run = given(cut, "kv", "import");
+
+            assertThat(run.code()).as(cut).isEqualTo(ExitCode.USAGE);
+            assertThat(run.err()).contains("not JSON").contains("the file may be incomplete");
+            assertThat(cluster.keyCount()).isZero();
+        }
+    }
+
+    @Test
+    void shouldAskForKeysThatTheExportLacks() {
+        String header = "{\"header\":{\"revision\":5},\"kvs\":[";
+        String key = "{\"key\":\"YQ==\",\"mod_revision\":2%s}";
+
+        CtlRun some = given(
+                header + String.format(key, ",\"value\":\"MQ==\"") + "],\"more\":true,\"count\":7}", "kv", "import");
+        CtlRun withoutValues = given(header + String.format(key, "") + "],\"count\":1}", "kv", "import");
+
+        assertThat(some.err()).contains("6 keys are missing from the export, which was created with --limit");
+        assertThat(withoutValues.err())
+                .contains("no key has a value; the export may have been created with etcdctl get --keys-only");
+        assertThat(cluster.value("a")).isEqualTo("1");
+    }
+
+    @Test
+    void shouldImportNothingOfAnEmptyEtcd() {
+        CtlRun run = given("{\"header\":{\"cluster_id\":1,\"revision\":1}}", "kv", "import");
+
+        assertThat(run.code()).isEqualTo(ExitCode.OK);
+        assertThat(run.out()).contains("imported 0 keys");
+    }
+
+    @Test
+    void shouldImportWhatConsulPrints() throws Exception {
+        CtlRun run = run("kv", "import", "--from=consul", input("18-consul.json"));
+
+        assertThat(run.err()).isEqualTo("warning: 1 key has flags: flags are not imported\n");
+        assertThat(run.code()).isEqualTo(ExitCode.OK);
+        assertThat(cluster.value("app/")).isEmpty();
+        assertThat(cluster.value("app/greeting")).isEqualTo("hello");
+        assertThat(run("kv", "get", "app/logo", "-o", "json").out()).contains("iVBORwA=");
+    }
+
+    /** Whoever decoded the values before the import has files that look almost the same. */
+    @Test
+    void shouldAskWhetherAValueIsTextOrBase64() throws Exception {
+        CtlRun doubtful = run("kv", "import", input("18-consul.json"));
+
+        assertThat(doubtful.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(doubtful.err())
+                .contains("--from=consul to decode the values, or --from=raftkv to import them unchanged");
+        assertThat(cluster.keyCount()).isZero();
+
+        run("kv", "import", input("18-consul.json"), "--from=raftkv");
+        assertThat(cluster.value("app/greeting")).isEqualTo("aGVsbG8=");
+
+        String decoded =
+                "[{\"key\":\"a\",\"flags\":0,\"value\":\"word\"},{\"key\":\"b\",\"flags\":0,\"value\":\"hello\"}]";
+        assertThat(given(decoded, "kv", "import").err()).isEmpty();
+        assertThat(cluster.value("a")).isEqualTo("word");
+    }
+
+    @Test
+    void shouldLeaveTextAloneThatLooksLikeBase64() {
+        assertThat(given("{\"key\":\"a\",\"value\":\"aGVsbG8=\"}", "kv", "import")
+                        .err())
+                .isEmpty();
+        assertThat(cluster.value("a")).isEqualTo("aGVsbG8=");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {",", ";", "\t"})
+    void shouldReadCsvOfSpreadsheets(String separator) throws Exception {
+        String rows = "\uFEFFkey,value,\r\na,1,\r\nb,\"say \"\"x, y; z\"\"\r\nand go\",\r\n\r\n";
+        String text = rows.replaceAll(",(?! )", separator);
+
+        CtlRun run =
+                CtlRun.with(home).endpoints(cluster.endpoints()).input(text).run("kv", "import");
+
+        assertThat(run.err()).isEmpty();
+        assertThat(cluster.value("a")).isEqualTo("1");
+        assertThat(cluster.value("b")).isEqualTo("say \"x, y; z\"\r\nand go");
+        assertThat(cluster.keyCount()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldWriteNothingWhenTheLastLineIsBad() throws Exception {
+        CtlRun run = run("kv", "import", input("02-bad-last-line.ndjson"));
+
+        assertThat(run.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(run.err()).contains("02-bad-last-line.ndjson:1002: the value 1 is not a string");
+        assertThat(cluster.keyCount()).isZero();
+    }
+
+    @Test
+    void shouldNameTheLineInAnotherEncodingEvenInADryRun() throws Exception {
+        CtlRun run = run("kv", "import", input("01-cp1252.ndjson"), "--dry-run");
+
+        assertThat(run.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(run.err()).contains("01-cp1252.ndjson: line 1 is not UTF-8; it looks like Windows-1252");
+    }
+
+    @Test
+    void shouldNeverMakeOneKeyOfTwoFiles() throws Exception {
+        Process tar = new ProcessBuilder("tar", "-xf", input("03-latin1-names.tar"), "-C", home.toString())
+                .inheritIO()
+                .start();
+        assertThat(tar.waitFor()).isZero();
+
+        CtlRun run = run("kv", "import", "--dir", home.resolve("t").toString());
+
+        assertThat(run.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(run.err()).containsPattern("the file name pr\\\\xe[89] is not UTF-8");
+        assertThat(cluster.keyCount()).isZero();
+    }
+
+    @Test
+    void shouldFollowALinkThatIsNamed() throws Exception {
+        Path tree = Files.createDirectory(home.resolve("tree"));
+        Files.writeString(tree.resolve("größe"), "1");
+        Path link = Files.createSymbolicLink(home.resolve("link"), tree);
+
+        run("kv", "import", "--dir", link.toString());
+
+        assertThat(cluster.value("größe")).isEqualTo("1");
+    }
+
+    @Test
+    void shouldPointOutTheOptionForADirectory() {
+        CtlRun run = run("kv", "import", home.toString());
+
+        assertThat(run.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(run.err()).contains(home + " is a directory").contains("--dir " + home);
+    }
+
+    @Test
+    void shouldSayHowMuchWasWrittenWhenTheImportCannotGoOn() {
+        StringBuilder lines = new StringBuilder();
+        for (int i = 0; i <= 200; i++) {
+            // The first key comes again, so all before it is written first.
+            lines.append("{\"key\":\"").append(i % 200).append("\",\"value\":\"1\"}\n");
+        }
+        lines.append("{\"key\":\"lost\",\"value\":\"1\"}\n");
+
+        CtlRun run = CtlRun.with(home)
+                .endpoints(cluster.endpoints())
+                .input(lines.toString())
+                .run("kv", "import");
+
+        assertThat(run.code()).isEqualTo(ExitCode.PARTIAL);
+        assertThat(run.err()).contains("the import stopped after 200 keys: ");
+    }
+
+    @Test
+    void shouldNotTakeAnEmptyInputForAValue() {
+        CtlRun run = run("kv", "put", "k");
+
+        assertThat(run.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(run.err()).contains("standard input is empty");
+        assertThat(run("kv", "put", "k", "").code()).isEqualTo(ExitCode.OK);
+    }
+
+    @Test
+    void shouldSayHowToGiveAValueThatBeginsWithADash() {
+        assertThat(run("kv", "put", "k", "-abc").err()).contains("raftkvctl kv put KEY -- VALUE");
+        assertThat(run("kv", "put", "k", "-v").err()).contains("raftkvctl kv put KEY -- VALUE");
+        assertThat(run("kv", "put", "k", "--", "-abc").code()).isEqualTo(ExitCode.OK);
+        assertThat(cluster.value("k")).isEqualTo("-abc");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"3600000.0", "3.6E+06"})
+    void shouldAcceptAWholeTtlInFloatingPointNotation(String ttl) {
+        given("key,value,ttl_ms\na,1," + ttl + "\nb,2,\n", "kv", "import");
+
+        assertThat(cluster.life("a")).isEqualTo(new KeyLife.Timed(3_600_000));
+        assertThat(cluster.life("b")).isEqualTo(KeyLife.PERMANENT);
+        assertThat(given("key;value;ttl_ms\nc;1;60.000\n", "kv", "import").code())
+                .isEqualTo(ExitCode.USAGE);
+    }
+
+    @Test
+    void shouldNameIgnoredFields() {
+        String record = "{\"key\":\"a\",\"value\":\"1\",\"ttlMs\":9000,\"ttl_seconds\":9}";
+
+        assertThat(given(record, "kv", "import").err()).contains("not imported: ttlMs, ttl_seconds", "ttl_ms");
+    }
+
+    @Test
+    void shouldRecognizeEtcdRecordsWithAnOmittedValue() {
+        String records =
+                "[{\"key\":\"YQ==\",\"mod_revision\":2,\"value\":\"MQ==\"},{\"key\":\"Yg==\",\"mod_revision\":3}]";
+
+        assertThat(given(records, "kv", "import").err()).contains("--from=etcd to decode the values");
+        assertThat(given(records, "kv", "import", "--from=etcd").err()).isEmpty();
+        assertThat(cluster.value("a")).isEqualTo("1");
+        assertThat(cluster.value("b")).isEmpty();
+    }
+
+    @Test
+    void shouldRecognizeAnEtcdSnapshot() throws Exception {
+        Path file = Files.write(
+                home.resolve("snapshot.db"),
+                HexFormat.of().parseHex("00000000000000000400000000000000edda0ced02000000"));
+
+        assertThat(run("kv", "import", file.toString()).err()).contains("is an etcd snapshot", "etcdctl get");
+    }
+
+    @Test
+    void shouldCheckTheClustersSizeLimitsInADryRun() {
+        String rows = "key,value\nbig," + "x".repeat(1_400_000);
+
+        CtlRun refused = given(rows, "kv", "import", "--dry-run");
+        assertThat(refused.code()).isEqualTo(ExitCode.PARTIAL);
+        assertThat(refused.err())
+                .contains("the value of big has 1400000 bytes, but limits.max_request_size is 1048576");
+
+        cluster.node(1).configure("limits.max_request_size", "2MiB", "file", false);
+        assertThat(given(rows, "kv", "import", "--dry-run").code()).isEqualTo(ExitCode.OK);
+
+        cluster.node(1).failNext(ErrorCode.FORBIDDEN);
+        CtlRun unconfirmed = given(rows, "kv", "import", "--dry-run");
+        assertThat(unconfirmed.code()).isEqualTo(ExitCode.OK);
+        assertThat(unconfirmed.err()).contains("1048576 by default");
+    }
+
+    @Test
+    void shouldExplainALimitOfTheJsonParser() {
+        assertThat(given("{\"key\":" + "[".repeat(2000), "kv", "import").err())
+                .contains("stdin:1: the record is too large");
+    }
+}

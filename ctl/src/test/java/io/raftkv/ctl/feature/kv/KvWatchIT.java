@@ -1,0 +1,94 @@
+package io.raftkv.ctl.feature.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.ctl.testing.Await;
+import io.raftkv.ctl.testing.MortalProgram;
+import io.raftkv.ctl.testing.SilentPlaygroundAgents;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The real program follows real agents, and the one that it listens to is killed. */
+@ExtendWith(SilentPlaygroundAgents.class)
+final class KvWatchIT {
+    private static final Duration SOON = Duration.ofSeconds(60);
+    /** Notes its process, and then takes as long as the test wants. */
+    private static final String SLOW =
+            "echo $$ $RAFTKVCTL_CONTEXT $RAFTKVCTL_REVISION >>runs; until rm go 2>/dev/null; do sleep 0.1; done; exit 3";
+
+    @TempDir
+    private Path home;
+
+    private MortalProgram program;
+    private final List<Process> watchers = new ArrayList<>();
+
+    @AfterEach
+    void stop() {
+        watchers.forEach(Process::destroy);
+        program.ctl("playground", "stop");
+    }
+
+    @Test
+    @Tag("smoke")
+    void shouldShowEachChangeOnceAndRunTheCommandAfterTheLastOne() throws Exception {
+        program = new MortalProgram(home, new Random(0));
+        program.succeed("playground", "start");
+        program.succeed("context", "use", "playground");
+        watchers.add(program.start("kv", "watch", "app/", "-o", "name"));
+        watchers.add(program.start("kv", "watch", "app/", "--", "sh", "-c", SLOW));
+        Await.that("both watch", SOON, () -> program.said().split("watching app/", -1).length == 3);
+        Await.that("the command runs at the start", SOON, () -> runs().size() == 1);
+
+        put("app/a");
+        put("elsewhere");
+        program.succeed("playground", "kill", "node1");
+        program.succeed("wait", "--for=leader");
+        put("app/b");
+        String last = put("app/c");
+
+        Await.that(
+                "all is shown",
+                SOON,
+                () -> Files.readString(home.resolve("out")).contains("app/c"));
+        assertThat(home.resolve("out")).hasContent("app/a\napp/b\napp/c");
+        assertThat(runs()).as("one run at a time").hasSize(1);
+        Await.that("the command runs after the last change", SOON, () -> {
+            List<String> runs = runs();
+            boolean done = runs.get(runs.size() - 1).endsWith(" playground " + last);
+            if (!done) {
+                Files.writeString(home.resolve("go"), "");
+            }
+            return done;
+        });
+
+        int before = runs().size();
+        Files.writeString(home.resolve("go"), "");
+        Await.that("a run that has failed is repeated without a change", SOON, () -> runs().size() > before);
+        assertThat(program.said()).contains("sh exited with code 3; retrying in");
+        watchers.get(1).destroy();
+
+        long command = Long.parseLong(runs().get(runs().size() - 1).split(" ")[0]);
+        Await.that(
+                "the command ends with the watch",
+                SOON,
+                () -> ProcessHandle.of(command).isEmpty());
+    }
+
+    /** @return the revision */
+    private String put(String key) {
+        return program.succeed("kv", "put", key, "v").out().strip().replaceFirst(".* ", "");
+    }
+
+    private List<String> runs() throws Exception {
+        return Files.exists(home.resolve("runs")) ? Files.readAllLines(home.resolve("runs")) : List.of();
+    }
+}

@@ -1,0 +1,66 @@
+package io.raftkv.ctl.feature.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.testing.CtlRun;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class ClusterCreateCommandTest {
+    @ParameterizedTest
+    @CsvSource({
+        "kv1.example.com kv2.example.com, kv1 kv2",
+        "kv.fra.example.com kv.ams.example.com kv, kv.fra kv.ams kv",
+        "10.0.0.1 kv.fra [::1], node1 kv node3"
+    })
+    void shouldCallEachMachineByAsMuchOfItsNameAsTellsThemApart(String names, String ids) {
+        assertThat(ClusterCreateCommand.ids(List.of(names.split(" ")))).containsExactly(ids.split(" "));
+    }
+
+    @Test
+    void shouldRefuseAMachineThatIsNamedTwice() {
+        assertThatThrownBy(() -> ClusterCreateCommand.ids(List.of("kv.fra", "kv.fra")))
+                .isInstanceOf(CtlException.class);
+    }
+
+    /** A name for certificates shows which it is before any machine is asked: only a closed cluster takes one. */
+    @ParameterizedTest
+    @CsvSource({
+        "true, --dry-run, true",
+        "true, --yes, false",
+        "true, --no-input, false",
+        "true, --access=unsecured, false",
+        "true, --access=open, false",
+        "false, --dry-run, false",
+        "false, --access=secured, true",
+        "false, --access=closed, true"
+    })
+    void shouldBeClosedWhereAPersonIsAskedOrSaysSo(
+            boolean terminal, String option, boolean closed, @TempDir Path home) {
+        CtlRun.Setup setup = terminal ? CtlRun.with(home).terminal() : CtlRun.with(home);
+        String missing = home.resolve("agent.deb").toString();
+
+        CtlRun run = setup.run(
+                "cluster", "create", "localhost", "--name=prod", "--package", missing, "--tls-name=kv.test", option);
+
+        assertThat(run.err()).contains(closed ? missing : "--tls-name requires a secured cluster");
+    }
+
+    @Test
+    void shouldOfferOnlyTheCurrentAccessModes(@TempDir Path home) {
+        CtlRun.Setup setup = CtlRun.with(home);
+
+        assertThat(setup.run("cluster", "create", "--access=ajar").err())
+                .contains("'ajar' is not one of secured, unsecured")
+                .doesNotContain("closed");
+        assertThat(setup.run("cluster", "create", "--help").out())
+                .contains("unsecured")
+                .doesNotContain("closed");
+    }
+}

@@ -1,0 +1,176 @@
+package io.raftkv.ctl.feature.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.Json;
+import io.raftkv.campaign.Campaign;
+import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.testing.OperationLife;
+import io.raftkv.ctl.testing.SimulatedCluster;
+import io.raftkv.ctl.testing.SimulatedData.Content;
+import io.raftkv.ctl.testing.SimulatedNode;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Changes of the members by processes that die anywhere: whoever goes on, or takes it back, ends where it should. */
+final class InterruptedMembershipTest {
+    private static final String ASIDE = "/var/lib/raftkv.removed.1";
+
+    private static MemberLocation place(String id) {
+        return new MemberLocation(id, "http://" + id + ":8080", id, null, null, true);
+    }
+
+    private static JoiningNode newcomer() {
+        AgentInstallSpec outfit =
+                new AgentInstallSpec("1", "1.1.0", null, "node1", "/etc/raftkv/config.yaml", List.of());
+        return new JoiningNode(place("new"), "new:7000", "a1", null, false, false, false, 0, outfit);
+    }
+
+    private static JoiningNode comeback() {
+        return new JoiningNode(place("node2"), "node2:7000", "b2", ASIDE, true, false, true, 0, null);
+    }
+
+    private static LeavingNode departure(boolean deletes) {
+        return new LeavingNode("node2", place("node2"), ASIDE, false, deletes);
+    }
+
+    private record Setup(SimulatedCluster cluster, String id, Set<String> configured) implements NodeSetup {
+        @Override
+        public boolean isConfigured() {
+            cluster.call(() -> {});
+            return configured.contains(id);
+        }
+
+        @Override
+        public void configure() {
+            cluster.call(() -> configured.add(id));
+        }
+
+        @Override
+        public void takeConfigurationBack() {
+            cluster.call(() -> configured.remove(id));
+        }
+
+        @Override
+        public boolean isMarked() {
+            return cluster.node(id).data.isMarked();
+        }
+
+        @Override
+        public void mark() {
+            cluster.node(id).data.mark(true);
+        }
+
+        @Override
+        public void unmark() {
+            cluster.node(id).data.mark(false);
+        }
+    }
+
+    private final Set<String> configured = new HashSet<>();
+
+    private OperationLife life(long seed, List<JoiningNode> arrivals, List<LeavingNode> departures) throws IOException {
+        configured.clear();
+        Random random = new Random(seed);
+        SimulatedCluster cluster = SimulatedCluster.calm(random.nextLong(), 3);
+        MemberChange change = new MemberChange("prod", SimulatedCluster.ID, arrivals, departures, List.of());
+        return new OperationLife(
+                random,
+                cluster,
+                new MemberSteps(
+                                Procedure.readParameters(Json.mapper().valueToTree(change), MemberChange.class),
+                                "9f2c",
+                                cluster,
+                                arrival -> new Setup(cluster, arrival.id(), configured))
+                        .ofChange());
+    }
+
+    private static void requireVoter(OperationLife life, String id) {
+        SimulatedNode node = life.cluster.node(id);
+        assertThat(node.isVoter()).as("%s votes", id).isTrue();
+        assertThat(node.data.content()).isEqualTo(Content.JOINED);
+        assertThat(node.isUp() && node.startsAtBoot()).as("%s runs", id).isTrue();
+    }
+
+    @Test
+    void shouldJoinANewMachineHoweverOftenItIsInterrupted() {
+        Campaign.of("joins resumed", 300, 30_000).forEachSeed(seed -> {
+            OperationLife life = life(seed, List.of(newcomer()), List.of());
+            life.cluster.keepTolerance();
+            life.endAfterInterruptions();
+            requireVoter(life, "new");
+            assertThat(configured).containsExactly("new");
+        });
+    }
+
+    @Test
+    void shouldLetANodeBeginAnewHoweverOftenItIsInterrupted() {
+        Campaign.of("nodes that begin anew", 300, 30_000).forEachSeed(seed -> {
+            OperationLife life = life(seed, List.of(comeback()), List.of());
+            life.endAfterInterruptions();
+            requireVoter(life, "node2");
+            assertThat(life.cluster.node("node2").data.isAside())
+                    .as("old data is kept")
+                    .isTrue();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldWipeARemovedNodeHoweverOftenItIsInterrupted(boolean deletes) {
+        Campaign.of("removals resumed", 300, 30_000).forEachSeed(seed -> {
+            OperationLife life = life(seed, List.of(), List.of(departure(deletes)));
+            life.endAfterInterruptions();
+            SimulatedNode node = life.cluster.node("node2");
+            assertThat(node.isMember() || node.isUp() || node.startsAtBoot()).isFalse();
+            assertThat(node.data.content()).isEqualTo(Content.NONE);
+            assertThat(node.data.isAside()).isEqualTo(!deletes);
+            assertThat(node.data.isDeleted()).isEqualTo(deletes);
+        });
+    }
+
+    @Test
+    void shouldReplaceAMachineAndNeverTolerateFewerFailures() {
+        Campaign.of("replacements", 300, 30_000).forEachSeed(seed -> {
+            OperationLife life = life(seed, List.of(newcomer()), List.of(departure(false)));
+            life.cluster.keepTolerance();
+            life.endAfterInterruptions();
+            requireVoter(life, "new");
+            assertThat(life.cluster.node("node2").isMember()).isFalse();
+        });
+    }
+
+    @Test
+    void shouldLeaveNothingOfAJoinThatIsAborted() {
+        Campaign.of("joins aborted", 300, 30_000).forEachSeed(seed -> {
+            OperationLife life = life(seed, List.of(newcomer()), List.of());
+            if (!life.abortsAfterInterruptions(MemberRemovalStep.class)) {
+                return; // was over before anything cut it short
+            }
+            SimulatedNode node = life.cluster.node("new");
+            assertThat(node.isMember() || node.isUp() || node.startsAtBoot()).isFalse();
+            assertThat(node.program()).isNull();
+            assertThat(node.data.isMarked()).isFalse();
+            assertThat(configured).isEmpty();
+        });
+    }
+
+    @Test
+    void shouldGiveANodeItsDataBackWhileItIsStillAMember() {
+        Campaign.of("nodes that keep their old life", 300, 30_000).forEachSeed(seed -> {
+            OperationLife life = life(seed, List.of(comeback()), List.of());
+            if (!life.abortsAfterInterruptions(MemberRemovalStep.class)) {
+                return; // was over, or too far, before anything cut it short
+            }
+            SimulatedNode node = life.cluster.node("node2");
+            assertThat(node.data.content()).isEqualTo(Content.OLD);
+            assertThat(node.isUp() && node.isVoter()).isTrue();
+        });
+    }
+}

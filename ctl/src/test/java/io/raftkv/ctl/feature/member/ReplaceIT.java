@@ -1,0 +1,57 @@
+package io.raftkv.ctl.feature.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.campaign.Campaign;
+import io.raftkv.ctl.testing.MortalProgram;
+import io.raftkv.ctl.testing.SilentPlaygroundAgents;
+import io.raftkv.disk.LocalDisk;
+import java.nio.file.Path;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The founder of a cluster loses its disk, and raftkvctl is killed while it helps: the hardest node to bring back. */
+@ExtendWith(SilentPlaygroundAgents.class)
+final class ReplaceIT {
+    /** Until the node is out of the cluster and about to come back: begun, and two steps with two records each. */
+    private static final int RECORDS_MAX = 6;
+
+    @TempDir
+    private Path home;
+
+    private MortalProgram program;
+
+    @AfterEach
+    void stopPlayground() {
+        program.ctl("playground", "stop");
+    }
+
+    @Test
+    @Tag("smoke")
+    void shouldBringTheFounderBackThatLostItsDisk() throws Exception {
+        Random random = new Random(Campaign.of("founder replaced", 1, 1).firstSeed());
+        program = new MortalProgram(home, random);
+        program.succeed("playground", "start");
+        program.succeed("kv", "put", "before", "1", "--context", "playground");
+        program.succeed("playground", "kill", "node1");
+        new LocalDisk().deleteTree(home.resolve(".local/state/raftkvctl/playgrounds/playground/node1/data"));
+
+        Process process = program.start("replace", "node1", "--yes", "--context", "playground");
+        String id = program.awaitOperation(process);
+        program.killAfterRecords(process, id, 1 + random.nextInt(RECORDS_MAX));
+        program.succeed("op", "resume", id, "--yes");
+
+        program.succeed("wait", "--for=healthy", "--context", "playground");
+        assertThat(program.succeed("kv", "get", "before", "--context", "playground")
+                        .out())
+                .startsWith("1");
+        assertThat(program.ctl("replace", "node9", "--yes", "--context", "playground")
+                        .code())
+                .isEqualTo(ExitCode.NOT_FOUND);
+    }
+}

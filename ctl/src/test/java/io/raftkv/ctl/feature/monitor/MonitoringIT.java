@@ -1,0 +1,350 @@
+package io.raftkv.ctl.feature.monitor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
+import io.raftkv.ctl.base.client.PrometheusClient;
+import io.raftkv.ctl.base.context.ClientTlsFiles;
+import io.raftkv.ctl.testing.Await;
+import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.SilentPlaygroundAgents;
+import io.raftkv.ctl.testing.SmallDisk;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A real Prometheus watches a real cluster with the files that {@code monitor generate} writes. */
+@ExtendWith(SilentPlaygroundAgents.class)
+final class MonitoringIT {
+    private static final Path MONITORING =
+            Path.of("../packaging/monitoring").toAbsolutePath().normalize();
+    private static final Duration DATA_MAX = Duration.ofMinutes(1);
+    /** Members that are down are missing soon, too; and who reads what is not there never reads it from the cache. */
+    private static final Set<String> FOLLOWING = Set.of("RaftMembersDown", "LowCacheHitRate");
+    /** The alerts look at shares of the requests, so a few between two scrapes are enough. */
+    private static final long BETWEEN_READS_MILLIS = 100;
+
+    /** Of an alerting rule: how often and how long it looks. */
+    private static final Pattern TIME = Pattern.compile("(?<=for: |interval: |\\[)\\d+[smh]");
+
+    @TempDir
+    Path home;
+
+    private CtlRun ctl(String... arguments) {
+        return CtlRun.with(home)
+                .environment(
+                        "RAFTKV_AGENT",
+                        Path.of("../agent/target/dist/bin/raftkv-agent")
+                                .toAbsolutePath()
+                                .toString())
+                .environment("RAFTKVCTL_TIMEOUT", "3m")
+                .run(arguments);
+    }
+
+    private CtlRun succeed(String... arguments) {
+        CtlRun run = ctl(arguments);
+        assertThat(run.code()).as("%s: %s", List.of(arguments), run.err()).isEqualTo(ExitCode.OK);
+        return run;
+    }
+
+    @AfterEach
+    void stopPlayground() {
+        ctl("playground", "stop");
+        ctl("playground", "stop", "--name", "twin");
+    }
+
+    @Test
+    void shouldShowDataInEveryPanelAndNoAlertOnAHealthyCluster() throws Exception {
+        succeed("playground", "start", "--nodes", "3");
+        Path configuration = generate();
+
+        try (PrometheusServer server = PrometheusServer.start(configuration, home);
+                PrometheusClient prometheus = new PrometheusClient(server.url(), ClientTlsFiles.NONE, DATA_MAX)) {
+            Await.that(
+                    "every node is scraped",
+                    DATA_MAX,
+                    () -> prometheus.targets().stream()
+                                    .filter(target ->
+                                            "up".equals(target.path("health").asText()))
+                                    .count()
+                            == 3);
+            // Rates need an increase between two scrapes.
+            succeed("playground", "traffic", "--duration", "3s");
+            succeed("kv", "put", "often", "read", "--context", "playground");
+            for (int i = 0; i < 30; i++) {
+                succeed("kv", "get", "often", "--context", "playground");
+            }
+            succeed("snapshot", "create", "--context", "playground");
+
+            for (String name : List.of("overview", "storage", "cluster")) {
+                for (String expression : expressions(name)) {
+                    Await.that(name + ": " + expression, DATA_MAX, () -> hasData(prometheus.query(expression)));
+                }
+            }
+            CtlRun check = ctl("monitor", "check", "--prometheus", server.url(), "--context", "playground");
+            assertThat(check.code()).as(check.out() + check.err()).isEqualTo(ExitCode.OK);
+            assertThat(prometheus.alertingRules()).allSatisfy(rule -> {
+                assertThat(rule.path("health").asText()).as(rule.toString()).isNotEqualTo("err");
+                String name = rule.path("name").asText();
+                // On a machine that runs other tests too, those about time may be right.
+                if (!name.matches(".*(Slow|Latency).*")) {
+                    assertThat(rule.path("alerts")).as(name).isEmpty();
+                }
+            });
+
+            succeed("playground", "kill", "node2");
+            Await.that(
+                    "the target is down",
+                    DATA_MAX,
+                    () -> ctl("monitor", "check", "--prometheus", server.url(), "--context", "playground")
+                            .out()
+                            .contains("node2 is a target, but the scrape fails"));
+
+            String known = Files.readString(configuration);
+            Files.writeString(configuration, known.replace("job_name: 'raftkv'", "job_name: 'kv'"));
+            server.reload();
+            Await.that(
+                    "the alerts do not see the node",
+                    DATA_MAX,
+                    () -> ctl("monitor", "check", "--prometheus", server.url(), "--context", "playground")
+                            .out()
+                            .contains("node1 has a job name that the alert rules do not match: kv"));
+        }
+    }
+
+    /** In a thirtieth of the time: what has to last for a minute lasts for two seconds. */
+    @Test
+    void shouldCallForHelpWhileARealFaultLasts() throws Exception {
+        succeed("playground", "start", "--nodes", "3");
+        Path configuration = generate();
+        for (String rules : List.of("raftkv_alerts.yml", "raftkv_more_alerts.yml")) {
+            Path file = configuration.resolveSibling(rules);
+            Files.writeString(
+                    file,
+                    TIME.matcher(Files.readString(file))
+                            .replaceAll(
+                                    time -> Duration.parse("PT" + time.group()).toSeconds() / 30 + "s")
+                            .replace("4 * 3600", "4 * 3600 / 30"));
+        }
+
+        try (PrometheusServer server = PrometheusServer.start(configuration, home);
+                PrometheusClient prometheus = new PrometheusClient(server.url(), ClientTlsFiles.NONE, DATA_MAX)) {
+            succeed("playground", "kill", "node3");
+            awaitFiring(prometheus, "ServiceDown", "RaftQuorumAtRisk");
+            succeed("playground", "kill", "node2");
+            ScheduledExecutorService client = Executors.newSingleThreadScheduledExecutor();
+            Future<?> reading = client.scheduleWithFixedDelay(
+                    readWhatIsNotThere(prometheus), 0, BETWEEN_READS_MILLIS, TimeUnit.MILLISECONDS);
+            try {
+                awaitFiring(prometheus, "ServiceDown", "RaftNoLeader", "HighErrorRate");
+                succeed("node", "start", "node2", "--context", "playground");
+                succeed("node", "start", "node3", "--context", "playground");
+                awaitFiring(prometheus, "LowCacheHitRate");
+            } finally {
+                reading.cancel(false);
+                client.shutdown();
+                client.awaitTermination(DATA_MAX.toSeconds(), TimeUnit.SECONDS);
+            }
+
+            Path nodes = home.resolve(".local/state/raftkvctl/playgrounds/playground");
+            Path snapshots = nodes.resolve("node2/data/snapshots");
+            try (SmallDisk full = SmallDisk.at(snapshots, 4)) {
+                full.fill();
+                assertThat(ctl("snapshot", "create", "--node", "node2", "--context", "playground")
+                                .code())
+                        .isNotEqualTo(ExitCode.OK);
+                awaitFiring(prometheus, "SnapshotFailing");
+            }
+            succeed("snapshot", "create", "--node", "node2", "--context", "playground");
+            awaitFiring(prometheus);
+
+            // Another cluster is watched under the name of this one.
+            String ours = Files.readString(configuration);
+            Files.writeString(configuration, ours.replaceFirst(" +- '127", "          - '" + startTwin() + "'\n$0"));
+            server.reload();
+            awaitFiring(prometheus, "RaftSplitBrain");
+            Files.writeString(configuration, ours);
+            server.reload();
+            awaitFiring(prometheus);
+
+            endByLostBytes("node3", nodes.resolve("node3/data/state"), prometheus);
+            succeed("node", "start", "node3", "--context", "playground");
+            awaitFiring(prometheus, "WalErrors");
+
+            // A node looks once a second who leads, so a fast machine makes many changes for each that is counted.
+            Await.that("FrequentLeaderChanges fires", DATA_MAX, () -> {
+                succeed("leader", "transfer", "--context", "playground", "--yes");
+                return firing(prometheus).contains("FrequentLeaderChanges");
+            });
+            awaitFiring(prometheus, "WalErrors", "FrequentLeaderChanges");
+        }
+    }
+
+    /** @return host and port of a node that is a cluster of its own */
+    private String startTwin() {
+        String started =
+                succeed("playground", "start", "--nodes", "1", "--name", "twin").out();
+        return started.replaceFirst("(?s).*http://([0-9.:]+).*", "$1");
+    }
+
+    /** Its disk gives back other bytes than it was given, and the node ends when it reads them. */
+    private void endByLostBytes(String node, Path state, PrometheusClient prometheus) throws Exception {
+        succeed("snapshot", "create", "--node", node, "--context", "playground");
+        List<Path> before = tables(state);
+        // Of a short key that was written lately, a node knows all that the next write needs, and reads nothing.
+        String key = "long".repeat(20);
+        succeed("kv", "put", key, "before", "--context", "playground");
+        succeed("snapshot", "create", "--node", node, "--context", "playground");
+        // The older tables stay whole: the next start needs the snapshot that has only those.
+        List<Path> written = new ArrayList<>(tables(state));
+        written.removeAll(before);
+        for (Path table : written) {
+            try (FileChannel channel = FileChannel.open(table, StandardOpenOption.WRITE)) {
+                channel.write(ByteBuffer.wrap(new byte[16]), 0);
+            }
+        }
+        succeed("kv", "put", key, "after", "--context", "playground");
+        Await.that(
+                node + " has ended",
+                DATA_MAX,
+                () -> prometheus.targets().stream()
+                        .anyMatch(target -> "down".equals(target.path("health").asText())));
+    }
+
+    private static List<Path> tables(Path state) throws IOException {
+        try (Stream<Path> files = Files.walk(state)) {
+            return files.filter(file -> file.toString().endsWith(".sst")).toList();
+        }
+    }
+
+    /** From every agent, whatever it answers. */
+    private static Runnable readWhatIsNotThere(PrometheusClient prometheus) {
+        HttpClient client = HttpClient.newHttpClient();
+        List<HttpRequest> requests = prometheus.targets().stream()
+                .map(target -> target.path("scrapeUrl").asText().replace("/metrics", "/keys/none"))
+                .map(key -> HttpRequest.newBuilder(URI.create(key))
+                        .timeout(DATA_MAX)
+                        .build())
+                .toList();
+        return () -> {
+            for (HttpRequest request : requests) {
+                try {
+                    client.send(request, BodyHandlers.discarding());
+                } catch (IOException down) {
+                    // The others are asked next.
+                } catch (InterruptedException e) {
+                    throw new AssertionError(e);
+                }
+            }
+        };
+    }
+
+    /** These and no others, except for what follows from them sooner or later. */
+    private static void awaitFiring(PrometheusClient prometheus, String... alerts) throws Exception {
+        Set<String> wanted = Set.of(alerts);
+        AtomicReference<Set<String>> firing = new AtomicReference<>();
+        try {
+            Await.that("only these fire: " + wanted, DATA_MAX, () -> {
+                firing.set(firing(prometheus).stream()
+                        .filter(name -> wanted.isEmpty() || wanted.contains(name) || !FOLLOWING.contains(name))
+                        .collect(Collectors.toSet()));
+                return firing.get().equals(wanted);
+            });
+        } catch (AssertionError e) {
+            throw new AssertionError(e.getMessage() + ", but at the end these did: " + firing, e);
+        }
+    }
+
+    private static Set<String> firing(PrometheusClient prometheus) {
+        return prometheus.alertingRules().stream()
+                .filter(rule -> rule.path("state").asText().equals("firing"))
+                .map(rule -> rule.path("name").asText())
+                .collect(Collectors.toSet());
+    }
+
+    /** The configuration of a Prometheus that looks each second, and asks nobody but the agents of this test. */
+    private Path generate() throws IOException {
+        Path files = home.resolve("monitoring");
+        succeed("monitor", "generate", files.toString(), "--context", "playground");
+        Path configuration = files.resolve("prometheus.yml");
+        return Files.writeString(
+                configuration,
+                Files.readString(configuration)
+                        .replace("_interval: 15s", "_interval: 1s")
+                        .replaceFirst("(?s)  - job_name: 'node'.*(?=rule_files:)", ""));
+    }
+
+    private static boolean hasData(List<JsonNode> samples) {
+        return samples.stream()
+                .map(sample -> sample.path("value").path(1).asText())
+                .anyMatch(value -> !value.equals("NaN"));
+    }
+
+    /** With the variables filled in as Grafana does for all nodes. */
+    private static List<String> expressions(String dashboard) throws Exception {
+        List<String> expressions = new ArrayList<>();
+        Json.mapper()
+                .readTree(MONITORING
+                        .resolve("grafana/dashboards/" + dashboard + ".json")
+                        .toFile())
+                .path("panels")
+                .forEach(panel -> expressions.addAll(panel.findValuesAsText("expr")));
+        return expressions.stream()
+                .map(text -> text.replace("$cluster", ".*")
+                        .replace("$instance", ".*")
+                        .replace("$__rate_interval", "1m"))
+                .toList();
+    }
+
+    @Test
+    void shouldFireEachAlertWhileItsFaultLastsAndNotBeforeOrAfter() throws Exception {
+        for (String tests : List.of(
+                "raftkv_alerts.yml",
+                "raftkv_more_alerts.yml",
+                "raftkv_backup_alerts.yml",
+                "raftkv_growth_alerts.yml")) {
+            PrometheusServer.run(
+                    0,
+                    null,
+                    "promtool",
+                    "test",
+                    "rules",
+                    MONITORING.resolve("tests").resolve(tests).toString());
+        }
+        PrometheusServer.run(
+                0,
+                null,
+                "promtool",
+                "check",
+                "rules",
+                "--lint=all",
+                "--lint-fatal",
+                MONITORING.resolve("raftkv_alerts.yml").toString(),
+                MONITORING.resolve("raftkv_more_alerts.yml").toString());
+    }
+}

@@ -1,0 +1,235 @@
+package io.raftkv.ctl.feature.operation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
+import io.raftkv.campaign.Campaign;
+import io.raftkv.ctl.testing.Await;
+import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.GatedProxy;
+import io.raftkv.ctl.testing.SilentPlaygroundAgents;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Two operators on one real cluster, each with a real raftkvctl: one works, the other is told who does. Every test
+ * leaves the cluster as the next one needs it, three voters and no lease.
+ */
+@ExtendWith(SilentPlaygroundAgents.class)
+final class ConflictingOperationsIT {
+    private static final Path AGENT =
+            Path.of("../agent/target/dist/bin/raftkv-agent").toAbsolutePath();
+    private static final String PROGRAM =
+            Path.of("target/dist/bin/raftkvctl").toAbsolutePath().toString();
+    private static final String PATIENCE = "3m";
+    private static final long STEP_SECONDS_MAX = 120;
+    /** A second cluster, of one node. */
+    private static final String ALONE = "alone";
+
+    private static final int LOCKED = ExitCode.LOCKED.value();
+    /** A lease lives on for 30 seconds. */
+    private static final Duration EXPIRY_MAX = Duration.ofSeconds(90);
+
+    @TempDir
+    private static Path home;
+
+    private static int started;
+    private GatedProxy proxy;
+    /** Before {@link #ALONE}. */
+    private GatedProxy other;
+
+    @BeforeAll
+    static void startCluster() {
+        succeed("playground", "start", "--nodes", "3");
+    }
+
+    @AfterAll
+    static void stopCluster() {
+        ctl("playground", "stop");
+        ctl("playground", "stop", "--name", ALONE);
+    }
+
+    @BeforeEach
+    void start() throws IOException {
+        proxy = new GatedProxy();
+        other = new GatedProxy();
+    }
+
+    @AfterEach
+    void stop() {
+        proxy.close();
+        other.close();
+    }
+
+    @Test
+    void shouldLetExactlyOneOfTwoOperationsRunAndTellTheOtherWhoDoes() throws Exception {
+        int rounds = Campaign.scaled(2, 50);
+        long begun = System.nanoTime();
+        for (int round = 0; round < rounds; round++) {
+            proxy.close(leader("playground"));
+            List<Running> both = List.of(
+                    behindTheGate(proxy, List.of("leader", "transfer", "--to", otherThan(leaderId()))),
+                    behindTheGate(proxy, List.of("promote", "node" + (1 + round % 3), "--yes")));
+
+            assertThat(proxy.awaitAChange(STEP_SECONDS_MAX))
+                    .as("round %s", round)
+                    .isTrue();
+            Running refused = awaitFirstEnd(both);
+            Running works = refused == both.get(0) ? both.get(1) : both.get(0);
+            assertThat(refused.process.exitValue()).as(refused.said()).isEqualTo(LOCKED);
+            assertThat(refused.said()).contains("pid " + works.process.pid() + " holds lease");
+            assertThat(works.process.isAlive()).isTrue();
+            proxy.open();
+            assertThat(works.end()).as(works.said()).isZero();
+        }
+        System.out.printf(
+                "conflicting operations: %d rounds, each with one that ran and one that was refused, in %d s%n",
+                rounds, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun));
+    }
+
+    /** Each lease is of a cluster of its own, so that both expire at the same time. */
+    @Test
+    void shouldLetTheNextOneRunWhenTheLeaseOfAKilledOrASleepingProcessHasExpired() throws Exception {
+        succeed("playground", "start", "--name", ALONE, "--nodes", "1");
+        Running killed = killWithALeaseOf(ALONE, other);
+        String before = leaderId();
+        proxy.close(leader("playground"));
+        Running slept = behindTheGate(proxy, List.of("leader", "transfer", "--to", otherThan(before)));
+        assertThat(proxy.awaitAChange(STEP_SECONDS_MAX)).isTrue();
+        signal("STOP", slept.process);
+
+        awaitSuccessOf("promote", "node3", "--yes", "--context", "playground");
+        awaitSuccessOf("promote", "node1", "--yes", "--context", ALONE);
+
+        signal("CONT", slept.process);
+        proxy.open();
+        assertThat(slept.end()).as(slept.said()).isEqualTo(LOCKED);
+        assertThat(slept.said()).contains("is no longer valid");
+        assertThat(leaderId()).isEqualTo(before);
+        assertThat(succeed("audit", "list", "--cluster", "--context", "playground")
+                        .out())
+                .contains("LEASE_LOST");
+        assertThat(succeed("audit", "list", "--local", "--context", ALONE).out())
+                .as("of pid %s", killed.process.pid())
+                .contains("not ended");
+    }
+
+    /** The next one is told who holds the lease, although nobody does any more. */
+    private static Running killWithALeaseOf(String cluster, GatedProxy gate) throws Exception {
+        gate.close(leader(cluster));
+        Running killed = behindTheGate(gate, List.of("promote", "node1", "--yes"));
+        assertThat(gate.awaitAChange(STEP_SECONDS_MAX)).isTrue();
+        killed.process.destroyForcibly().waitFor();
+
+        CtlRun atOnce = ctl("promote", "node1", "--yes", "--context", cluster);
+        assertThat(atOnce.code()).isEqualTo(ExitCode.LOCKED);
+        assertThat(atOnce.err()).contains("pid " + killed.process.pid() + " holds lease", "expires in");
+        assertThat(succeed("lease", "show", "--context", cluster).out()).contains("pid " + killed.process.pid());
+        return killed;
+    }
+
+    /** A transfer to the node that leads is over before it asks for a lease. */
+    private static String otherThan(String leader) {
+        return leader.equals("node1") ? "node2" : "node1";
+    }
+
+    private static final class Running {
+        private final Process process;
+        private final Path said;
+
+        Running(Process process, Path said) {
+            this.process = process;
+            this.said = said;
+        }
+
+        String said() throws IOException {
+            return Files.readString(said, StandardCharsets.UTF_8);
+        }
+
+        int end() throws Exception {
+            assertThat(process.waitFor(STEP_SECONDS_MAX, TimeUnit.SECONDS))
+                    .as(said())
+                    .isTrue();
+            return process.exitValue();
+        }
+    }
+
+    private static Running awaitFirstEnd(List<Running> both) throws Exception {
+        java.util.concurrent.CompletableFuture.anyOf(
+                        both.get(0).process.onExit(), both.get(1).process.onExit())
+                .get(STEP_SECONDS_MAX, TimeUnit.SECONDS);
+        return both.get(0).process.isAlive() ? both.get(1) : both.get(0);
+    }
+
+    private void awaitSuccessOf(String... command) throws InterruptedException {
+        Await.that(String.join(" ", command), EXPIRY_MAX, () -> {
+            CtlRun run = ctl(command);
+            assertThat(run.code()).as(run.err()).isIn(ExitCode.OK, ExitCode.LOCKED);
+            return run.code() == ExitCode.OK;
+        });
+    }
+
+    private static String leader(String cluster) throws IOException {
+        succeed("wait", "--for=leader", "--timeout", "1m", "--context", cluster);
+        return Json.mapper()
+                .readTree(succeed("leader", "show", "-o", "json", "--context", cluster)
+                        .out())
+                .path("http")
+                .asText();
+    }
+
+    private String leaderId() {
+        return succeed("leader", "show", "-o", "name", "--context", "playground")
+                .out()
+                .strip();
+    }
+
+    private static Running behindTheGate(GatedProxy gate, List<String> arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(PROGRAM, "--endpoints", gate.url()));
+        command.addAll(arguments);
+        Path said = home.resolve("said" + ++started);
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(home.toFile())
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(said.toFile());
+        builder.environment().keySet().removeIf(name -> name.startsWith("RAFTKV") || name.startsWith("XDG_"));
+        builder.environment().put("HOME", home.toString());
+        builder.environment().put("XDG_CONFIG_HOME", home.resolve("config").toString());
+        builder.environment().put("RAFTKVCTL_TIMEOUT", PATIENCE);
+        return new Running(builder.start(), said);
+    }
+
+    private static void signal(String name, Process process) throws Exception {
+        assertThat(new ProcessBuilder("sh", "-c", "kill -s " + name + " " + process.pid())
+                        .start()
+                        .waitFor())
+                .isZero();
+    }
+
+    private static CtlRun succeed(String... arguments) {
+        CtlRun run = ctl(arguments);
+        assertThat(run.code()).as("%s: %s", List.of(arguments), run.err()).isEqualTo(ExitCode.OK);
+        return run;
+    }
+
+    private static CtlRun ctl(String... arguments) {
+        return CtlRun.with(home)
+                .environment("RAFTKV_AGENT", AGENT.toString())
+                .environment("RAFTKVCTL_TIMEOUT", PATIENCE)
+                .run(arguments);
+    }
+}

@@ -1,0 +1,75 @@
+package io.raftkv.ctl.feature.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
+import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.MortalProgram;
+import io.raftkv.ctl.testing.SilentPlaygroundAgents;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * All machines of a cluster are lost, and the new ones have founded one of their own by the time its backup is
+ * restored. The context still names the lost one.
+ */
+@ExtendWith(SilentPlaygroundAgents.class)
+final class OtherClusterRestoreIT {
+    @TempDir
+    private Path home;
+
+    private MortalProgram program;
+
+    @AfterEach
+    void stopPlayground() {
+        program.ctl("playground", "stop");
+    }
+
+    @Test
+    void shouldComeBackOnMachinesThatFoundedAnotherCluster() throws Exception {
+        program = new MortalProgram(home, new Random(1));
+        program.succeed("playground", "start", "--nodes", "2");
+        program.succeed("kv", "put", "lost", "1", "--context", "playground");
+        String archive = home.resolve("lost.tar.gz").toString();
+        program.succeed("backup", "create", archive, "--context", "playground");
+        String lost = cluster();
+        program.succeed("playground", "stop");
+        program.succeed("playground", "start", "--nodes", "2");
+        program.succeed("kv", "put", "new", "1", "--context", "playground");
+        String there = cluster();
+        nameInContext(lost);
+
+        CtlRun byHabit = program.ctl("restore", "run", archive, "--context", "playground", "--yes");
+        program.succeed("restore", "run", archive, "--context", "playground", "--confirm", there);
+
+        assertThat(byHabit.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(byHabit.err()).contains("--confirm " + there);
+        program.succeed("wait", "--for=healthy", "--context", "playground");
+        assertThat(cluster()).isEqualTo(lost);
+        assertThat(program.succeed("kv", "list", "-o", "name", "--context", "playground")
+                        .outLines())
+                .containsExactly("lost");
+    }
+
+    private String cluster() throws IOException {
+        JsonNode status = Json.mapper()
+                .readTree(program.ctl("status", "--context", "playground", "-o", "json")
+                        .out());
+        return status.path("cluster_id").asText();
+    }
+
+    private void nameInContext(String cluster) throws IOException {
+        Path file = home.resolve("config/raftkvctl/config.yaml");
+        String context = "- name: playground\n";
+        Files.writeString(file, Files.readString(file).replace(context, context + "  cluster_id: " + cluster + "\n"));
+        assertThat(file).content().contains(cluster);
+    }
+}

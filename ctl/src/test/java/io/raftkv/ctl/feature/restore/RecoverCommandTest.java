@@ -1,0 +1,328 @@
+package io.raftkv.ctl.feature.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.FakeCluster;
+import io.raftkv.ctl.testing.FakeHosts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * What {@code recover quorum} refuses, shows and asks for, against faked agents and hosts whose members are files: nothing is
+ * given up that could be started, and nothing without being named.
+ */
+final class RecoverCommandTest {
+    private static final String CLUSTER = "7f3a0000-0000-4000-8000-000000000001";
+
+    /** {@code raftkv-agent offline COMMAND … DIRECTORY}: answers with the file of that name in the directory. */
+    private static final String AGENT = """
+            #!/bin/sh
+            for directory; do :; done
+            echo "$HOST $*" >>"%1$s/calls"
+            if [ ! -f "$directory/$2" ]; then
+                echo "raftkv-agent: there is no directory $directory" >&2; exit 4
+            fi
+            cat "$directory/$2"
+            ! grep -q DAMAGE "$directory/$2" || exit 11
+            """;
+
+    @TempDir
+    private Path home;
+
+    private FakeCluster cluster;
+    private FakeHosts hosts;
+
+    @BeforeEach
+    void start() throws Exception {
+        cluster = FakeCluster.of(3);
+        cluster.leader("");
+        hosts = FakeHosts.in(home);
+        hosts.program("bin/raftkv-agent", AGENT);
+        List<String> add = new ArrayList<>(List.of("context", "add", "prod"));
+        for (int i = 1; i <= 3; i++) {
+            add.addAll(List.of(
+                    "--node",
+                    "id=node" + i + ",http=" + cluster.node(i).url() + ",ssh=host" + i + ",data_dir=" + data(i)));
+        }
+        assertThat(run(add.toArray(String[]::new)).code()).isEqualTo(ExitCode.OK);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    private Path data(int node) {
+        return hosts.data(node);
+    }
+
+    /** A stopped member on a host that can be reached. */
+    private void survives(int node, long term, long index, String fields) throws IOException {
+        cluster.node(node).stop();
+        hosts.start(node, "inactive");
+        String members = """
+                [{"name":"node1","suffrage":"Voter"},{"name":"node2","suffrage":"Voter"},
+                 {"name":"node3","suffrage":"Voter"}]""";
+        Files.writeString(data(node).resolve("inspect"), """
+                {"kind":"NodeReport","cluster_id":"%s","epoch":1,%s"start":"ok","members":%s,
+                 "wal":{"last_index":%s,"last_term":%s},"state":{"key_count":57},
+                 "snapshots":[{"chosen":true,"index":100,"term":2}]}""".formatted(CLUSTER, fields, members, index, term));
+        Files.writeString(data(node).resolve("check"), "{\"findings\":[]}");
+    }
+
+    private void isGone(int node) {
+        cluster.node(node).stop();
+    }
+
+    private CtlRun run(String... arguments) {
+        return CtlRun.with(home).environment("RAFTKVCTL_SSH", hosts.ssh()).run(arguments);
+    }
+
+    @Test
+    void shouldShowWhatWouldBeKeptAndLostAndChangeNothing() throws Exception {
+        survives(1, 4, 120, "");
+        isGone(2);
+        isGone(3);
+
+        CtlRun run = run("recover", "quorum", "--dry-run");
+
+        assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
+        assertThat(run.outLines().get(0)).isEqualTo("PLAN  Recover prod from node1, without node2, node3");
+        assertThat(run.out())
+                .contains("KEPT: all data on node1, up to index 120 of term 4, keys: 57")
+                .contains("entries 101 to 120 may never have been acknowledged")
+                .contains("LOST: later writes that only node2, node3 had")
+                .contains("node2 is treated as lost: host2 is unreachable over SSH")
+                .contains("recover quorum --context prod --lost node2,node3 --accept-data-loss=" + CLUSTER);
+        assertThat(run.err()).isEqualTo("DRY RUN: nothing changed\n");
+        assertThat(hosts.calls()).doesNotContain(" stop ", " start ", "recover --accept");
+    }
+
+    @Test
+    void shouldAskForTheNamesOfAllThatIsGivenUp() throws Exception {
+        survives(1, 4, 120, "");
+        isGone(2);
+        isGone(3);
+
+        CtlRun silent = run("recover", "quorum", "--yes");
+        CtlRun half = run("recover", "quorum", "--yes", "--lost", "node3", "--accept-data-loss=" + CLUSTER);
+        CtlRun unaccepted = run("recover", "quorum", "--yes", "--lost", "node2,node3");
+        CtlRun mistaken = run("recover", "quorum", "--yes", "--lost", "node2,node3", "--accept-data-loss=abc");
+
+        for (CtlRun run : List.of(silent, half, unaccepted)) {
+            assertThat(run.code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
+            assertThat(run.out()).isEmpty();
+            assertThat(run.err()).endsWith("--lost node2,node3 --accept-data-loss=" + CLUSTER + "\n");
+        }
+        assertThat(half.err()).contains("you have not confirmed that node2 will never return");
+        assertThat(mistaken.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(mistaken.err()).contains("not abc").endsWith("--accept-data-loss=" + CLUSTER + "\n");
+        assertThat(hosts.calls()).doesNotContain(" stop ", "recover --accept");
+    }
+
+    @Test
+    void shouldSayWhatIsLostAlsoToWhoSaidYesBefore() throws Exception {
+        survives(1, 4, 120, "");
+        isGone(2);
+        isGone(3);
+
+        // It does not get far: nothing here would open a new epoch.
+        CtlRun run = run("recover", "quorum", "--yes", "--lost", "node2,node3", "--accept-data-loss=" + CLUSTER);
+
+        assertThat(run.err()).containsSubsequence("Recover prod from node1", "KEPT: ", "LOST: ", "✗ ");
+    }
+
+    @Test
+    void shouldSayWhenItLookedIntoNoneOfSeveralRepositories() throws Exception {
+        survives(1, 4, 120, "");
+        isGone(2);
+        isGone(3);
+        for (String name : new String[] {"main", "second"}) {
+            run("repo", "init", home.resolve(name).toString(), "--name", name);
+        }
+
+        assertThat(run("recover", "quorum", "--dry-run").out()).contains("UNKNOWN: whether a backup has newer data");
+    }
+
+    @Test
+    void shouldRefuseWhileANodeLeads() {
+        cluster.leader("node1");
+
+        CtlRun run = run("recover", "quorum", "--dry-run");
+
+        assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run.err()).contains("node1 is the leader of prod", "does not need recovery");
+    }
+
+    /** A leader behind a broken line of the operator's serves the others all the same. */
+    @Test
+    void shouldRefuseWhileAgentsFollowALeaderThatOnlyTheyReach() throws Exception {
+        cluster.leader("node1");
+        isGone(1);
+        for (int node = 2; node <= 3; node++) {
+            hosts.start(node, "active");
+        }
+
+        CtlRun run = run(
+                "recover", "quorum", "--lost", "node1", "--accept-data-loss=" + CLUSTER, "--yes", "--timeout", "1s");
+
+        assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run.err()).contains("follow node1, which is unreachable from this machine");
+        assertThat(hosts.calls()).doesNotContain(" stop ");
+    }
+
+    /** Else it would count as a majority of one, and nothing but stopping it by hand would help. */
+    @Test
+    void shouldNotTakeOneThatKnowsOnlyItselfForAMajority() throws Exception {
+        hosts.start(1, "active");
+        cluster.node(1).startedAgain();
+        isGone(2);
+        isGone(3);
+
+        CtlRun run = run("recover", "quorum", "--dry-run");
+
+        assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
+        assertThat(run.outLines().get(0)).isEqualTo("PLAN  Recover prod from node1, without node2, node3");
+    }
+
+    @Test
+    void shouldSayWhatToStartWhenAMajorityIsWhole() throws Exception {
+        survives(1, 4, 120, "");
+        survives(3, 4, 119, "");
+        isGone(2);
+
+        CtlRun run = run("recover", "quorum", "--lost", "node2", "--accept-data-loss=" + CLUSTER, "--yes");
+
+        assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run.err())
+                .contains("quorum is not permanently lost", "raftkvctl node start node1; raftkvctl node start node3");
+        assertThat(hosts.calls()).doesNotContain(" stop ");
+    }
+
+    @Test
+    void shouldPassOverADamagedMemberAndSayWhatThatLoses() throws Exception {
+        survives(1, 4, 120, "");
+        survives(3, 4, 150, "");
+        isGone(2);
+        Files.writeString(data(3).resolve("check"), """
+                {"findings":[{"severity":"DAMAGE","file":"0001.wal","problem":"bad checksum"}]}""");
+
+        CtlRun run = run("recover", "quorum", "--dry-run");
+
+        assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
+        assertThat(run.out())
+                .contains("Recover prod from node1, without node2\n")
+                .contains("node3 is not used: 0001.wal: bad checksum. It had newer data, up to index 150 of term 4")
+                .contains("node3: set its data aside");
+        CtlRun named = run("recover", "quorum", "--dry-run", "--use", "node3");
+        assertThat(named.code()).isEqualTo(ExitCode.DAMAGED);
+        assertThat(named.err()).contains("the cluster cannot be recovered from node3: 0001.wal: bad checksum");
+    }
+
+    /**
+     * As after the machines were put back to snapshots of different moments: the agents with the older data refuse it,
+     * and systemd starts them again and again.
+     */
+    @Test
+    void shouldContinueFromTheNewestWhenTheOthersAreOldCopies() throws Exception {
+        hosts.start(1, "active");
+        cluster.node(1).startedAgain();
+        for (int old = 2; old <= 3; old++) {
+            survives(old, 4, 110, "\"fenced\":\"an old copy, reported by node1\",");
+            hosts.start(old, "activating");
+        }
+
+        CtlRun run = run("recover", "quorum", "--dry-run");
+
+        assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
+        assertThat(run.outLines().get(0)).isEqualTo("PLAN  Recover prod from node1");
+        assertThat(run.out())
+                .contains("LOST: all writes that node1 does not have")
+                .contains("node2 is not used: it is an old copy, reported by node1. It had nothing that node1 lacks")
+                .contains("node3: set its data aside")
+                .contains("to do this, run: raftkvctl recover quorum --context prod --accept-data-loss=" + CLUSTER);
+        CtlRun unconfirmed = run("recover", "quorum", "--yes");
+        assertThat(unconfirmed.code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
+        assertThat(unconfirmed.err()).contains("discard all data that node1 does not have");
+    }
+
+    /** One that replays a long log does not answer for minutes, and then serves. */
+    @Test
+    void shouldNotGiveUpNodesThatAreStarting() throws Exception {
+        hosts.program("bin/systemctl", """
+                #!/bin/sh
+                echo LoadState=loaded; echo ActiveState=activating; echo SubState=start; echo MainPID=42
+                """);
+        for (int starting = 1; starting <= 2; starting++) {
+            hosts.start(starting, "activating");
+            cluster.node(starting).stop();
+        }
+        isGone(3);
+
+        CtlRun run = run("recover", "quorum", "--dry-run", "--timeout", "1s");
+
+        assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run.err()).contains("quorum is not permanently lost: node1, node2 have their data");
+    }
+
+    /** They answer, and none of them will ever elect a leader. */
+    @Test
+    void shouldNotCountFencedNodesThatRunAsAMajority() throws Exception {
+        for (int node = 1; node <= 3; node++) {
+            hosts.start(node, "active");
+            cluster.node(node).startedAgain();
+        }
+        for (int old = 2; old <= 3; old++) {
+            cluster.node(old).applied(900);
+            cluster.node(old).vote().refuse();
+            cluster.node(old).degrade("it runs on an old copy. Remedy: replace it");
+        }
+
+        CtlRun run = run("recover", "quorum", "--dry-run");
+
+        assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
+        assertThat(run.outLines().get(0)).isEqualTo("PLAN  Recover prod from node1");
+        assertThat(run.out()).contains("node2 is not used: it runs on an old copy. It had nothing that node1 lacks");
+    }
+
+    @Test
+    void shouldRefuseAMemberThatTheClusterWentOnWithout() throws Exception {
+        survives(1, 4, 120, "\"fenced\":\"superseded by epoch 9, told by node3\",\"superseded_by\":9,");
+        isGone(2);
+        isGone(3);
+
+        CtlRun run = run("recover", "quorum", "--dry-run");
+
+        assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run.err()).contains("node1 is outdated", "epoch 9, told by node3", "start a node from that epoch");
+    }
+
+    @Test
+    void shouldSendToTheBackupsWhenNobodySurvives() throws Exception {
+        isGone(1);
+        isGone(2);
+        isGone(3);
+
+        CtlRun run = run("recover", "quorum", "--dry-run");
+
+        assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run.err()).contains("no surviving member has data", "raftkvctl restore plan");
+    }
+
+    @Test
+    void shouldWantToKnowTheHosts() {
+        CtlRun run = CtlRun.with(home).endpoints(cluster.endpoints()).run("recover", "quorum", "--dry-run");
+
+        assertThat(run.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(run.err()).contains("has no nodes", "raftkvctl context add");
+    }
+}

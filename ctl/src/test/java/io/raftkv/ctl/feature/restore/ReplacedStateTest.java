@@ -1,0 +1,94 @@
+package io.raftkv.ctl.feature.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.command.Bytes;
+import io.raftkv.command.Command;
+import io.raftkv.command.CommandCodec;
+import io.raftkv.command.CommandGroup;
+import io.raftkv.command.Mutation;
+import io.raftkv.command.Space;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.ClusterVerdict;
+import io.raftkv.ctl.feature.restore.ReplacedCluster.ReplacedState;
+import io.raftkv.disk.LocalDisk;
+import io.raftkv.wal.Wal;
+import io.raftkv.wal.WalEntry;
+import io.raftkv.wal.WalEntryType;
+import io.raftkv.wal.WalListener;
+import io.raftkv.wal.WalOptions;
+import io.raftkv.wal.WalRecovery;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a restore of a cluster that is down would lose, read from the logs of its nodes on this machine. */
+final class ReplacedStateTest {
+    private static final UUID CLUSTER = UUID.fromString("7f3a0000-0000-4000-8000-000000000001");
+    private static final ClusterStatus SILENT =
+            new ClusterStatus("prod", null, null, ClusterVerdict.UNREACHABLE, "", null, 0, 0, List.of(), List.of());
+
+    @TempDir
+    private Path home;
+
+    /** Each entry a group commit of two puts by clients and one record of the cluster's own. */
+    private Path log(String name, long epoch, long lastIndex) throws IOException {
+        Mutation put = new Mutation.Put(Bytes.utf8("key"), Bytes.utf8("value"));
+        CommandGroup group = new CommandGroup(
+                1_700_000_000_000L,
+                List.of(
+                        new Command.Write(Space.DATA, List.of(), List.of(put, put)),
+                        new Command.Write(Space.SYSTEM, List.of(), List.of(put))));
+        Path directory = Files.createDirectory(home.resolve(name));
+        WalOptions options = new WalOptions(4096, CLUSTER, epoch);
+        try (Wal wal = WalRecovery.open(new LocalDisk(), directory, options, WalListener.NONE)
+                .wal()) {
+            for (long index = 1; index <= lastIndex; index++) {
+                byte[] payload = CommandCodec.encode(group);
+                wal.append(List.of(new WalEntry(1, index, WalEntryType.DATA, group.stampMillis(), payload)));
+            }
+        }
+        return directory;
+    }
+
+    private static RestorePreview backupUpTo(long index) {
+        RestorePointSummary point = new RestorePointSummary(CLUSTER.toString(), 1, index, 1000, "00", 7, 0, List.of());
+        return new RestorePreview(List.of(), point, 1, 0, Optional.empty());
+    }
+
+    private static Optional<ReplacedState> of(Map<String, Path> local) {
+        return ReplacedState.ofCluster(SILENT, local, 100, Instant.EPOCH);
+    }
+
+    @Test
+    void shouldCountWhatTheLogThatReachesFurthestHasMore() throws IOException {
+        Map<String, Path> local = Map.of(
+                "node1", log("node1", 1, 120),
+                "node2", log("node2", 1, 130),
+                "node3", home.resolve("none"));
+
+        assertThat(of(local).orElseThrow().lostBy(backupUpTo(100)))
+                .containsExactly("LOST: 60 operations in 30 entries in the log; the log of node2 ends with entry 130,"
+                        + " 2023-11-14T22:13:20Z");
+    }
+
+    @Test
+    void shouldCountNothingAcrossEpochs() throws IOException {
+        assertThat(of(Map.of("node1", log("node1", 2, 120))).orElseThrow().lostBy(backupUpTo(100)))
+                .singleElement()
+                .asString()
+                .startsWith("LOST: everything written in the cluster's newer epoch");
+    }
+
+    @Test
+    void shouldKnowNothingWithoutData() {
+        assertThat(of(Map.of("node1", home.resolve("none")))).isEmpty();
+    }
+}

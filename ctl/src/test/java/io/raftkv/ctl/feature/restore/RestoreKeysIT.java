@@ -1,0 +1,196 @@
+package io.raftkv.ctl.feature.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
+import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.MortalProgram;
+import io.raftkv.ctl.testing.SilentPlaygroundAgents;
+import io.raftkv.ctl.testing.SteadyWriter;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Random;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Somebody deletes and damages some keys while others go on writing. */
+@ExtendWith(SilentPlaygroundAgents.class)
+final class RestoreKeysIT {
+    @TempDir
+    private Path home;
+
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private MortalProgram program;
+
+    @AfterEach
+    void stopPlayground() {
+        program.ctl("playground", "stop");
+    }
+
+    @Test
+    void shouldBringKeysBackAndLeaveEverythingElseAlone() throws Exception {
+        program = new MortalProgram(home, new Random());
+        program.succeed("playground", "start", "--nodes", "1");
+        program.succeed("context", "use", "playground");
+        program.succeed("repo", "init", home.resolve("repository").toString(), "--name", "main");
+        for (String key : List.of("app/gone", "app/changed", "app/same", "application", "other/gone")) {
+            program.succeed("kv", "put", key, "before");
+        }
+        program.succeed("backup", "create", "--repo", "main");
+        program.succeed("kv", "put", "app/late é", "after the backup");
+        String then = Instant.now().toString();
+        for (String key : List.of("app/gone", "app/late é", "other/gone")) {
+            program.succeed("kv", "delete", key, "--yes");
+        }
+        program.succeed("kv", "put", "app/changed", "now");
+        program.succeed("kv", "put", "app/new", "now");
+
+        try (SteadyWriter writer =
+                SteadyWriter.start(List.copyOf(program.agents().values()))) {
+            CtlRun look = program.succeed("restore", "keys", "--prefix", "app/", "--to-time", then, "--dry-run");
+            assertThat(look.out())
+                    .contains("restore 2 deleted keys: app/gone, app/late é")
+                    .contains("skipped without --overwrite: 1 changed key: app/changed")
+                    .contains("skipped without --delete-new: 1 new key: app/new");
+            assertThat(value("app/gone")).isEmpty();
+
+            program.succeed("restore", "keys", "--prefix", "app/", "--to-time", then, "--yes");
+
+            assertThat(value("app/gone")).isEqualTo("before");
+            assertThat(value("app/late é")).isEqualTo("after the backup");
+            assertThat(value("app/changed")).isEqualTo("now");
+            assertThat(value("app/new")).isEqualTo("now");
+            assertThat(value("other/gone")).isEmpty();
+
+            JsonNode all = Json.mapper()
+                    .readTree(program.succeed(
+                                    "restore",
+                                    "keys",
+                                    "--prefix",
+                                    "app/",
+                                    "other/gone",
+                                    "--to-time",
+                                    then,
+                                    "--overwrite",
+                                    "--delete-new",
+                                    "--yes",
+                                    "-o",
+                                    "json")
+                            .out());
+            assertThat(all.path("written").asInt()).as(all.toString()).isEqualTo(3);
+            assertThat(value("app/changed")).isEqualTo("before");
+            assertThat(value("app/new")).isEmpty();
+            assertThat(value("other/gone")).isEqualTo("before");
+
+            assertThat(program.succeed("restore", "keys", "--prefix", "app/", "--to-time", then, "--overwrite", "--yes")
+                            .out())
+                    .contains("nothing was written");
+            assertThat(writer.failures()).isZero();
+        }
+        shouldFindTheTimeToGoBackTo();
+        shouldLeaveEveryLockWithItsHolder();
+        assertThat(program.ctl("restore", "keys", "--prefix", "app/", "--to-time", "365d ago", "--yes")
+                        .code())
+                .isEqualTo(ExitCode.NOT_COVERED);
+        assertThat(program.ctl("restore", "keys", "--to-time", then, "--yes").code())
+                .isEqualTo(ExitCode.USAGE);
+    }
+
+    /** Whoever does not know when a key was deleted asks for its history, and pastes what that names at its end. */
+    private void shouldFindTheTimeToGoBackTo() throws Exception {
+        program.succeed("kv", "delete", "app/late é", "--yes");
+
+        CtlRun history = program.succeed("kv", "history", "app/late é", "--values");
+
+        assertThat(history.outLines())
+                .as(history.out())
+                .hasSize(5)
+                .satisfies(
+                        lines -> assertThat(lines.get(1)).contains("put", "after the backup"),
+                        lines -> assertThat(lines.get(2)).contains("deleted"),
+                        lines -> assertThat(lines.get(3)).contains("put", "after the backup"),
+                        lines -> assertThat(lines.get(4)).contains("deleted"));
+        Matcher time = Pattern.compile("raftkvctl restore keys 'app/late é' --to-time (\\S+)")
+                .matcher(history.err());
+        assertThat(time.find()).as(history.err()).isTrue();
+        program.succeed("restore", "keys", "app/late é", "--to-time", time.group(1), "--yes");
+        assertThat(value("app/late é")).isEqualTo("after the backup");
+
+        program.succeed("playground", "kill", "node1");
+        CtlRun backupsOnly = program.ctl("kv", "history", "--prefix", "app/l", "-o", "json");
+        assertThat(backupsOnly.code()).isEqualTo(ExitCode.PARTIAL);
+        JsonNode told = Json.mapper().readTree(backupsOnly.out());
+        assertThat(told.path("changes").findValuesAsText("change")).containsExactly("put", "deleted", "put", "deleted");
+        JsonNode gap = told.path("gaps").get(told.path("gaps").size() - 1);
+        assertThat(gap.path("to")).isEqualTo(told.path("until"));
+        assertThat(gap.path("reason").asText()).contains("no node is reachable");
+        program.succeed("playground", "start", "node1");
+    }
+
+    /** One lock is held all the time, one is given up after the backup, and one is taken after it. */
+    private void shouldLeaveEveryLockWithItsHolder() throws Exception {
+        String holder = openSession();
+        String leaving = openSession();
+        call("PUT", "/keys/run/held?session=" + holder);
+        call("PUT", "/keys/run/released?session=" + leaving);
+        program.succeed("kv", "put", "run/cached", "v", "--ttl", "1h");
+        program.succeed("backup", "create", "--repo", "main");
+        call("DELETE", "/sessions?session=" + leaving);
+        call("PUT", "/keys/run/taken?session=" + holder);
+        program.succeed("kv", "delete", "run/cached");
+        program.succeed("kv", "put", "run/new", "v");
+        List<JsonNode> locks = List.of(described("run/held"), described("run/taken"));
+
+        program.succeed("backup", "drill", "--repo", "main");
+        CtlRun restored = program.succeed(
+                "restore", "keys", "--prefix", "run/", "--backup", "latest", "--overwrite", "--delete-new", "--yes");
+
+        assertThat(restored.out()).contains("3 session keys are skipped: run/held, run/released, run/taken");
+        assertThat(program.succeed("kv", "list", "run/", "-o", "name").outLines())
+                .containsExactly("run/cached", "run/held", "run/taken");
+        assertThat(List.of(described("run/held"), described("run/taken")))
+                .isEqualTo(locks)
+                .allSatisfy(lock -> assertThat(lock.path("session").asText()).isEqualTo(holder));
+        assertThat(described("run/cached").path("expires_in_ms").asLong()).isBetween(3_000_000L, 3_610_000L);
+        assertThat(program.succeed("restore", "plan", "latest").out()).contains("may be granted to a second holder");
+    }
+
+    private String openSession() throws Exception {
+        return Json.mapper()
+                .readTree(call("POST", "/sessions?ttl=10m"))
+                .path("session")
+                .asText();
+    }
+
+    private String call(String method, String target) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(program.agents().get("node1") + target))
+                .method(method, HttpRequest.BodyPublishers.noBody())
+                .timeout(MortalProgram.STEP_MAX)
+                .build();
+        HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
+        assertThat(answer.statusCode()).as(answer.body()).isBetween(200, 204);
+        return answer.body();
+    }
+
+    private JsonNode described(String key) throws Exception {
+        return Json.mapper()
+                .readTree(program.succeed("kv", "get", key, "-o", "json").out());
+    }
+
+    private String value(String key) {
+        CtlRun run = program.ctl("kv", "get", key);
+        return run.code() == ExitCode.OK ? run.out().strip() : "";
+    }
+}

@@ -1,0 +1,175 @@
+package io.raftkv.ctl.feature.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupWriter;
+import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.DataDirectoryFixture;
+import io.raftkv.ctl.testing.FakeCluster;
+import io.raftkv.ctl.testing.FakeHosts;
+import io.raftkv.disk.LocalDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What would keep a node from coming back after a restore is said while the cluster still serves. */
+final class RestoredNodesTest {
+    private static final int NODES = 3;
+
+    @TempDir
+    private Path home;
+
+    private FakeCluster cluster;
+    private FakeHosts hosts;
+    private final List<String> add = new ArrayList<>(List.of("context", "add", "prod"));
+
+    @BeforeEach
+    void start() throws Exception {
+        cluster = FakeCluster.of(NODES);
+        hosts = FakeHosts.in(home);
+        for (int i = 1; i <= NODES; i++) {
+            hosts.start(i, "active");
+            add.addAll(List.of(
+                    "--node",
+                    "id=node" + i + ",http=" + cluster.node(i).url() + ",ssh=host" + i + ",data_dir=" + hosts.data(i)));
+        }
+        assertThat(run(add.toArray(String[]::new)).code()).isEqualTo(ExitCode.OK);
+        isTold(1, false, 3);
+        isTold(2, true);
+        isTold(3, false, 2);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    private void isTold(int node, boolean founds, int... asks) throws IOException {
+        StringBuilder text = new StringBuilder("raft:\n  enabled: true\n  bootstrap: " + founds + "\n  join_addr: [");
+        for (int asked : asks) {
+            text.append('"').append(cluster.node(asked).url()).append("/cluster/join\"");
+        }
+        Path file = home.resolve("host" + node + "/config.yaml");
+        Files.writeString(file, text + "]\nstorage:\n  data_dir: " + hosts.data(node) + "\n");
+        cluster.node(node).configFile(file.toString());
+    }
+
+    private CtlRun run(String... arguments) {
+        return CtlRun.with(home).environment("RAFTKVCTL_SSH", hosts.ssh()).run(arguments);
+    }
+
+    private void assertRefused(ExitCode code, String reason, String remedy, String... options) {
+        List<String> arguments = new ArrayList<>(List.of("restore", "plan", "/none.tar.gz"));
+        arguments.addAll(List.of(options));
+
+        CtlRun plan = run(arguments.toArray(String[]::new));
+
+        assertThat(plan.code()).as(plan.err()).isEqualTo(code);
+        assertThat(plan.err()).contains(reason, remedy);
+    }
+
+    private Path archiveOf(UUID clusterId) throws Exception {
+        Path data = home.resolve("source");
+        Path archive = home.resolve("archive.tar.gz");
+        DataDirectoryFixture.create(data, clusterId, 60, 60);
+        new BackupWriter(new LocalDisk(), Clock.systemUTC())
+                .write(DataDirectoryFixture.source(data, 60, 60), archive, BackupProgress.NONE);
+        return archive;
+    }
+
+    /** With its keys; one that a package has just founded on new machines is in nobody's way. */
+    @Test
+    void shouldNotReplaceAnotherClusterByHabit() throws Exception {
+        String archive = archiveOf(UUID.randomUUID()).toString();
+        CtlRun empty = run("restore", "plan", archive);
+        run("kv", "put", "a", "1");
+
+        CtlRun run = run("restore", "run", archive, "--yes");
+
+        assertThat(empty.out())
+                .contains(DataDirectoryFixture.CLUSTER + "; it has no keys")
+                .doesNotContain("--confirm");
+        assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run.err()).contains("to replace this cluster anyway: --confirm " + DataDirectoryFixture.CLUSTER);
+        assertThat(hosts.calls()).doesNotContain(" stop ", " start ");
+    }
+
+    @Test
+    void shouldTakeTheContextsWordForWhichClusterItIs() throws Exception {
+        String archive = archiveOf(UUID.randomUUID()).toString();
+        add.addAll(List.of("--replace", "--cluster-id", DataDirectoryFixture.CLUSTER.toString()));
+        assertThat(run(add.toArray(String[]::new)).code()).isEqualTo(ExitCode.OK);
+
+        CtlRun run = run("restore", "run", archive, "--yes");
+
+        assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(run.err()).contains("--confirm " + DataDirectoryFixture.CLUSTER);
+    }
+
+    @Test
+    void shouldStartTheFounderFirstAndEachOtherOnceItFindsSomebody() throws Exception {
+        Path archive = archiveOf(DataDirectoryFixture.CLUSTER);
+
+        CtlRun plan = run("restore", "plan", archive.toString());
+
+        assertThat(plan.code()).as(plan.err()).isEqualTo(ExitCode.OK);
+        assertThat(plan.out())
+                .contains("stop node2, node3, node1")
+                .containsSubsequence("start node2: it founds", "start node3: it joins", "start node1: it joins");
+        assertThat(hosts.calls()).doesNotContain(" stop ", " start ");
+    }
+
+    @Test
+    void shouldSayWhatAConfigurationLacks() throws Exception {
+        isTold(2, false, 1);
+        assertRefused(ExitCode.REFUSED, "no node is configured to bootstrap", "raft.bootstrap: true");
+        isTold(2, true);
+        isTold(1, false);
+        assertRefused(
+                ExitCode.REFUSED,
+                "node1 would be unable to rejoin the cluster",
+                home + "/host1/config.yaml: raft.join_addr: [\""
+                        + cluster.node(2).url() + "\"]");
+    }
+
+    @Test
+    void shouldNotRestoreADirectoryThatItsNodeDoesNotUse() throws Exception {
+        Path file = home.resolve("host3/config.yaml");
+        Files.writeString(file, Files.readString(file).replace("data_dir: ", "data_dir: /srv"));
+
+        assertRefused(ExitCode.REFUSED, "node3 keeps its data in /srv" + hosts.data(3), "with data_dir=/srv");
+    }
+
+    @Test
+    void shouldOfferToLeaveOutAHostThatIsGone() throws Exception {
+        cluster.node(3).stop();
+        Files.move(home.resolve("host3"), home.resolve("gone"));
+
+        assertRefused(ExitCode.UNREACHABLE, "host3 is unreachable over SSH", "--without node3");
+    }
+
+    /** It would go on with the old data, and the restored ones would be a second cluster. */
+    @Test
+    void shouldNotLeaveOutAMemberThatLives() {
+        assertRefused(
+                ExitCode.REFUSED, "node3 is running and has node1 as a member", "include node3", "--without", "node3");
+    }
+
+    @Test
+    void shouldWantToKnowTheHosts() {
+        CtlRun plan = CtlRun.with(home).endpoints(cluster.endpoints()).run("restore", "plan", "/none.tar.gz");
+
+        assertThat(plan.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(plan.err()).contains("has no nodes", "raftkvctl context add");
+    }
+}

@@ -1,0 +1,134 @@
+package io.raftkv.ctl.feature.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.DataDirectoryFixture;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * What the backup scripts of the original runbook make, word for word but for the places and the commands that only a
+ * server has, is restored by {@code raftkvctl restore run} as it is.
+ */
+final class RunbookArchivesTest {
+    private static final String OPTION_1 = """
+            BACKUP_DIR="/backup/raftkv/$(date +%Y%m%d-%H%M%S)"
+            DATA_DIR="/var/lib/raftkv"
+
+            # Create backup directory
+            mkdir -p $BACKUP_DIR
+
+            # Trigger snapshot
+            curl -X POST http://localhost:8080/admin/snapshot \\
+              -H "Authorization: Bearer $TOKEN"
+
+            # Wait for snapshot to complete
+            sleep 5
+
+            # Copy snapshots
+            cp -r $DATA_DIR/snapshots $BACKUP_DIR/
+
+            # Copy WAL (optional, for point-in-time recovery)
+            cp $DATA_DIR/*.wal $BACKUP_DIR/ 2>/dev/null || true
+
+            # Compress
+            tar -czf $BACKUP_DIR.tar.gz -C $(dirname $BACKUP_DIR) $(basename $BACKUP_DIR)
+            rm -rf $BACKUP_DIR
+            """;
+
+    private static final String OPTION_2 = """
+            # Stop service
+            sudo systemctl stop raftkv
+
+            # Backup entire data directory
+            tar -czf /backup/raftkv-full-$(date +%Y%m%d).tar.gz /var/lib/raftkv
+
+            # Restart service
+            sudo systemctl start raftkv
+            """;
+
+    /** The original ends with a copied directory. */
+    private static final String OF_A_CLUSTER = """
+            # Copy snapshots
+            scp -r $FOLLOWER:/var/lib/raftkv/snapshots /backup/
+            tar -czf /backup/snapshots.tar.gz -C /backup snapshots
+            """;
+
+    private static final String STAND_INS = """
+            set -e
+            curl() { :; }
+            sudo() { :; }
+            sleep() { :; }
+            scp() { cp -r "${2#*:}" "$3"; }
+            """;
+
+    @TempDir
+    private Path root;
+
+    @BeforeEach
+    void makeANode() throws IOException {
+        DataDirectoryFixture.create(root.resolve("var/lib/raftkv"), 60, 100);
+        Files.createDirectories(root.resolve("backup"));
+    }
+
+    /** @return the one archive that it leaves */
+    private Path backUp(String script) throws Exception {
+        String here = script.replace("/backup", root + "/backup").replace("/var/lib", root + "/var/lib");
+        Process bash = new ProcessBuilder("bash", "-c", STAND_INS + here)
+                .redirectErrorStream(true)
+                .start();
+        String said = new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(bash.waitFor()).as(said).isZero();
+        try (Stream<Path> files = Files.walk(root.resolve("backup"))) {
+            List<Path> archives =
+                    files.filter(file -> file.toString().endsWith(".tar.gz")).toList();
+            assertThat(archives).hasSize(1);
+            return archives.get(0);
+        }
+    }
+
+    private void requireRestored(Path archive, long lastIndex) throws IOException {
+        Path data = root.resolve("restored");
+        CtlRun run = CtlRun.with(root.resolve("home"))
+                .environment("RAFTKV_AGENT", "/none")
+                .run("restore", "run", archive.toString(), "--data-dir", data.toString(), "--yes");
+        assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
+        assertThat(run.out()).startsWith("restored to index " + lastIndex + ", ");
+        assertThat(data.resolve("snapshots/snapshot-60/000012.sst")).hasContent("state at 60");
+        assertThat(data.resolve("raft")).as("the identity of the node of then").doesNotExist();
+    }
+
+    @Test
+    void shouldRestoreSnapshotAndLogOfOption1() throws Exception {
+        requireRestored(backUp(OPTION_1), 100);
+    }
+
+    @Test
+    void shouldRestoreTheWholeDataDirectoryOfOption2() throws Exception {
+        requireRestored(backUp(OPTION_2), 100);
+    }
+
+    @Test
+    void shouldRestoreTheSnapshotsThatAClusterBackupCopies() throws Exception {
+        requireRestored(backUp(OF_A_CLUSTER), 60);
+    }
+
+    @Test
+    void shouldSayWhatToDoWithADirectory() throws Exception {
+        backUp(OF_A_CLUSTER);
+        CtlRun run = CtlRun.with(root.resolve("home"))
+                .environment("RAFTKV_AGENT", "/none")
+                .run("restore", "run", root + "/backup/snapshots", "--data-dir", root + "/restored", "--yes");
+        assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.DAMAGED);
+        assertThat(run.err()).contains("is a directory").contains("tar -czf");
+    }
+}

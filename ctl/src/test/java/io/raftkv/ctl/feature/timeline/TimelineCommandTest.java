@@ -1,0 +1,39 @@
+package io.raftkv.ctl.feature.timeline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.FakeCluster;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** With agents that have no history. */
+final class TimelineCommandTest {
+    @TempDir
+    private Path home;
+
+    private CtlRun run(FakeCluster cluster, String... line) {
+        return CtlRun.with(home).endpoints(cluster.endpoints()).run(line);
+    }
+
+    @Test
+    void shouldTellWhatItKnowsAndNameWhatIsMissing() throws Exception {
+        try (FakeCluster cluster = FakeCluster.of(3)) {
+            run(cluster, "kv", "delete", "<b>|", "--yes");
+
+            CtlRun run = run(cluster, "timeline", "-o", "markdown");
+            CtlRun unanswered = run(cluster, "timeline", "--prometheus", "127.0.0.1:1", "--timeout", "300ms");
+
+            assertThat(run.code()).isEqualTo(ExitCode.OK);
+            assertThat(run.out())
+                    .startsWith("# Timeline of endpoints, ")
+                    .contains(
+                            ": kv delete \\<b\\>\\|",
+                            "- node1, node2, node3: node history requires version 1.2 or later");
+            assertThat(unanswered.code()).isEqualTo(ExitCode.PARTIAL);
+            assertThat(unanswered.out()).contains("kv delete", "prometheus: alerts missing");
+        }
+    }
+}

@@ -1,0 +1,250 @@
+package io.raftkv.ctl.feature.tls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.campaign.Campaign;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.WriteCondition;
+import io.raftkv.ctl.base.context.ClientTlsFiles;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.MortalProgram;
+import io.raftkv.tls.PemFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What {@code raftkvctl tls} makes, on three real agents that ask clients for certificates, with curl and Java as clients. */
+final class CertificatesIT {
+    private static final Duration SOON = Duration.ofSeconds(90);
+    private static final String FILES =
+            "enabled: true, certificate: %1$s/node.pem, key: %1$s/node.pem, ca: %1$s/ca.pem";
+
+    @TempDir
+    private Path home;
+
+    private final Map<String, String> urls = new TreeMap<>();
+    private final ScheduledExecutorService writers = Executors.newScheduledThreadPool(2);
+    private final List<String> acknowledged = new CopyOnWriteArrayList<>();
+    private final List<String> failures = new CopyOnWriteArrayList<>();
+    private MortalProgram program;
+    private Path ca;
+    private Path client;
+
+    @AfterEach
+    void stop() {
+        writers.shutdownNow();
+        program.ctl("playground", "stop");
+    }
+
+    @Test
+    void shouldRenewCertificatesAndChangeTheAuthorityWhileClientsWrite() throws Exception {
+        program = new MortalProgram(home, new Random());
+        startWithTls();
+        renew();
+
+        Path oldCa = Files.copy(ca, home.resolve("old-ca.pem"));
+        Path oldClient = Files.copy(client, home.resolve("old-client.pem"));
+        keepWriting("old", oldCa);
+        keepWriting("new", ca);
+        changeUntilClientsHaveTheirTurn();
+        assertThat(allServe(oldCa, oldClient))
+                .as("a client that was not changed")
+                .isTrue();
+        changeToTheEndAndGetKilled();
+
+        writers.shutdown();
+        assertThat(writers.awaitTermination(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(failures).isEmpty();
+        assertThat(acknowledged).anyMatch(key -> key.startsWith("old")).anyMatch(key -> key.startsWith("new"));
+        assertThat(program.succeed("kv", "list", "-o", "name").outLines()).containsAll(acknowledged);
+        assertThat(PemFiles.certificates(ca)).hasSize(1).doesNotContainAnyElementsOf(PemFiles.certificates(oldCa));
+        assertThat(urls.values()).as("with a certificate of the old CA").noneMatch(url -> serves(url, ca, oldClient));
+        program.succeed("tls", "renew");
+        assertThat(allServe(oldCa, client)).as("with only the old CA").isTrue();
+        assertThat(allServe(ca, client)).as("with only the new CA").isTrue();
+
+        loseTheKeyAndTakeTheChangeBack();
+    }
+
+    private void startWithTls() throws Exception {
+        program.succeed("playground", "start");
+        program.succeed("context", "use", "playground");
+        program.agents().forEach((id, url) -> urls.put(id, url.replace("http:", "https:")));
+        assertThat(program.succeed("status").out()).doesNotContain("unsecured:");
+        String bare = urls.get("node1").replace("https:", "http:");
+        assertThat(program.succeed("status", "--endpoints", bare).out())
+                .as("not known to be a playground")
+                .contains("NOTE unsecured: anyone who can reach port", "raftkvctl access enable");
+        ca = Path.of(program.succeed("tls", "init", "-o", "name").out().strip());
+        client = home.resolve("operator.pem");
+        urls.keySet().forEach(id -> program.succeed("tls", "add", id));
+        renewClient();
+        assertThat(program.succeed("tls", "show").out()).containsPattern("node1 +no TLS");
+        CtlRun unused = program.ctl("tls", "renew");
+        assertThat(unused.code()).isEqualTo(ExitCode.PARTIAL);
+        assertThat(unused.err()).contains("node1 does not use its new certificate: it was not started with");
+
+        List<String> context = new ArrayList<>(List.of("context", "add", "playground", "--replace"));
+        context.addAll(List.of("--ca=" + ca, "--cert=" + client, "--key=" + client));
+        for (String id : urls.keySet()) {
+            program.succeed("playground", "kill", id);
+            Path file = directory(id).resolve("config.yaml");
+            String files = FILES.formatted(directory(id).resolve("tls"));
+            Files.writeString(
+                    file,
+                    Files.readString(file)
+                            .replace("http://", "https://")
+                            .replace(
+                                    "raft:\n",
+                                    "tls: {%s, client_auth: true}\nraft:\n  tls: {%s, peer_name: member.raftkv}\n"
+                                            .formatted(files, files)));
+            context.add("--node=id=" + id + ",http=" + urls.get(id) + ",data_dir="
+                    + directory(id).resolve("data"));
+        }
+        program.succeed("playground", "start");
+        program.succeed(context.toArray(String[]::new));
+        program.succeed("wait", "--for=caught-up");
+    }
+
+    private void renew() throws IOException {
+        String ready = urls.get("node1") + "/ready";
+        assertThat(curl("--cacert", ca.toString(), ready))
+                .as("without a certificate")
+                .isFalse();
+        assertThat(curl("--cert", client.toString(), ready))
+                .as("without the CA")
+                .isFalse();
+
+        assertThat(program.succeed("tls", "renew").out()).containsPattern("node1 +until \\S+ +yes");
+
+        assertThat(program.succeed("tls", "show", "-o", "json").out()).contains(fingerprint("node1"));
+        assertThat(program.succeed("tls", "show").out())
+                .containsPattern("node1 +both +CA of playground +\\S+ \\(in 824 days\\) +node1, ");
+        assertThat(curl("--cacert", ca.toString(), "--cert", client.toString(), "--tls-max", "1.2", ready))
+                .isTrue();
+    }
+
+    private void changeUntilClientsHaveTheirTurn() throws IOException {
+        CtlRun first = program.ctl("tls", "renew", "--new-ca", "--yes");
+
+        assertThat(first.code()).as(first.err()).isEqualTo(ExitCode.PARTIAL);
+        assertThat(first.err()).contains("every client needs a certificate from the new CA", "--clients-ready");
+        assertThat(program.succeed("tls", "show").out()).containsPattern("node3 +both +CA 2 of playground");
+        assertThat(program.ctl("tls", "renew", "--new-ca", "--clients-ready", "--yes")
+                        .err())
+                .contains("this context's client certificate");
+        renewClient();
+    }
+
+    private void changeToTheEndAndGetKilled() throws Exception {
+        Process process = program.start("tls", "renew", "--new-ca", "--clients-ready", "--yes");
+        String id = program.awaitOperation(process);
+        // Its beginning, six steps that are found done, one restart, and the beginning of the second.
+        assertThat(program.killAfterRecords(process, id, 10)).as(program.said()).isTrue();
+
+        assertThat(program.succeed("op", "resume", id).out()).contains("the new CA: " + ca);
+
+        assertThat(Files.readString(program.journal(id))).doesNotContain("PRIVATE KEY");
+        for (String node : urls.keySet()) {
+            assertThat(directory(node).resolve("tls/ca.pem")).hasSameTextualContentAs(ca);
+            assertThat(directory(node).resolve("tls/node.pem.before")).doesNotExist();
+        }
+    }
+
+    private void loseTheKeyAndTakeTheChangeBack() throws Exception {
+        Path before = Files.copy(ca, home.resolve("before.pem"));
+        String certificate = fingerprint("node1");
+        Files.delete(ca.resolveSibling("ca.key"));
+        program.succeed("tls", "init", "--replace", "--yes");
+
+        CtlRun first = program.ctl("tls", "renew", "--new-ca", "--yes");
+
+        assertThat(first.code()).as(first.err()).isEqualTo(ExitCode.PARTIAL);
+        assertThat(first.err()).contains("every client needs " + ca);
+        assertThat(allServe(before, client)).isTrue();
+
+        renewClient();
+        assertThat(allServe(before, client))
+                .as("a certificate of the new CA, as soon as the command has ended")
+                .isTrue();
+        Process process = program.start("tls", "renew", "--new-ca", "--clients-ready", "--yes");
+        String id = program.awaitOperation(process);
+        assertThat(program.killAfterRecords(process, id, 7)).as(program.said()).isTrue();
+        program.succeed("op", "abort", id, "--yes");
+
+        assertThat(fingerprint("node1")).isEqualTo(certificate);
+        assertThat(allServe(before, client)).isTrue();
+    }
+
+    private void renewClient() throws IOException {
+        Path next = home.resolve("operator.pem.new");
+        program.succeed("tls", "add", "--client", "operator", "--out", next.toString());
+        Files.move(next, client, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Each write has a client and a connection of its own, because only a handshake looks at certificates. */
+    private void keepWriting(String name, Path trusted) {
+        Context context = Context.of(name, List.copyOf(urls.values()))
+                .withTls(new ClientTlsFiles(Optional.of(trusted), Optional.of(client), Optional.of(client)));
+        Runnable write = () -> {
+            String key = name + "/" + acknowledged.size();
+            try (AgentClient agents = AgentClient.of(context, Optional.empty(), SOON)) {
+                agents.put(key.getBytes(StandardCharsets.UTF_8), new byte[] {1}, WriteCondition.ALWAYS);
+                acknowledged.add(key);
+            } catch (RuntimeException e) {
+                failures.add(key + ": " + e);
+            }
+        };
+        var unused = writers.scheduleWithFixedDelay(write, 0, Campaign.scaled(1_000, 300), TimeUnit.MILLISECONDS);
+    }
+
+    private Path directory(String id) {
+        return home.resolve(".local/state/raftkvctl/playgrounds/playground").resolve(id);
+    }
+
+    private String fingerprint(String id) throws IOException {
+        return PemFiles.fingerprint(
+                PemFiles.certificates(directory(id).resolve("tls/node.pem")).get(0));
+    }
+
+    private boolean allServe(Path trusted, Path own) {
+        return urls.values().stream().allMatch(url -> serves(url, trusted, own));
+    }
+
+    private boolean serves(String url, Path trusted, Path own) {
+        return curl("--cacert", trusted.toString(), "--cert", own.toString(), url + "/version");
+    }
+
+    private boolean curl(String... arguments) {
+        List<String> command = new ArrayList<>(List.of("curl", "-sSf", "--noproxy", "*", "--max-time", "30"));
+        command.addAll(List.of(arguments));
+        try {
+            return new ProcessBuilder(command)
+                            .redirectErrorStream(true)
+                            .redirectOutput(home.resolve("curl.log").toFile())
+                            .start()
+                            .waitFor()
+                    == 0;
+        } catch (IOException | InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+}

@@ -1,0 +1,203 @@
+package io.raftkv.ctl.feature.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
+import io.raftkv.campaign.Campaign;
+import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.MortalProgram;
+import io.raftkv.ctl.testing.SilentPlaygroundAgents;
+import io.raftkv.ctl.testing.SteadyWriter;
+import io.raftkv.it.clients.JudgedClients;
+import io.raftkv.it.cluster.Server;
+import io.raftkv.released.ReleasedAgent;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three real agents of version 1.0.0 get this version and give it back, while a client writes. */
+@ExtendWith(SilentPlaygroundAgents.class)
+final class RollingUpgradeIT {
+    private static final String OLD = "1.0.0";
+    private static final int STRIDE_MAX = 3;
+    /** Its beginning, and two records for each step of three nodes. */
+    private static final int RECORDS_OF_AN_UPGRADE = 7;
+    /** Some hand-overs and a few elections, on a machine that does much else. */
+    private static final long GAP_MILLIS_MAX = 15_000;
+
+    @TempDir
+    private Path home;
+
+    private Random random;
+    private MortalProgram program;
+
+    @BeforeEach
+    void startPlayground() {
+        long seed = Campaign.of("upgrade killed", 1, 1).firstSeed();
+        System.out.println("upgrade to be interrupted, seed " + seed);
+        random = new Random(seed);
+        program = new MortalProgram(home, random, ReleasedAgent.V1_0_0.program());
+        program.succeed("playground", "start", "--nodes", "3");
+    }
+
+    @AfterEach
+    void stopPlayground() {
+        if (program != null) {
+            program.ctl("playground", "stop");
+        }
+    }
+
+    @Test
+    void shouldUpgradeAndGoBackWithoutAnErrorAtTheClient() throws Exception {
+        Map<String, String> agents = program.agents();
+        try (SteadyWriter writer = SteadyWriter.start(List.copyOf(agents.values()));
+                JudgedClients clients = JudgedClients.start(servers(agents), JudgedClients.QUIET, random.nextLong())) {
+            int kills = upgradeKilledAndResumed();
+            assertThat(versions()).doesNotContain(OLD).hasSize(1);
+            requireNothingLost(writer);
+
+            program.succeed("upgrade", "rollback", "--context", "playground", "--yes");
+
+            assertThat(versions()).containsExactly(OLD);
+            requireNothingLost(writer);
+            System.out.println("upgrade killed " + kills + " times and rolled back: "
+                    + writer.acknowledged().size() + " writes, longest gap " + writer.longestGapMillis() + " ms");
+            assertThat(writer.failures()).as("errors at the client").isZero();
+            assertThat(writer.longestGapMillis()).isLessThan(GAP_MILLIS_MAX);
+            System.out.println(clients.judge(home));
+        }
+    }
+
+    private static List<Server> servers(Map<String, String> agents) {
+        return agents.entrySet().stream()
+                .map(agent -> Server.at(agent.getKey(), agent.getValue()))
+                .toList();
+    }
+
+    /** Whether it was upgraded, is being upgraded, or waits for its turn. Programs watch and lock as soon as they can. */
+    @Test
+    void shouldGoOnOnceANodeIsBackThatDiedMeanwhile() throws Exception {
+        Map<String, String> agents = program.agents();
+        String victim = List.copyOf(agents.keySet()).get(random.nextInt(agents.size()));
+        // Not before the first step: an upgrade that has changed nothing ends, and cannot be resumed.
+        int records = Math.max(2, 1 + random.nextInt(RECORDS_OF_AN_UPGRADE));
+        try (SteadyWriter writer = SteadyWriter.start(List.copyOf(agents.values()));
+                JudgedClients clients = JudgedClients.start(servers(agents), JudgedClients.QUIET, random.nextLong())) {
+            clients.watch(() -> servers(agents), random.nextLong());
+            clients.hold(() -> servers(agents), random.nextLong());
+            Process process = program.start(upgrade(MortalProgram.AGENT));
+            String id = program.awaitOperation(process);
+            program.awaitRecords(process, id, records);
+            System.out.println(victim + " dies after record " + records);
+            program.succeed("playground", "kill", victim);
+            process.waitFor(MortalProgram.STEP_MAX.toSeconds(), TimeUnit.SECONDS);
+
+            program.ctl("playground", "start", victim); // the upgrade may have started it
+            program.succeed("op", "resume", id);
+
+            assertThat(versions()).doesNotContain(OLD).hasSize(1);
+            requireNothingLost(writer);
+            assertThat(writer.failures())
+                    .as("writes that the dead node had not answered yet")
+                    .isLessThanOrEqualTo(1);
+            System.out.println(clients.judge(home));
+        }
+    }
+
+    /** @return how often raftkvctl was killed on its way */
+    private int upgradeKilledAndResumed() throws Exception {
+        Process process = program.start(upgrade(MortalProgram.AGENT));
+        String id = program.awaitOperation(process);
+        int kills = 0;
+        int records = 0;
+        while (program.killAfterRecords(process, id, records + Campaign.scaled(1 + random.nextInt(STRIDE_MAX), 1))) {
+            kills++;
+            records = program.recordsOf(id) + 1; // that of the resumption
+            process = program.start("op", "resume", id);
+        }
+        process.waitFor(MortalProgram.STEP_MAX.toSeconds(), TimeUnit.SECONDS);
+        // Also when it is done: a process killed right after that has left its lease.
+        program.succeed("op", "resume", id);
+        return kills;
+    }
+
+    @Test
+    void shouldGiveANodeItsProgramBackThatDoesNotDoWellWithTheNewOne() throws Exception {
+        CtlRun plan = program.succeed(
+                "upgrade", "plan", "--package", MortalProgram.AGENT.toString(), "--context", "playground", "node2");
+        assertThat(plan.out()).contains("rollback becomes impossible once a client uses a TTL or a session");
+
+        CtlRun ended = program.ctl(upgrade(build("exit 1"), "node2"));
+        assertThat(ended.code()).as(ended.err()).isEqualTo(ExitCode.ROLLED_BACK);
+        assertThat(ended.err()).contains("node2 was unhealthy", "and was rolled back");
+        assertThat(versions()).containsExactly(OLD);
+        program.succeed("upgrade", "rollback", "--context", "playground", "--yes");
+
+        CtlRun sick =
+                program.ctl(upgrade(build("echo \"$(date -u -d '1 minute' +%FT%T.000Z) ERROR  it hurts\""), "node2"));
+        assertThat(sick.code()).as(sick.err()).isEqualTo(ExitCode.ROLLED_BACK);
+        assertThat(sick.err()).contains("has logged an error since it started", "it hurts");
+        assertThat(versions()).containsExactly(OLD);
+        program.succeed("upgrade", "rollback", "--context", "playground", "--yes");
+
+        assertThat(program.succeed("op", "list", "--unfinished", "-o", "name").out())
+                .isEmpty();
+        program.succeed("wait", "--for=healthy", "--context", "playground");
+    }
+
+    /** A build that answers questions like a good one, and then does this before it starts. */
+    private Path build(String first) throws IOException {
+        Path build = Files.createTempDirectory(home, "build");
+        Files.createDirectories(build.resolve("bin"));
+        Files.createDirectories(build.resolve("lib"));
+        Path script = Files.writeString(build.resolve("bin/raftkv-agent"), """
+                #!/bin/sh
+                case "$*" in *--formats* | *--validate*) ;; *) %s ;; esac
+                exec %s/bin/raftkv-agent "$@"
+                """.formatted(first, MortalProgram.AGENT));
+        Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
+        return build;
+    }
+
+    private static String[] upgrade(Path build, String... nodes) {
+        List<String> line = new ArrayList<>(List.of("upgrade", "run", "--package", build.toString()));
+        line.addAll(List.of("--no-backup", "--context", "playground", "--yes"));
+        line.addAll(List.of(nodes));
+        return line.toArray(String[]::new);
+    }
+
+    private Set<String> versions() throws IOException {
+        Set<String> versions = new TreeSet<>();
+        JsonNode status = Json.mapper()
+                .readTree(program.ctl("status", "--context", "playground", "-o", "json")
+                        .out());
+        status.path("nodes").forEach(node -> versions.add(node.path("version").asText()));
+        return versions;
+    }
+
+    private void requireNothingLost(SteadyWriter writer) {
+        TreeSet<String> promised = writer.acknowledged();
+        Set<String> there =
+                new HashSet<>(program.succeed("kv", "list", "written/", "-o", "name", "--context", "playground")
+                        .outLines());
+        assertThat(promised).isNotEmpty();
+        promised.removeAll(there);
+        assertThat(promised).as("acknowledged and not there").isEmpty();
+    }
+}

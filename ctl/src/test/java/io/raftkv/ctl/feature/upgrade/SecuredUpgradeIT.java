@@ -1,0 +1,119 @@
+package io.raftkv.ctl.feature.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
+import io.raftkv.ctl.testing.Await;
+import io.raftkv.ctl.testing.MortalProgram;
+import io.raftkv.ctl.testing.ProjectVersion;
+import io.raftkv.ctl.testing.RelabeledAgent;
+import io.raftkv.ctl.testing.SilentPlaygroundAgents;
+import io.raftkv.released.ReleasedAgent;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Upgrades a secured cluster of three nodes while a job holds a lock. */
+@ExtendWith(SilentPlaygroundAgents.class)
+final class SecuredUpgradeIT {
+    @TempDir
+    private Path home;
+
+    private MortalProgram program;
+    private Process job;
+    private long fencingToken;
+
+    @AfterEach
+    void stop() {
+        if (job != null) {
+            job.destroyForcibly();
+        }
+        if (program != null) {
+            program.ctl("playground", "stop");
+        }
+    }
+
+    @Test
+    @Tag("smoke")
+    void shouldReportMixedVersionsUntilEveryNodeIsUpgraded() throws Exception {
+        Path next = RelabeledAgent.create(home.resolve("next"), "99.0.0");
+        startClusterAndJob(MortalProgram.AGENT.resolve("bin/raftkv-agent"));
+
+        program.succeed("upgrade", "run", "--package", next.toString(), "--no-backup", "--yes", "node2");
+        assertThat(versions()).containsExactlyInAnyOrder(ProjectVersion.CURRENT, "99.0.0", ProjectVersion.CURRENT);
+        assertThat(findings()).contains("MIXED_VERSIONS");
+
+        program.succeed("upgrade", "run", "--package", next.toString(), "--no-backup", "--yes", "node1", "node3");
+        assertThat(versions()).containsOnly("99.0.0");
+        assertThat(findings()).doesNotContain("MIXED_VERSIONS");
+        assertJobKeptItsLock();
+    }
+
+    /** This release reports 1.1.0, a version without tokens or locks, so only its announced formats permit the rollback. */
+    @Test
+    void shouldUpgradeTheLastReleaseAndRollBack() throws Exception {
+        startClusterAndJob(ReleasedAgent.V1_1_0_WITH_SESSIONS.program());
+
+        program.succeed("upgrade", "run", "--package", MortalProgram.AGENT.toString(), "--no-backup", "--yes");
+        assertThat(versions()).containsOnly(ProjectVersion.CURRENT);
+        program.succeed("kv", "put", "upgraded", "yes", "--ttl", "1h");
+
+        program.succeed("upgrade", "rollback", "--yes");
+        assertThat(versions()).containsOnly("1.1.0");
+        assertThat(program.succeed("kv", "get", "upgraded").out()).startsWith("yes");
+        assertJobKeptItsLock();
+    }
+
+    /** The job runs until its standard input is closed. */
+    private void startClusterAndJob(Path agent) throws Exception {
+        program = new MortalProgram(home, new Random(0), agent);
+        program.succeed("playground", "start", "--access", "closed");
+        program.succeed("context", "use", "playground");
+        job = program.start("lock", "job", "--", "sh", "-c", "touch started; cat");
+        Await.that(
+                "the job starts",
+                MortalProgram.STEP_MAX,
+                () -> !job.isAlive() || Files.exists(home.resolve("started")));
+        assertThat(job.isAlive()).as(program.said()).isTrue();
+        fencingToken = lockRevision();
+    }
+
+    private void assertJobKeptItsLock() throws Exception {
+        assertThat(lockRevision()).isPositive().isEqualTo(fencingToken);
+        assertThat(program.ctl("lock", "job", "--no-wait", "--", "true").code()).isEqualTo(ExitCode.LOCKED);
+        job.getOutputStream().close();
+        assertThat(job.waitFor(MortalProgram.STEP_MAX.toSeconds(), TimeUnit.SECONDS))
+                .isTrue();
+        assertThat(job.exitValue()).as(program.said()).isZero();
+    }
+
+    private long lockRevision() throws IOException {
+        return Json.mapper()
+                .readTree(
+                        program.succeed("kv", "get", "locks/job", "-o", "json").out())
+                .findPath("revision")
+                .asLong();
+    }
+
+    private List<String> versions() throws IOException {
+        return status().path("nodes").findValuesAsText("version");
+    }
+
+    private List<String> findings() throws IOException {
+        return status().path("findings").findValuesAsText("code");
+    }
+
+    private JsonNode status() throws IOException {
+        return Json.mapper().readTree(program.ctl("status", "-o", "json").out());
+    }
+}

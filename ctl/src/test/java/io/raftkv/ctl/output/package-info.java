@@ -1,2 +1,0 @@
-/** What is said to people and programs. */
-package io.raftkv.ctl.output;

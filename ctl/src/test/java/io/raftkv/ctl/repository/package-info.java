@@ -1,2 +1,0 @@
-/** Tests of the repository. */
-package io.raftkv.ctl.repository;

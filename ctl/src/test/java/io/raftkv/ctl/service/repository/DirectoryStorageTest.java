@@ -1,0 +1,102 @@
+package io.raftkv.ctl.service.repository;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkv.ctl.base.output.PlaceException;
+import io.raftkv.disk.LocalDisk;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A repository in a directory of this machine. */
+final class DirectoryStorageTest extends RepositoryContract {
+    @TempDir
+    private Path directory;
+
+    @Override
+    protected RepositoryStorage user() {
+        return new DirectoryStorage(new LocalDisk(), directory.resolve("repo"));
+    }
+
+    /** As by a timer of the machine, for a repository that an operator made. */
+    @Test
+    void shouldGiveEverythingToWhomTheRepositoryBelongs() throws Exception {
+        boolean root = System.getProperty("user.name").equals("root");
+        Repository repository = init();
+        backUp(repository, BEGUN);
+        if (root) {
+            Files.setAttribute(directory.resolve("repo"), "unix:uid", 12345);
+        }
+
+        backUp(repository, BEGUN.plusSeconds(60));
+        try (RepositoryLock lock = sharedLock(repository)) {
+            repository.sweep(lock);
+        }
+
+        try (Stream<Path> files = Files.walk(directory.resolve("repo"))) {
+            assertThat(files)
+                    .allSatisfy(file -> assertThat(Files.getAttribute(file, "unix:uid"))
+                            .as(file.toString())
+                            .isEqualTo(Files.getAttribute(directory.resolve("repo"), "unix:uid")));
+        }
+    }
+
+    @Override
+    protected void killWhileBringing(String archive) throws IOException {
+        Files.writeString(user().stage(archive), "half");
+        Path partial = user().stage("." + archive + ".unverified.partial");
+        Files.writeString(partial, "half");
+    }
+
+    /** A share that gives its files this mode, whatever they were created with. */
+    private DirectoryStorage share(String mode, boolean refuses, List<String> warnings) {
+        return new DirectoryStorage(
+                new LocalDisk(),
+                directory.resolve("repo"),
+                (path, wanted) -> {
+                    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(mode));
+                    if (refuses) {
+                        throw new FileSystemException(path.toString(), null, "Operation not supported");
+                    }
+                },
+                warnings::add);
+    }
+
+    private static void publish(DirectoryStorage share, String archive) throws IOException {
+        share.put("small.json", new byte[1]);
+        Files.writeString(share.stage(archive), "values");
+        share.publish(archive);
+    }
+
+    @Test
+    void shouldWorkOnAShareWithoutModesThatIsPrivate() throws IOException {
+        List<String> warnings = new ArrayList<>();
+
+        publish(share("rwx------", true, warnings), "a.tar.gz");
+
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void shouldLeaveNoBackupOpenToOthersWithoutAWord() throws IOException {
+        List<String> warnings = new ArrayList<>();
+
+        assertThatThrownBy(() -> publish(share("rwxr-xr-x", true, warnings), "refused.tar.gz"))
+                .isInstanceOfSatisfying(
+                        PlaceException.class,
+                        refusal -> assertThat(refusal.remedy().orElseThrow()).contains("file_mode=0600", "--encrypt"));
+        publish(share("rwxr-xr-x", true, warnings), "secret.tar.gz.enc");
+        publish(share("rwxr-xr-x", false, warnings), "pretended.tar.gz");
+
+        assertThat(directory.resolve("repo/refused.tar.gz")).doesNotExist();
+        assertThat(warnings).singleElement().asString().contains("pretended.tar.gz can be read by other users");
+    }
+}

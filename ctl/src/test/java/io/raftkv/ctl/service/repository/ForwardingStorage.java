@@ -1,0 +1,100 @@
+package io.raftkv.ctl.service.repository;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** Another place, as it is; for those that change something about it. */
+abstract class ForwardingStorage implements RepositoryStorage {
+    private final RepositoryStorage storage;
+
+    ForwardingStorage(RepositoryStorage storage) {
+        this.storage = storage;
+    }
+
+    @Override
+    public boolean refresh(String name, byte[] content) throws IOException {
+        return storage.refresh(name, content);
+    }
+
+    @Override
+    public String location() {
+        return storage.location();
+    }
+
+    @Override
+    public List<StorageItem> list(String directory) throws IOException {
+        return storage.list(directory);
+    }
+
+    @Override
+    public Optional<ObjectRetention> retention() {
+        return storage.retention();
+    }
+
+    @Override
+    public Optional<byte[]> read(String name) throws IOException {
+        return storage.read(name);
+    }
+
+    @Override
+    public boolean create(String name, byte[] content) throws IOException {
+        return storage.create(name, content);
+    }
+
+    @Override
+    public void put(String name, byte[] content) throws IOException {
+        storage.put(name, content);
+    }
+
+    @Override
+    public boolean delete(String name) throws IOException {
+        return storage.delete(name);
+    }
+
+    @Override
+    public Optional<Path> directory() {
+        return storage.directory();
+    }
+
+    @Override
+    public boolean revoke(String name) throws IOException {
+        return storage.revoke(name);
+    }
+
+    @Override
+    public void deliver(String archive) throws IOException {
+        storage.deliver(archive);
+    }
+
+    @Override
+    public void release(String archive) throws IOException {
+        storage.release(archive);
+    }
+
+    @Override
+    public Path stage(String archive) throws IOException {
+        return storage.stage(archive);
+    }
+
+    @Override
+    public void publish(String archive) throws IOException {
+        storage.publish(archive);
+    }
+
+    @Override
+    public void discard(String archive) throws IOException {
+        storage.discard(archive);
+    }
+
+    @Override
+    public Path file(String archive) throws IOException {
+        return storage.file(archive);
+    }
+
+    @Override
+    public Path place(String archive) throws IOException {
+        return storage.place(archive);
+    }
+}

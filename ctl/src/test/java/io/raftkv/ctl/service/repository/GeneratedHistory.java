@@ -1,0 +1,102 @@
+package io.raftkv.ctl.service.repository;
+
+import io.raftkv.command.LogPosition;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+
+/** The log of one epoch, and backups that were made while it grew. */
+final class GeneratedHistory {
+    final String cluster;
+    final long epoch;
+    final long firstIndex;
+    /** Leader's time of each entry, the first one that of {@code firstIndex}; never falling, often the same. */
+    final List<Long> stamps = new ArrayList<>();
+
+    final List<CatalogueEntry> backups = new ArrayList<>();
+
+    private final Random random;
+    private final long end;
+
+    /** @param startMillis no entry and no backup is older */
+    GeneratedHistory(String cluster, long epoch, long firstIndex, long startMillis, Random random) {
+        this.cluster = cluster;
+        this.epoch = epoch;
+        this.firstIndex = firstIndex;
+        this.random = random;
+        long at = startMillis;
+        int entries = 5 + random.nextInt(60);
+        int backupEvery = 1 + random.nextInt(12);
+        for (int i = 0; i < entries; i++) {
+            at += random.nextInt(3) * 400L;
+            stamps.add(at);
+            if (random.nextInt(backupEvery) == 0) {
+                // Nothing is written for a while: the end of a backup can be later than its last entry.
+                at += random.nextInt(3) == 0 ? 300 : 0;
+                backUp(startMillis + i * 1000L, at);
+            }
+        }
+        end = Math.max(at, startMillis + entries * 1000L) + 1000;
+    }
+
+    /** Everything in it is older. */
+    long endMillis() {
+        return end;
+    }
+
+    long lastIndex() {
+        return firstIndex + stamps.size() - 1;
+    }
+
+    long stampOf(long index) {
+        return stamps.get((int) (index - firstIndex));
+    }
+
+    private void backUp(long created, long stamp) {
+        long last = lastIndex();
+        BackupId id = BackupId.of(Instant.ofEpochMilli(created), 1 + (int) epoch);
+        if (backups.isEmpty() || random.nextInt(3) == 0) {
+            long snapshot = Math.max(firstIndex, last - random.nextInt(6));
+            Long snapshotStamp = random.nextInt(6) == 0 ? null : Long.valueOf(stampOf(snapshot));
+            backups.add(entry(id, null, position(snapshot), snapshotStamp, last, stampOf(last), created));
+            return;
+        }
+        CatalogueEntry parent = backups.get(backups.size() - 1 - random.nextInt(Math.min(3, backups.size())));
+        boolean astray = random.nextInt(20) == 0 && parent.last().index() > firstIndex;
+        LogPosition follows = astray ? position(parent.last().index() - 1) : parent.last();
+        backups.add(entry(id, parent.id(), follows, parent.lastStampMillis(), last, stamp, created));
+    }
+
+    private static LogPosition position(long index) {
+        return new LogPosition(1 + index / 25, index);
+    }
+
+    private CatalogueEntry entry(
+            BackupId id, String parent, LogPosition follows, Long followsStamp, long last, long lastStamp, long now) {
+        BackupCheckResult outcome =
+                random.nextInt(15) == 0 ? BackupCheckResult.bad(now, VerificationLevel.BYTES, "flipped") : null;
+        return new CatalogueEntry(
+                id.value(),
+                id.archive(false),
+                4,
+                "0".repeat(64),
+                null,
+                parent,
+                cluster,
+                epoch,
+                follows,
+                followsStamp,
+                position(last),
+                lastStamp,
+                7,
+                "00112233445566778899aabbccddeeff",
+                last,
+                100,
+                now,
+                "test",
+                outcome,
+                null,
+                null);
+    }
+}

@@ -1,0 +1,90 @@
+package io.raftkv.ctl.service.repository;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What the next backup continues; {@code IncrementalBackupTest} has the reasons that come from damage. */
+final class ParentChoiceTest {
+    private static final Instant START = Instant.parse("2026-01-01T02:30:00Z");
+    private static final BackupChainLimit DAILY = new BackupChainLimit(Duration.ofDays(1));
+
+    /** One full backup, and one every minute after it. */
+    private static List<CatalogueEntry> chain(int length) {
+        List<CatalogueEntry> chain = new ArrayList<>();
+        for (int i = 0; i < length; i++) {
+            String parent = i == 0 ? null : chain.get(i - 1).id();
+            chain.add(Entries.verified(START.plus(Duration.ofMinutes(i)), parent));
+        }
+        return chain;
+    }
+
+    private static ParentBackupSelection choose(List<CatalogueEntry> entries, long epoch, Duration later) {
+        return ParentBackupSelection.of(entries, "one", epoch, DAILY, START.plus(later));
+    }
+
+    @Test
+    void shouldContinueTheNewest() {
+        List<CatalogueEntry> chain = chain(3);
+
+        assertThat(choose(chain, 1, Duration.ofHours(23)).parent()).contains(chain.get(2));
+    }
+
+    @Test
+    void shouldBeginAnewWithAnotherHistory() {
+        assertThat(choose(List.of(), 1, Duration.ZERO).reason()).isEqualTo("there is no backup of this cluster yet");
+        assertThat(choose(chain(2), 2, Duration.ofHours(1)).reason()).contains("started a new epoch");
+        assertThat(ParentBackupSelection.of(chain(2), "two", 1, DAILY, START).parent())
+                .isEmpty();
+    }
+
+    /** Otherwise there would be no full backup until that date. */
+    @Test
+    void shouldNotContinueAFullBackupThatIsDatedInTheFuture() {
+        assertThat(choose(chain(2), 1, Duration.ofDays(-3)).reason()).contains("is dated in the future");
+    }
+
+    /** The chain began at 03:30 in Berlin. */
+    @Test
+    void shouldBeginAnewAfterATimeOfTheDayAlsoWhenItWasMissed() {
+        ZoneId berlin = ZoneId.of("Europe/Berlin");
+        BackupChainLimit at = BackupChainLimit.fullAt(LocalTime.of(2, 30), berlin);
+        List<CatalogueEntry> chain = chain(2);
+
+        for (String still : List.of("2026-01-01T04:00", "2026-01-02T02:29")) {
+            Instant now = LocalDateTime.parse(still).atZone(berlin).toInstant();
+            assertThat(ParentBackupSelection.of(chain, "one", 1, at, now).parent())
+                    .as(still)
+                    .isPresent();
+        }
+        for (String due : List.of("2026-01-02T02:30", "2026-01-02T09:15", "2026-01-05T01:00")) {
+            Instant now = LocalDateTime.parse(due).atZone(berlin).toInstant();
+            assertThat(ParentBackupSelection.of(chain, "one", 1, at, now).reason())
+                    .as(due)
+                    .startsWith("a full backup is due each day at 02:30");
+        }
+    }
+
+    @Test
+    void shouldNotLetAChainGrowWithoutEnd() {
+        assertThat(choose(chain(2), 1, Duration.ofDays(1).minusMinutes(9)).reason())
+                .as("a timer is not exact")
+                .startsWith("a full backup is due every 1d, and the last one was b-20260101T023000Z");
+        assertThat(choose(chain(BackupChainLimit.LENGTH_MAX - 1), 1, Duration.ofHours(4))
+                        .parent())
+                .isPresent();
+        assertThat(choose(chain(BackupChainLimit.LENGTH_MAX), 1, Duration.ofHours(4))
+                        .reason())
+                .contains("has 200 backups");
+        assertThatThrownBy(() -> new BackupChainLimit(Duration.ofSeconds(5)))
+                .hasMessageContaining("full backup interval");
+    }
+}

@@ -1,0 +1,388 @@
+package io.raftkv.ctl.service.repository;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.backup.BackupInvalidException;
+import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupVerifier;
+import io.raftkv.backup.BackupWriter;
+import io.raftkv.backup.WrittenArchive;
+import io.raftkv.campaign.Campaign;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.testing.DataDirectoryFixture;
+import io.raftkv.disk.LocalDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * What holds for a repository wherever it is: several use it at the same time, and some of them are killed. The promises
+ * of its storage come with it.
+ */
+public abstract class RepositoryContract extends RepositoryStorageContract {
+    static final Instant BEGUN = Instant.parse("2026-11-22T02:00:01Z");
+    /** More than a backup, or the pruning of a chain, ever changes. */
+    private static final int CHANGES_MAX = 40;
+
+    private static final int RIVALS = 5;
+    private static final int ROUNDS = 3;
+    private static final int PAIRS = 3;
+    private static final int TORTURE_PAIRS = 50;
+    private static final BackupRetentionPolicy ONE = new BackupRetentionPolicy(1, 0, 0, 0, 0);
+
+    @TempDir
+    private Path data;
+
+    private int pairs;
+
+    Repository init() throws Exception {
+        RepositoryStorage storage = user();
+        Repository.init(storage, Optional.empty(), Optional.empty(), BEGUN);
+        return Repository.open(storage);
+    }
+
+    private Repository another() throws Exception {
+        return Repository.open(user());
+    }
+
+    static RepositoryLock sharedLock(Repository repository) throws IOException {
+        return repository.lockShared("backup create", ignored -> {});
+    }
+
+    private static void assertLocked(Callable<RepositoryLock> take) {
+        assertThatThrownBy(take::call)
+                .isInstanceOfSatisfying(
+                        CtlException.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.LOCKED));
+    }
+
+    /** Writes a real archive, reads it back, and publishes it. */
+    private CatalogueEntry fill(IncomingBackup incoming) throws IOException {
+        synchronized (data) {
+            if (!Files.exists(data.resolve("snapshots"))) {
+                DataDirectoryFixture.create(data, 60, 100);
+            }
+        }
+        WrittenArchive written = new BackupWriter(new LocalDisk(), Clock.systemUTC())
+                .write(DataDirectoryFixture.source(data, 60, 100), incoming.file(), BackupProgress.NONE);
+        return incoming.publish(
+                new BackupVerifier(new LocalDisk()).verify(incoming.file(), BackupProgress.NONE),
+                incoming.stored(written.sizeBytes(), written.sha256(), Optional.empty()),
+                BEGUN);
+    }
+
+    CatalogueEntry backUp(Repository repository, Instant begun) throws IOException {
+        try (RepositoryLock lock = sharedLock(repository);
+                IncomingBackup incoming = repository.begin(lock, begun, false, Optional.empty())) {
+            return fill(incoming);
+        }
+    }
+
+    /** An entry whose archive is one in name only, made at that hour. */
+    private static String add(Repository repository, int hour, String parent) throws IOException {
+        CatalogueEntry entry = Entries.verified(BEGUN.plus(Duration.ofHours(hour)), parent);
+        add(repository.storage(), entry.archive(), bytes("four"));
+        repository.put(entry);
+        return entry.id();
+    }
+
+    private static List<String> ids(Repository repository) throws IOException {
+        return repository.catalogue().entries().stream().map(CatalogueEntry::id).toList();
+    }
+
+    private static void prune(Repository repository) throws IOException {
+        try (RepositoryLock lock = repository.lockAlone("backup prune", ignored -> {})) {
+            Prune prune = new Prune(repository, lock, Clock.systemUTC());
+            prune.carryOut(prune.decide(ONE, Set.of()), ignored -> {});
+        }
+    }
+
+    @Test
+    void shouldLetManyWorkBesideEachOtherAndOneAlone() throws Exception {
+        Repository repository = init();
+        Repository other = another();
+        try (RepositoryLock one = sharedLock(repository);
+                RepositoryLock two = sharedLock(other)) {
+            one.requireHeld();
+            two.requireHeld();
+            assertLocked(() -> other.lockAlone("backup prune", ignored -> {}));
+        }
+        try (RepositoryLock alone = repository.lockAlone("backup prune", ignored -> {})) {
+            alone.requireHeld();
+            assertLocked(() -> sharedLock(other));
+        }
+        assertThat(repository.holders()).isEmpty();
+    }
+
+    @Test
+    void shouldNeverLetTwoWorkAlone() throws Exception {
+        init();
+        AtomicInteger inside = new AtomicInteger();
+        AtomicInteger entered = new AtomicInteger();
+        ExecutorService threads = Executors.newFixedThreadPool(RIVALS);
+        List<Future<?>> all = new ArrayList<>();
+        for (int rival = 0; rival < RIVALS; rival++) {
+            Repository own = another();
+            all.add(threads.submit(() -> {
+                for (int round = 0; round < ROUNDS; round++) {
+                    try (RepositoryLock lock = own.lockAlone("backup prune", ignored -> {})) {
+                        assertThat(inside.incrementAndGet()).isEqualTo(1);
+                        lock.requireHeld();
+                        entered.incrementAndGet();
+                        inside.decrementAndGet();
+                    } catch (CtlException e) {
+                        assertThat(e.exitCode()).isEqualTo(ExitCode.LOCKED);
+                    }
+                }
+                return null;
+            }));
+        }
+        for (Future<?> each : all) {
+            each.get();
+        }
+        threads.shutdown();
+        assertThat(entered).hasPositiveValue();
+    }
+
+    @Test
+    void shouldNoticeThatItsLockWasRemoved() throws Exception {
+        Repository repository = init();
+        Repository other = another();
+        try (RepositoryLock lock = sharedLock(repository)) {
+            RepositoryLockFile held = other.holders().get(0);
+            assertThat(held.stale()).isFalse();
+            assertThat(other.removeLock(held)).isTrue();
+
+            assertThatThrownBy(lock::requireHeld).hasMessageContaining("was lost");
+            assertThatThrownBy(() -> repository.delete(lock, null, Instant.now()))
+                    .hasMessageContaining("was lost");
+            assertThat(other.holders()).isEmpty();
+        }
+    }
+
+    @Test
+    void shouldPublishNothingOnceItsLockIsGone() throws Exception {
+        Repository repository = init();
+        try (RepositoryLock lock = sharedLock(repository);
+                IncomingBackup incoming = repository.begin(lock, BEGUN, false, Optional.empty())) {
+            Repository other = another();
+            other.removeLock(other.holders().get(0));
+
+            assertThatThrownBy(() -> fill(incoming))
+                    .isInstanceOfSatisfying(
+                            CtlException.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.LOCKED));
+        }
+        assertThat(names(user(), "")).noneMatch(name -> name.startsWith("b-"));
+        assertThat(ids(repository)).isEmpty();
+        assertThat(user().list("incoming")).isEmpty();
+    }
+
+    @Test
+    void shouldTakeBackupsThatBeganInTheSameSecond() throws Exception {
+        init();
+        ExecutorService threads = Executors.newFixedThreadPool(2);
+        List<Future<CatalogueEntry>> made = new ArrayList<>();
+        for (int maker = 0; maker < 2; maker++) {
+            Repository own = another();
+            made.add(threads.submit(() -> backUp(own, BEGUN)));
+        }
+        List<String> ids = new ArrayList<>();
+        for (Future<CatalogueEntry> each : made) {
+            ids.add(each.get().id());
+        }
+        threads.shutdown();
+
+        assertThat(ids(another())).hasSize(2).containsExactlyInAnyOrderElementsOf(ids);
+        assertThat(new RepositoryCheck(another()).run()).isEmpty();
+    }
+
+    @Test
+    void shouldKeepWhatABackupContinuesThatIsBeingMade() throws Exception {
+        Repository repository = init();
+        String old = add(repository, 0, null);
+        String newest = add(repository, 1, null);
+        try (RepositoryLock making = sharedLock(repository);
+                IncomingBackup incoming = repository.begin(making, BEGUN, false, Optional.of(old))) {
+            Repository other = another();
+            assertLocked(() -> other.lockAlone("backup prune", ignored -> {}));
+            // The mark alone protects it then.
+            other.removeLock(other.holders().get(0));
+
+            prune(other);
+
+            assertThat(ids(other)).containsExactly(old, newest);
+            assertThat(other.storage().list("incoming")).hasSize(1);
+            assertThatThrownBy(() -> fill(incoming)).hasMessageContaining("was lost");
+        }
+    }
+
+    @Test
+    void shouldLeaveWholeBackupsOnlyWhereverAMakerIsKilled() throws Exception {
+        init();
+        boolean killed = true;
+        for (int changes = 0; killed; changes++) {
+            assertThat(changes).isLessThan(CHANGES_MAX);
+            MortalStorage mortal = new MortalStorage(user(), changes);
+            try {
+                backUp(Repository.open(mortal), BEGUN.plusSeconds(changes));
+            } catch (IOException | CtlException e) {
+                assertThat(e).hasMessageContaining("killed");
+            }
+            killed = mortal.isDead();
+
+            Repository next = another();
+            assertThat(new RepositoryCheck(next).run())
+                    .as("killed after %s changes", changes)
+                    .noneMatch(each -> each.kind().isProblem());
+            try (RepositoryLock lock = sharedLock(next)) {
+                next.sweep(lock);
+                RepositoryVerifier proof = new RepositoryVerifier(next, lock, new LocalDisk(), Clock.systemUTC());
+                for (CatalogueEntry entry : next.catalogue().entries()) {
+                    proof.proveBytes(entry, BackupProgress.NONE);
+                }
+            }
+            assertThat(new RepositoryCheck(next).run())
+                    .as("killed after %s changes", changes)
+                    .isEmpty();
+            assertThat(next.storage().list("incoming")).isEmpty();
+            assertThat(next.holders()).isEmpty();
+        }
+        assertThat(ids(another()))
+                .as("those that had their names, and the last one")
+                .hasSizeGreaterThan(1);
+    }
+
+    @Test
+    void shouldKeepEachBackupWholeWhileTwoMachinesBackUpAndPrune() throws Exception {
+        backUp(init(), BEGUN);
+
+        Campaign.of("two machines, " + getClass().getSimpleName(), PAIRS, TORTURE_PAIRS)
+                .forEachSeed(this::backUpAndPruneAtOnce);
+    }
+
+    private void backUpAndPruneAtOnce(long seed) throws Exception {
+        Instant begun = BEGUN.plusSeconds(++pairs);
+        List<Callable<Integer>> machines = new ArrayList<>();
+        for (int machine = 0; machine < 2; machine++) {
+            Repository own = another();
+            Random random = new Random(seed * 2 + machine);
+            machines.add(() -> backUpAndPrune(own, begun, random));
+        }
+
+        atOnce(machines);
+
+        Repository next = another();
+        assertThat(new RepositoryCheck(next).run()).isEmpty();
+        assertThat(next.storage().list("incoming")).isEmpty();
+        assertThat(ids(next)).isNotEmpty();
+        try (RepositoryLock lock = sharedLock(next)) {
+            RepositoryVerifier proof = new RepositoryVerifier(next, lock, new LocalDisk(), Clock.systemUTC());
+            for (CatalogueEntry entry : next.catalogue().entries()) {
+                proof.proveBytes(entry, BackupProgress.NONE);
+            }
+        }
+    }
+
+    /** @return how often the other one was in the way */
+    private int backUpAndPrune(Repository own, Instant begun, Random random) throws IOException {
+        int refused = 0;
+        for (int turn = 0; turn < 2; turn++) {
+            try {
+                if (random.nextBoolean()) {
+                    backUp(own, begun);
+                } else {
+                    prune(own);
+                }
+            } catch (CtlException e) {
+                assertThat(e.exitCode()).as(e.getMessage()).isEqualTo(ExitCode.LOCKED);
+                refused++;
+            }
+        }
+        return refused;
+    }
+
+    @Test
+    void shouldRecordThatAnArchiveIsMissing() throws Exception {
+        Repository repository = init();
+        String id = add(repository, 0, null);
+        repository.storage().delete(id + ".tar.gz");
+        Repository other = another();
+        try (RepositoryLock lock = sharedLock(other)) {
+            RepositoryVerifier proof = new RepositoryVerifier(other, lock, new LocalDisk(), Clock.systemUTC());
+
+            assertThatThrownBy(() -> proof.proveBytes(other.require(id), BackupProgress.NONE))
+                    .isInstanceOf(BackupInvalidException.class)
+                    .hasMessageContaining(id + ".tar.gz")
+                    .hasMessageContaining("it is missing");
+        }
+        assertThat(repository.require(id).verification().good()).isFalse();
+    }
+
+    @Test
+    void shouldKeepAProvenArchiveWhoseEntryFindsNoRoom() throws Exception {
+        init();
+        Repository full = Repository.open(new FullCatalogue(new MortalStorage(user(), Integer.MAX_VALUE)));
+
+        assertThatThrownBy(() -> backUp(full, BEGUN)).isInstanceOfSatisfying(CtlException.class, failure -> {
+            assertThat(failure.exitCode()).isEqualTo(ExitCode.PARTIAL);
+            assertThat(failure).hasMessageContaining("No space left on device; the backup is kept");
+            assertThat(failure.remedy().orElseThrow()).contains("repo check --rebuild --repo " + full.location());
+        });
+
+        Repository next = another();
+        assertThat(names(next.storage(), "")).contains(ARCHIVE);
+        try (RepositoryLock lock = sharedLock(next)) {
+            next.sweep(lock);
+        }
+        assertThat(ids(next)).hasSize(1).allMatch(ARCHIVE::startsWith);
+        assertThat(next.storage().list("incoming")).isEmpty();
+    }
+
+    /** Its deletion is announced in the entry before the archive goes: nobody takes it for one that was lost. */
+    @Test
+    void shouldLeaveNoChainWithoutItsBeginningWhereverAPruneIsKilled() throws Exception {
+        Repository repository = init();
+        boolean killed = true;
+        for (int changes = 0; killed; changes++) {
+            assertThat(changes).isLessThan(CHANGES_MAX);
+            String first = add(repository, 0, null);
+            add(repository, 1, first);
+            String newest = add(repository, 50, null);
+            MortalStorage mortal = new MortalStorage(user(), changes);
+            try {
+                prune(Repository.open(mortal));
+            } catch (IOException killedThere) {
+                assertThat(killedThere).hasMessage("killed");
+            }
+            killed = mortal.isDead();
+
+            Repository next = another();
+            assertThat(new RepositoryCheck(next).run())
+                    .as("killed after %s changes", changes)
+                    .noneMatch(each -> each.kind().isProblem());
+            prune(next);
+            assertThat(ids(next)).containsExactly(newest);
+            assertThat(next.storage().list("catalogue")).hasSize(1);
+            assertThat(names(next.storage(), "").stream().filter(name -> name.startsWith("b-")))
+                    .hasSize(1);
+            repository.storage().delete(newest + ".tar.gz");
+            repository.storage().delete("catalogue/" + newest + ".json");
+        }
+    }
+}

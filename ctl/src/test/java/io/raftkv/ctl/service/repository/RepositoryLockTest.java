@@ -1,0 +1,172 @@
+package io.raftkv.ctl.service.repository;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.host.ProcessIdentity;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.testing.Await;
+import io.raftkv.disk.LocalDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class RepositoryLockTest {
+    private static final RepositoryLockTiming NEVER_SIGNS =
+            new RepositoryLockTiming(Duration.ofHours(8), Duration.ofHours(1));
+
+    @TempDir
+    private Path directory;
+
+    private DirectoryStorage storage;
+    private Repository repository;
+    private final List<String> takenOver = new ArrayList<>();
+
+    @BeforeEach
+    void init() throws IOException {
+        storage = new DirectoryStorage(new LocalDisk(), directory.resolve("repo"));
+        Repository.init(storage, Optional.empty(), Optional.empty(), Instant.now());
+        repository = Repository.open(storage, NEVER_SIGNS);
+    }
+
+    private Path onlyLock() throws IOException {
+        List<StorageItem> locks = storage.list(RepositoryLock.DIRECTORY);
+        assertThat(locks).hasSize(1);
+        return directory.resolve("repo/locks").resolve(locks.get(0).name());
+    }
+
+    private void foreignLock(RepositoryLockHolder holder, Duration age) throws IOException {
+        storage.create("locks/foreign.json", holder.encode());
+        Files.setLastModifiedTime(
+                directory.resolve("repo/locks/foreign.json"),
+                FileTime.from(Instant.now().minus(age)));
+    }
+
+    private RepositoryLockHolder holder(ProcessIdentity process, String namespace) throws IOException {
+        RepositoryLockHolder own = RepositoryLockHolder.ofThisProcess("backup prune", true, Instant.now());
+        return new RepositoryLockHolder(
+                own.operation(), true, "eva", "ops7", process, namespace, own.sinceMillis(), null, null, null);
+    }
+
+    private static void assertLocked(Callable<RepositoryLock> take) {
+        assertThatThrownBy(take::call)
+                .isInstanceOfSatisfying(
+                        CtlException.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.LOCKED));
+    }
+
+    /** A backup that takes longer than the pause between two must not be joined by the next one, and the one after. */
+    @Test
+    void shouldLetOneRunOfAScheduleWorkAtATime() throws IOException {
+        Optional<String> schedule = Optional.of("prod");
+        try (RepositoryLock running = repository.lockToAdd("backup create", schedule, takenOver::add)) {
+            assertLocked(() -> repository.lockToAdd("backup create", schedule, takenOver::add));
+            repository
+                    .lockToAdd("backup create", Optional.of("staging"), takenOver::add)
+                    .close();
+            repository
+                    .lockToAdd("backup create", Optional.empty(), takenOver::add)
+                    .close();
+            running.requireHeld();
+        }
+        repository.lockToAdd("backup create", schedule, takenOver::add).close();
+    }
+
+    @Test
+    void shouldTakeOverFromAProcessThatIsKnownToBeGone() throws IOException {
+        ProcessIdentity self = ProcessIdentity.ofThisProcess();
+        RepositoryLockHolder own = RepositoryLockHolder.ofThisProcess("x", true, Instant.now());
+        ProcessIdentity gone = new ProcessIdentity(self.pid(), self.startTicks() - 1, self.bootId());
+        foreignLock(holder(gone, own.pidNamespace()), Duration.ZERO);
+
+        try (RepositoryLock lock = repository.lockAlone("backup prune", takenOver::add)) {
+            lock.requireHeld();
+        }
+
+        assertThat(takenOver).singleElement().asString().contains("eva on ops7").contains("a stale lock");
+    }
+
+    @Test
+    void shouldNotJudgeAProcessOfAnotherBootOrContainer() throws IOException {
+        ProcessIdentity self = ProcessIdentity.ofThisProcess();
+        RepositoryLockHolder own = RepositoryLockHolder.ofThisProcess("x", true, Instant.now());
+        for (RepositoryLockHolder other : List.of(
+                holder(new ProcessIdentity(1, 1, "another-boot"), own.pidNamespace()),
+                holder(new ProcessIdentity(self.pid(), 1, self.bootId()), "pid:[1]"))) {
+            foreignLock(other, Duration.ofHours(7));
+            assertLocked(() -> repository.lockShared("backup create", takenOver::add));
+            storage.delete("locks/foreign.json");
+        }
+    }
+
+    @Test
+    void shouldTakeOverWhatGaveNoSignOfLifeForTooLong() throws IOException {
+        foreignLock(holder(new ProcessIdentity(1, 1, "another-boot"), ""), Duration.ofHours(9));
+
+        repository.lockAlone("backup prune", takenOver::add).close();
+
+        assertThat(takenOver).hasSize(1);
+    }
+
+    @Test
+    void shouldCountALockThatIsHalfWrittenUntilItExpires() throws IOException {
+        storage.create("locks/half.json", new byte[0]);
+
+        assertLocked(() -> repository.lockShared("backup create", takenOver::add));
+        Files.setLastModifiedTime(
+                directory.resolve("repo/locks/half.json"),
+                FileTime.from(Instant.now().minus(Duration.ofHours(9))));
+        repository.lockShared("backup create", takenOver::add).close();
+    }
+
+    @Test
+    void shouldSignThatItLives() throws Exception {
+        RepositoryLockTiming quick = new RepositoryLockTiming(Duration.ofMinutes(5), Duration.ofMillis(20));
+        try (RepositoryLock lock = Repository.open(storage, quick).lockShared("backup create", takenOver::add)) {
+            Path file = onlyLock();
+            FileTime longAgo = FileTime.from(Instant.now().minus(Duration.ofHours(1)));
+            Files.setLastModifiedTime(file, longAgo);
+            Await.that(
+                    "a sign of life",
+                    Duration.ofSeconds(30),
+                    () -> Files.getLastModifiedTime(file).compareTo(longAgo) > 0);
+            lock.requireHeld();
+        }
+    }
+
+    /** Everything that could sign was stopped with the process: the file is there, and nobody may rely on it. */
+    @Test
+    void shouldGiveUpBeforeOthersMayTakeOver() throws Exception {
+        RepositoryLockTiming times = new RepositoryLockTiming(Duration.ofMillis(400), Duration.ofMillis(100));
+        StoppedStorage stopped = new StoppedStorage(storage);
+        try (RepositoryLock lock = Repository.open(stopped, times).lockShared("backup create", takenOver::add)) {
+            lock.requireHeld();
+            stopped.stop();
+            Await.that("trust to end", Duration.ofSeconds(30), () -> {
+                try {
+                    lock.requireHeld();
+                    return false;
+                } catch (CtlException e) {
+                    return e.exitCode() == ExitCode.LOCKED;
+                } catch (IOException stillTrying) {
+                    return false;
+                }
+            });
+            stopped.goOn();
+            assertLocked(() -> {
+                lock.requireHeld();
+                return lock;
+            });
+        }
+    }
+}

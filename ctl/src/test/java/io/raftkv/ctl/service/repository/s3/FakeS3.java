@@ -1,0 +1,323 @@
+package io.raftkv.ctl.service.repository.s3;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsServer;
+import io.raftkv.snapshot.FileDigest;
+import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A store in memory that behaves as badly as a test wants. It believes every signature, and has one bucket. */
+final class FakeS3 implements Closeable {
+    private static final Pattern UNTIL = Pattern.compile("<RetainUntilDate>(.*)</RetainUntilDate>");
+
+    private final HttpServer server;
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final Map<String, byte[]> objects = new ConcurrentSkipListMap<>();
+    private final Map<String, Map<Integer, byte[]>> uploads = new ConcurrentSkipListMap<>();
+    /** Newest first, as stores list them. */
+    private final List<Version> versions = new CopyOnWriteArrayList<>();
+
+    private final AtomicInteger written = new AtomicInteger();
+    /** Until when they are kept, by the ids of versions. */
+    private final Map<String, Instant> locks = new ConcurrentHashMap<>();
+
+    private volatile Trouble trouble = request -> null;
+
+    FakeS3() throws IOException {
+        this(HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 50));
+    }
+
+    /** @param server that is not started yet, and may speak TLS */
+    FakeS3(HttpServer server) {
+        this.server = server;
+        server.setExecutor(threads);
+        server.createContext("/", this::handle);
+        server.start();
+    }
+
+    /** @param content {@code null} for a deletion */
+    private record Version(String key, String id, byte[] content, Instant written) {}
+
+    private Version current(String key) {
+        return versions.stream()
+                .filter(version -> version.key().equals(key))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void lock(HttpExchange exchange, Request request, byte[] body) throws IOException {
+        String id =
+                request.query().getOrDefault("versionId", current(request.key()).id());
+        if (request.method().equals("GET")) {
+            String until = String.valueOf(locks.get(id));
+            send(
+                    exchange,
+                    locks.containsKey(id) ? 200 : 404,
+                    xml("Retention", "<Mode>COMPLIANCE</Mode><RetainUntilDate>" + until + "</RetainUntilDate>"));
+            return;
+        }
+        if (!exchange.getRequestHeaders().containsKey("Content-MD5")) {
+            send(exchange, 400, xml("Error", "<Code>InvalidRequest</Code><Message>Missing Content-MD5</Message>"));
+            return;
+        }
+        Matcher until = UNTIL.matcher(new String(body, StandardCharsets.UTF_8));
+        boolean longer = until.find() && !Instant.parse(until.group(1)).isBefore(locks.getOrDefault(id, Instant.MIN));
+        if (longer) {
+            locks.put(id, Instant.parse(until.group(1)));
+        }
+        send(exchange, longer ? 200 : 403, longer ? new byte[0] : xml("Error", "<Code>AccessDenied</Code>"));
+    }
+
+    /** What somebody does who has all rights: everything goes that nothing protects, and the rest is hidden. */
+    void destroy() {
+        versions.removeIf(
+                version -> locks.getOrDefault(version.id(), Instant.MIN).isBefore(Instant.now()));
+        objects.clear();
+        versions.stream().map(Version::key).distinct().toList().forEach(key -> keep(key, null));
+    }
+
+    /** As when their time has passed. */
+    void endLocks() {
+        locks.replaceAll((version, until) -> Instant.now().minusSeconds(1));
+    }
+
+    void keep(String key, byte[] content) {
+        versions.add(0, new Version(key, "v" + written.incrementAndGet(), content, Instant.now()));
+        if (content == null) {
+            objects.remove(key);
+        } else {
+            objects.put(key, content);
+        }
+    }
+
+    /** @param key of the object, without the bucket; {@code ""} for the bucket itself */
+    record Request(String method, String key, Map<String, String> query) {
+        boolean completes() {
+            return method.equals("POST") && query.containsKey("uploadId");
+        }
+
+        boolean bringsPart() {
+            return method.equals("PUT") && query.containsKey("partNumber");
+        }
+    }
+
+    /** @param status 0 cuts the connection */
+    record Answer(int status, String body) {
+        static Answer error(int status, String code, String message) {
+            return new Answer(status, "<Error><Code>" + code + "</Code><Message>" + message + "</Message></Error>");
+        }
+    }
+
+    /** What is answered instead of the truth; {@code null} for the truth. */
+    interface Trouble {
+        Answer instead(Request request) throws IOException;
+    }
+
+    void trouble(Trouble wanted) {
+        trouble = wanted;
+    }
+
+    Map<String, byte[]> objects() {
+        return objects;
+    }
+
+    int uploads() {
+        return uploads.size();
+    }
+
+    String url() {
+        return (server instanceof HttpsServer ? "https" : "http") + "://127.0.0.1:"
+                + server.getAddress().getPort();
+    }
+
+    Map<String, String> environment() {
+        return Map.of(
+                "AWS_ENDPOINT_URL", url(),
+                "AWS_ACCESS_KEY_ID", "key",
+                "AWS_SECRET_ACCESS_KEY", "secret",
+                "AWS_EC2_METADATA_DISABLED", "true",
+                "AWS_CONFIG_FILE", "/dev/null",
+                "AWS_SHARED_CREDENTIALS_FILE", "/dev/null");
+    }
+
+    private void handle(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            byte[] body = exchange.getRequestBody().readAllBytes();
+            Request request = request(exchange);
+            Answer instead = trouble.instead(request);
+            if (instead == null) {
+                answer(exchange, request, body);
+            } else if (instead.status() != 0) {
+                send(exchange, instead.status(), instead.body().getBytes(StandardCharsets.UTF_8));
+            }
+        }
+    }
+
+    private static Request request(HttpExchange exchange) {
+        String[] path = exchange.getRequestURI().getPath().split("/", 3);
+        Map<String, String> query = new HashMap<>();
+        String raw = exchange.getRequestURI().getRawQuery();
+        for (String each : raw == null ? new String[0] : raw.split("&")) {
+            String[] pair = each.split("=", 2);
+            query.put(pair[0], pair.length == 1 ? "" : URLDecoder.decode(pair[1], StandardCharsets.UTF_8));
+        }
+        return new Request(exchange.getRequestMethod(), path.length < 3 ? "" : path[2], query);
+    }
+
+    private void answer(HttpExchange exchange, Request request, byte[] body) throws IOException {
+        String key = request.key();
+        String id = request.query().getOrDefault("uploadId", "");
+        if (request.query().containsKey("retention")) {
+            lock(exchange, request, body);
+            return;
+        }
+        switch (request.method()) {
+            case "PUT" -> {
+                if (request.bringsPart()) {
+                    uploads.get(id).put(Integer.valueOf(request.query().get("partNumber")), body);
+                } else {
+                    keep(key, body);
+                }
+                exchange.getResponseHeaders().set("ETag", eTag(body));
+                send(exchange, 200, new byte[0]);
+            }
+            case "POST" -> {
+                if (id.isEmpty()) {
+                    String made = key + "-" + uploads.size();
+                    uploads.put(made, new TreeMap<>());
+                    send(exchange, 200, xml("InitiateMultipartUploadResult", "<UploadId>" + made + "</UploadId>"));
+                } else {
+                    complete(key, id);
+                    send(exchange, 200, xml("CompleteMultipartUploadResult", "<Key>" + key + "</Key>"));
+                }
+            }
+            case "DELETE" -> {
+                if (id.isEmpty()) {
+                    keep(key, null);
+                } else {
+                    uploads.remove(id);
+                }
+                send(exchange, 204, new byte[0]);
+            }
+            default -> {
+                String version = request.query().get("versionId");
+                if (key.isEmpty()) {
+                    send(exchange, 200, list(request));
+                } else if (version != null) {
+                    Version wanted = versions.stream()
+                            .filter(each -> each.id().equals(version))
+                            .findFirst()
+                            .orElseThrow();
+                    get(exchange, wanted.content());
+                } else if (objects.containsKey(key)) {
+                    get(exchange, objects.get(key));
+                } else {
+                    send(exchange, 404, xml("Error", "<Code>NoSuchKey</Code>"));
+                }
+            }
+        }
+    }
+
+    void complete(String key, String id) {
+        ByteArrayOutputStream whole = new ByteArrayOutputStream();
+        uploads.remove(id).values().forEach(whole::writeBytes);
+        keep(key, whole.toByteArray());
+    }
+
+    /** No digest that anybody could compute, as with keys of the store's own. */
+    private static String eTag(byte[] content) {
+        return "\"k-" + FileDigest.sha256(content).substring(0, 30) + "\"";
+    }
+
+    private byte[] list(Request request) {
+        if (request.query().containsKey("uploads")) {
+            StringBuilder all = new StringBuilder();
+            uploads.keySet()
+                    .forEach(id -> all.append("<Upload><Key>" + id.replaceFirst("-\\d+$", "") + "</Key><UploadId>" + id
+                            + "</UploadId></Upload>"));
+            return xml("ListMultipartUploadsResult", all.toString());
+        }
+        String prefix = request.query().getOrDefault("prefix", "");
+        if (request.query().containsKey("versions")) {
+            return listVersions(prefix);
+        }
+        StringBuilder found = new StringBuilder();
+        TreeMap<String, Boolean> folders = new TreeMap<>();
+        objects.forEach((key, content) -> {
+            int slash = key.indexOf('/', prefix.length());
+            if (key.startsWith(prefix) && slash >= 0) {
+                folders.put(key.substring(0, slash + 1), true);
+            } else if (key.startsWith(prefix)) {
+                found.append("<Contents><Key>" + key + "</Key><Size>" + content.length + "</Size><ETag>" + eTag(content)
+                        + "</ETag><LastModified>" + Instant.now() + "</LastModified></Contents>");
+            }
+        });
+        folders.keySet()
+                .forEach(folder -> found.append("<CommonPrefixes><Prefix>" + folder + "</Prefix></CommonPrefixes>"));
+        return xml("ListBucketResult", found.toString());
+    }
+
+    private byte[] listVersions(String prefix) {
+        StringBuilder all = new StringBuilder();
+        for (Version version : versions) {
+            if (version.key().startsWith(prefix) && version.key().indexOf('/', prefix.length()) < 0) {
+                String kind = version.content() == null ? "DeleteMarker" : "Version";
+                all.append("<" + kind + "><Key>" + version.key() + "</Key><VersionId>" + version.id()
+                        + "</VersionId><LastModified>" + version.written() + "</LastModified>");
+                if (version.content() != null) {
+                    all.append("<Size>" + version.content().length + "</Size><ETag>" + eTag(version.content())
+                            + "</ETag>");
+                }
+                all.append("</" + kind + ">");
+            }
+        }
+        return xml("ListVersionsResult", all.toString());
+    }
+
+    private static byte[] xml(String root, String content) {
+        return ("<" + root + ">" + content + "</" + root + ">").getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static void get(HttpExchange exchange, byte[] content) throws IOException {
+        String range = exchange.getRequestHeaders().getFirst("Range");
+        if (range == null) {
+            send(exchange, 200, content);
+            return;
+        }
+        String[] ends = range.substring("bytes=".length()).split("-");
+        send(exchange, 206, Arrays.copyOfRange(content, Integer.parseInt(ends[0]), Integer.parseInt(ends[1]) + 1));
+    }
+
+    private static void send(HttpExchange exchange, int status, byte[] body) throws IOException {
+        exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
+        if (body.length > 0) {
+            exchange.getResponseBody().write(body);
+        }
+    }
+
+    @Override
+    public void close() {
+        server.stop(0);
+        threads.shutdownNow();
+    }
+}

@@ -1,0 +1,135 @@
+package io.raftkv.ctl.service.repository.s3;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.campaign.Campaign;
+import io.raftkv.ctl.base.context.RepositoryAddress;
+import io.raftkv.ctl.testing.Await;
+import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.DataDirectoryFixture;
+import io.raftkv.ctl.testing.FakeCluster;
+import io.raftkv.ctl.testing.MortalProgram;
+import io.raftkv.ctl.testing.S3Server;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Backups in a bucket, by the commands that people type. */
+final class S3RepositoryIT {
+    private static final int KILLS = 3;
+    private static final int TORTURE_KILLS = 100;
+    /** From the mark to the end of a backup. */
+    private static final int INSIDE_MILLIS = 600;
+
+    @TempDir
+    private Path home;
+
+    private FakeCluster cluster;
+    private S3Server server;
+    private MortalProgram program;
+    private String repo;
+
+    @BeforeEach
+    void start() throws Exception {
+        cluster = FakeCluster.of(1);
+        DataDirectoryFixture.create(home.resolve("data"), DataDirectoryFixture.CLUSTER, 60, 100);
+        cluster.node(1).applied(100);
+        server = S3Server.start(Files.createDirectory(home.resolve("s3")));
+        program = new MortalProgram(home, new Random(1));
+        repo = server.address(server.newBucket(), home);
+        program.succeed("repo", "init", repo);
+    }
+
+    @AfterEach
+    void stop() {
+        server.close();
+        cluster.close();
+    }
+
+    private CtlRun backUp(String repository) {
+        cluster.node(1).backupOf(home.resolve("data"), 60);
+        return program.succeed(
+                "backup", "create", "--endpoints", cluster.endpoints(), "-o", "name", "--repo", repository);
+    }
+
+    @Test
+    void shouldCopyPruneRepairAndRestore() throws Exception {
+        Path local = home.resolve("local");
+        program.succeed("repo", "init", local.toString());
+        String old = backUp(local.toString()).outLines().get(0);
+        program.succeed("backup", "copy", "--repo", local.toString(), "--to", repo);
+        String newest = backUp(repo).outLines().get(0);
+        assertThat(program.succeed("backup", "list", "--repo", repo, "-o", "name")
+                        .outLines())
+                .containsExactly(newest, old);
+
+        program.succeed("backup", "prune", "--repo", repo, "--keep-last", "1", "--yes");
+        S3Address address = S3Address.of(new RepositoryAddress(repo));
+        server.client()
+                .deleteObject(delete -> delete.bucket(address.bucket()).key("raftkv/catalogue/" + newest + ".json"));
+        program.succeed("repo", "check", "--rebuild", "--repo", repo, "--yes");
+        program.succeed("backup", "verify", newest, "--read-data", "--repo", repo);
+        cluster.close();
+        Path restored = home.resolve("restored");
+        CtlRun restore = CtlRun.with(home)
+                .environment("RAFTKV_AGENT", "/none") // which would look for more than the files of a fixture
+                .run("restore", "run", "latest", "--repo", repo, "--data-dir", restored.toString(), "--yes");
+
+        assertThat(restore.code()).as(restore.err()).isEqualTo(ExitCode.OK);
+        assertThat(restored).isNotEmptyDirectory();
+    }
+
+    /** The program or the store, at any moment after the backup has begun. */
+    @Test
+    void shouldEndRightWhenItIsRunAgain() throws Exception {
+        backUp(repo);
+
+        Campaign.of("backups on S3 killed", KILLS, TORTURE_KILLS).forEachSeed(this::killOnce);
+    }
+
+    private void killOnce(long seed) throws Exception {
+        Random random = new Random(seed);
+        List<String> before = ids();
+        cluster.node(1).backupOf(home.resolve("data"), 60);
+        Process process = program.start("backup", "create", "--endpoints", cluster.endpoints(), "--repo", repo);
+        Path incoming = home.resolve("s3/buckets/" + repo.split("/")[2] + "/raftkv/incoming");
+        Await.closely(
+                () -> "a backup begins; " + program.said(),
+                MortalProgram.STEP_MAX,
+                () -> !process.isAlive() || Files.exists(incoming) && isMarked(incoming));
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(INSIDE_MILLIS)));
+        if (random.nextBoolean()) {
+            process.destroyForcibly().waitFor();
+        } else {
+            server.kill();
+            server.startAgain();
+            assertThat(process.waitFor(MortalProgram.STEP_MAX.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
+        }
+
+        assertThat(ids()).as("seed %s", seed).containsAll(before);
+        backUp(repo);
+        assertThat(program.ctl("repo", "check", "--read-data", "--repo", repo))
+                .as("seed %s; %s", seed, program.said())
+                .extracting(CtlRun::code)
+                .isEqualTo(ExitCode.OK);
+    }
+
+    private static boolean isMarked(Path incoming) throws Exception {
+        try (var files = Files.list(incoming)) {
+            return files.anyMatch(file -> file.getFileName().toString().startsWith("b-"));
+        }
+    }
+
+    private List<String> ids() {
+        return program.succeed("backup", "list", "--repo", repo, "-o", "name").outLines();
+    }
+}
