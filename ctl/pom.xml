@@ -182,6 +182,25 @@
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
+          <!-- What the annotations of the commands say, as a class: see PreparedModel. -->
+          <execution>
+            <id>prepared-tables</id>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <property name="tables" value="${project.build.directory}/prepared-tables"/>
+                <java classname="io.raftkv.ctl.ModelTable" classpathref="maven.runtime.classpath" fork="true" failonerror="true">
+                  <jvmarg value="-XX:TieredStopAtLevel=1"/>
+                  <arg value="${tables}"/>
+                </java>
+                <javac srcdir="${tables}" destdir="${project.build.outputDirectory}" release="${maven.compiler.release}"
+                       encoding="UTF-8" includeantruntime="false"/>
+              </target>
+            </configuration>
+          </execution>
           <execution>
             <id>dist</id>
             <phase>package</phase>

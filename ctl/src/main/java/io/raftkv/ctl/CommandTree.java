@@ -82,6 +82,9 @@ import picocli.CommandLine.TypeConversionException;
  * annotations by reflection, which for the whole tree would cost more than most commands take.
  */
 final class CommandTree {
+    /** As in {@code backup schedule install}. */
+    private static final int DEPTH_MAX = 3;
+
     private static final ExtensionRegistry REGISTRY = new ExtensionRegistry(
             PlaygroundService::of,
             invocation -> List.of(
@@ -199,7 +202,34 @@ final class CommandTree {
         return configured(line);
     }
 
-    /** As much of the tree as {@code arguments} need. */
+    /** What is needed to run {@code arguments}: without help, only the way to their command, and no annotation is read. */
+    static CommandLine toRun(List<String> arguments, Map<String, String> environment, Console console) {
+        List<String> words = wantsHelp(arguments) ? List.of() : words(arguments);
+        for (int depth = 1; depth <= Math.min(words.size(), DEPTH_MAX); depth++) {
+            List<String> way = words.subList(0, depth);
+            // The words of a table are joined by blanks, and none is the program itself.
+            if (way.get(depth - 1).isEmpty() || way.get(depth - 1).contains(" ")) {
+                break;
+            }
+            Optional<PreparedModel> command = PreparedModel.of(String.join(" ", way));
+            if (command.isPresent()) {
+                RootCommand program = new RootCommand(REGISTRY, environment, console);
+                CommandLine root =
+                        new CommandLine(PreparedModel.of("").orElseThrow().build(program));
+                CommandLine parent = root;
+                for (String group : way.subList(0, depth - 1)) {
+                    CommandLine line = new CommandLine(CommandSpec.create().interpolateVariables(false));
+                    parent.addSubcommand(group, line);
+                    parent = line;
+                }
+                parent.addSubcommand(way.get(depth - 1), command.get().build());
+                return parsing(root);
+            }
+        }
+        return forArguments(arguments, environment, console);
+    }
+
+    /** As much of the tree as {@code arguments} need, with all that its annotations say. */
     public static CommandLine forArguments(List<String> arguments, Map<String, String> environment, Console console) {
         List<String> words = words(arguments);
         if (words.isEmpty()) {

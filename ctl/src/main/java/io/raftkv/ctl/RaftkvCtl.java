@@ -118,7 +118,7 @@ public final class RaftkvCtl {
                     unreadable.get(),
                     "use a UTF-8 terminal, or pass a binary key with --key-base64 and a binary value with --file"));
         }
-        CommandLine line = CommandTree.forArguments(arguments, environment, console);
+        CommandLine line = CommandTree.toRun(arguments, environment, console);
         line.setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8));
         line.setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8));
         Problems problems = new Problems(this);

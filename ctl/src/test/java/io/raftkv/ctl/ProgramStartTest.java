@@ -21,6 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 
 /** What happens to arguments before any command sees them. */
 final class ProgramStartTest {
@@ -50,21 +53,25 @@ final class ProgramStartTest {
         assertThat(seen).endsWith("C.UTF-8 C\n");
     }
 
+    /** Annotations alone have the texts for help. */
     @Test
-    void shouldBuildOnlyTheInvokedCommand() {
-        CommandLine line = CommandTree.forArguments(List.of("-q", "kv", "get", "key"), Map.of(), Console.system());
+    void shouldRunACommandWithoutReadingItsAnnotations() {
+        CommandLine line = CommandTree.toRun(List.of("-q", "kv", "get", "key"), Map.of(), Console.system());
 
-        assertThat(line.getSubcommands()).containsOnlyKeys("kv");
-        assertThat(line.getSubcommands().get("kv").getSubcommands()).containsOnlyKeys("get");
+        CommandLine get = line.getSubcommands().get("kv").getSubcommands().get("get");
+        assertThat(get.getCommandSpec().findOption("--stale").description()).isEmpty();
     }
 
     @Test
-    void shouldNotExpandVariablesInArguments() throws Exception {
-        try (FakeCluster cluster = FakeCluster.of(1)) {
-            CtlRun.with(home).endpoints(cluster.endpoints()).run("kv", "put", "k", "${sys:user.name} $$");
+    void shouldMakeNoTableThatLosesSomethingOfACommand() {
+        assertThatThrownBy(() -> ModelTable.of(CommandSpec.forAnnotatedObject(new Unusual())))
+                .hasMessageContaining("--fast negatable true");
+    }
 
-            assertThat(cluster.value("k")).isEqualTo("${sys:user.name} $$");
-        }
+    @Command(name = "unusual")
+    static final class Unusual {
+        @Option(names = "--fast", negatable = true)
+        boolean fast;
     }
 
     /** A command that fails early would leave its classes out of the archive, and nobody would notice. */

@@ -53,9 +53,9 @@ final class ProseTest {
         assertThat(result.commandSpec().userObject())
                 .as("%s does something", command)
                 .isInstanceOf(LeafCommand.class);
-        CommandLine partial = CommandTree.forArguments(command.arguments(), Map.of(), Console.system());
-        assertThat(values(partial.parseArgs(command.arguments().toArray(String[]::new))))
-                .as("%s means the same to the partial command tree", command)
+        CommandLine prepared = CommandTree.toRun(command.arguments(), Map.of(), Console.system());
+        assertThat(values(prepared.parseArgs(command.arguments().toArray(String[]::new))))
+                .as("%s means the same to the model that the build has prepared", command)
                 .isEqualTo(values(WHOLE.getParseResult()));
     }
 

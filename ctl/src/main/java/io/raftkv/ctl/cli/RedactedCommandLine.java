@@ -44,8 +44,10 @@ final class RedactedCommandLine {
         return dryRun != null && !Boolean.TRUE.equals(dryRun.getValue());
     }
 
+    /** A model that the build has prepared holds the annotation's class in place of the field. */
     private static boolean isSecret(ArgSpec argument) {
-        return argument.userObject() instanceof Field field && field.isAnnotationPresent(Redacted.class);
+        return argument.userObject() == Redacted.class
+                || (argument.userObject() instanceof Field field && field.isAnnotationPresent(Redacted.class));
     }
 
     private static String shortened(String word) {
